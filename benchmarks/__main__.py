@@ -15,23 +15,23 @@ from pathlib import Path
 from statistics import median, median_low
 
 from benchmarks import page
-from benchmarks.lines import LINES, RECORDED, Line
-from benchmarks.peers import PEERS, Checker, Conclave, Measured
+from benchmarks.cases import BENCHMARKS, RECORDED_RATIOS, Benchmark
+from benchmarks.peers import PEERS, Checker, Conclave, Measurement
 from benchmarks.process import Failed
 
-ENOUGH = 10
+TIME_BUDGET_SECONDS = 10
 """Total time on one benchmark after which a checker is not repeated: noise matters less in long measurements."""
 
 WARM_UP = ("chang-roberts", "n=6", "--exhaustive")
 """A search with temporal properties that is long enough to have the optimized kernels compiled and cached."""
 
-Results = dict[str, Measured]
+Results = dict[str, Measurement]
 """The measurements of one benchmark, by checker name. Conclave comes first."""
 
 
 def main() -> int:
     """Run the selected benchmarks. Return 1 if any counts differ."""
-    args = _arguments()
+    args = _parse_arguments()
     conclaves = [Conclave(threads=args.threads)]
     if args.beside:
         conclaves.append(Conclave("other Conclave", args.beside, args.threads))
@@ -41,16 +41,16 @@ def main() -> int:
             print(f"{checker.name} is left out: {checker.missing()} is not installed", file=sys.stderr)
         else:
             checkers.append(checker)
-    cases = [case for case in LINES if args.only in case.name and (not args.guard or case.name in RECORDED)]
+    cases = [case for case in BENCHMARKS if args.only in case.name and (not args.guard or case.name in RECORDED_RATIOS)]
     try:
         for conclave in (conclave for conclave in conclaves if conclave in checkers):
-            conclave.ask(WARM_UP)
+            conclave.invoke(WARM_UP)
         print(f"{page.machine()}. {'; '.join(dict.fromkeys(checker.version() for checker in checkers))}.\n")
         print(page.head("model", *(checker.name for checker in checkers)), flush=True)
         results = []
         for case in cases:
             results.append(_measure(case, checkers, args.repeat))
-            print(page.row(case.name, *(_times(checker.name, results[-1]) for checker in checkers)), flush=True)
+            print(page.row(case.name, *(_format_times(checker.name, results[-1]) for checker in checkers)), flush=True)
     except Failed as failure:
         print(failure, file=sys.stderr)
         return 1
@@ -62,10 +62,10 @@ def main() -> int:
     return 1 if args.guard and any(map(_is_slow, cases, results)) else 0
 
 
-def _arguments() -> argparse.Namespace:
+def _parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m benchmarks", description="Conclave beside other checkers.")
     parser.add_argument(
-        "--repeat", type=int, default=3, help=f"rounds (3); a checker stops after {ENOUGH} s on one model"
+        "--repeat", type=int, default=3, help=f"rounds (3); a checker stops after {TIME_BUDGET_SECONDS} s on one model"
     )
     parser.add_argument("--threads", type=int, help="threads of Conclave (default: all cores)")
     parser.add_argument("--only", default="", help="models whose names contain this")
@@ -78,45 +78,45 @@ def _arguments() -> argparse.Namespace:
     args = parser.parse_args()
     if args.repeat < 1:
         parser.error("--repeat must be at least 1")
-    if not any(args.only in case.name for case in LINES):
-        parser.error(f"--only {args.only}: the models are {'; '.join(case.name for case in LINES)}")
+    if not any(args.only in case.name for case in BENCHMARKS):
+        parser.error(f"--only {args.only}: the models are {'; '.join(case.name for case in BENCHMARKS)}")
     return args
 
 
-def _measure(case: Line, checkers: Sequence[Checker], rounds: int) -> Results:
-    samples: dict[str, list[Measured]] = {}
+def _measure(case: Benchmark, checkers: Sequence[Checker], rounds: int) -> Results:
+    samples: dict[str, list[Measurement]] = {}
     for _ in range(rounds):
         for checker in checkers:
-            if sum(sample.seconds for sample in samples.get(checker.name, ())) < ENOUGH:
+            if sum(sample.seconds for sample in samples.get(checker.name, ())) < TIME_BUDGET_SECONDS:
                 with tempfile.TemporaryDirectory() as directory:
                     if (measured := checker.check(case, Path(directory))) is not None:
                         samples.setdefault(checker.name, []).append(measured)
     return {name: _median(values) for name, values in samples.items()}
 
 
-def _median(samples: Sequence[Measured]) -> Measured:
-    seconds, cpu_time = median(sample.seconds for sample in samples), median(sample.busy for sample in samples)
-    return Measured(samples[0].states, seconds, cpu_time, median_low(sample.memory for sample in samples))
+def _median(samples: Sequence[Measurement]) -> Measurement:
+    seconds, cpu_time = median(sample.seconds for sample in samples), median(sample.cpu_time for sample in samples)
+    return Measurement(samples[0].states, seconds, cpu_time, median_low(sample.memory for sample in samples))
 
 
-def _times(name: str, results: Results) -> str:
+def _format_times(name: str, results: Results) -> str:
     """Format wall-clock and processor time: in seconds for Conclave, and also as multiples of those for a peer."""
     if name not in results:
         return "–"
     baseline, measured = results["Conclave"], results[name]
     if measured is baseline:
-        return f"{page.seconds(baseline.seconds)} ({page.seconds(baseline.busy)})"
-    ratios = page.rounded(measured.seconds / baseline.seconds), page.rounded(measured.busy / baseline.busy)
+        return f"{page.seconds(baseline.seconds)} ({page.seconds(baseline.cpu_time)})"
+    ratios = page.rounded(measured.seconds / baseline.seconds), page.rounded(measured.cpu_time / baseline.cpu_time)
     return f"{page.seconds(measured.seconds)}, {ratios[0]}x ({ratios[1]}x)"
 
 
-def _is_slow(case: Line, results: Results) -> bool:
+def _is_slow(case: Benchmark, results: Results) -> bool:
     if "SPIN" not in results:
         return False
     if os.getloadavg()[0] > 1.5 * (os.cpu_count() or 1):
         print("the machine is too busy to tell how fast this is", file=sys.stderr)
         return False
-    ratio, recorded = results["SPIN"].busy / results["Conclave"].busy, RECORDED[case.name]
+    ratio, recorded = results["SPIN"].cpu_time / results["Conclave"].cpu_time, RECORDED_RATIOS[case.name]
     if ratio < recorded / 2:
         print(f"{case.name}: SPIN takes {ratio:.1f} times as long, not {recorded} as recorded", file=sys.stderr)
     return ratio < recorded / 2

@@ -11,7 +11,7 @@ from benchmarks import page
 from benchmarks.chang_roberts import one_order
 from benchmarks.peers import Conclave
 
-ALONE = "--engine explorer"
+EXPLORER_ONLY = "--engine explorer"
 UNIQUENESS = "--property uniqueness"
 BMC = "--engine bmc --seconds 60"
 
@@ -23,13 +23,13 @@ TABLES = {
         "raft n=5",
         "bully n=4 crashes=1 restarts=1 beginning=leader",
         "ring n=3 crashes=1 restarts=1",
-        f"ring n=3 crashes=1 restarts=1 {ALONE}",
+        f"ring n=3 crashes=1 restarts=1 {EXPLORER_ONLY}",
     ],
     "large": [
         f"bully n=4 {UNIQUENESS} --threads 1",
-        f"bully n=4 {UNIQUENESS} {ALONE}",
+        f"bully n=4 {UNIQUENESS} {EXPLORER_ONLY}",
         f"bully n=4 {UNIQUENESS} --threads 1 --memory 16M --disk DIR",
-        f"chang-roberts n=19 identities=ORDER {UNIQUENESS} {ALONE}",
+        f"chang-roberts n=19 identities=ORDER {UNIQUENESS} {EXPLORER_ONLY}",
     ],
     "bmc": [
         f"paxos-promise-not-on-disk n=5 crashes=1 restarts=1 --property one_value {BMC}",
@@ -73,14 +73,14 @@ def main() -> None:
 def _row(table: str, command: str) -> str:
     with tempfile.TemporaryDirectory() as directory:
         arguments = command.replace("ORDER", ",".join(map(str, one_order(19)[0]))).split()
-        report, process = Conclave().ask([directory if argument == "DIR" else argument for argument in arguments])
+        report, process = Conclave().invoke([directory if argument == "DIR" else argument for argument in arguments])
     if table == "bmc":
         result = [_verdict(report)]
     else:
         result = [page.count(report["states"]) + ("" if report["complete"] else ", not all")]
     if table == "large":
         result.append("on disk" if report["on_disk"] else page.rounded(report["memory"] / report["states"]))
-    costs = page.seconds(process.seconds), page.seconds(process.busy), page.megabytes(process.memory)
+    costs = page.seconds(process.seconds), page.seconds(process.cpu_time), page.megabytes(process.memory)
     return page.row(f"`{command.removesuffix(' ' + BMC)}`", *result, *costs)
 
 

@@ -49,7 +49,7 @@ def outcome(text: str) -> dict[str, Any]:
     }
 
 
-def killed(arguments: list[str], kills: int, max_delay: float, rng: random.Random) -> tuple[str, int]:
+def run_with_kills(arguments: list[str], kills: int, max_delay: float, rng: random.Random) -> tuple[str, int]:
     """Rerun a command until it finishes, killing it up to ``kills`` times. Return its output and the kill count."""
     kill_count = 0
     while True:
@@ -80,7 +80,7 @@ def main() -> int:
         with tempfile.TemporaryDirectory() as directory:
             checkpoint = str(Path(directory) / "kept")
             arguments = command(args.memory, "--checkpoint", checkpoint, "--checkpoint-every", "0.1")
-            text, times = killed(arguments, args.kills - total_kills, 2 * full_time, rng)
+            text, times = run_with_kills(arguments, args.kills - total_kills, 2 * full_time, rng)
         total_kills += times
         actual = outcome(text)
         scope = json.loads(text)["properties"][PROPERTIES[0]]["scope"]

@@ -27,17 +27,17 @@ _TIMED_OUT = 124
 
 
 @dataclass(frozen=True)
-class Line:
+class Algorithm:
     """An algorithm: its command-line arguments and Promela model for n nodes, and the values of n to try."""
 
     name: str
-    words: Callable[[int], list[str]]
+    arguments: Callable[[int], list[str]]
     sizes: Sequence[int] = range(3, 10)
     promela: Callable[[int], str] | None = None
     properties: tuple[str, ...] = PROPERTIES
 
 
-def _crashing(*arguments: str) -> Callable[[int], list[str]]:
+def _with_crash(*arguments: str) -> Callable[[int], list[str]]:
     return lambda n: [*arguments, f"n={n}", "crashes=1"]
 
 
@@ -46,35 +46,35 @@ def _in_one_order(crashes: int) -> Callable[[int], list[str]]:
 
 
 _RINGS = (13, 19, 25, 31, 40, 50)
-LINES = [
-    Line("Bully", _crashing("bully"), promela=lambda n: Bully(n, 1, 0, False, 2**n + n).promela(per_node=True)),
-    Line(
+ALGORITHMS = [
+    Algorithm("Bully", _with_crash("bully"), promela=lambda n: Bully(n, 1, 0, False, 2**n + n).promela(per_node=True)),
+    Algorithm(
         "Ring with time-outs",
-        _crashing("ring", "time_outs=true"),
+        _with_crash("ring", "time_outs=true"),
         promela=lambda n: Ring(n, 1, 0, False, n * n).promela(per_node=True),
     ),
-    Line("Lamport's", _crashing("lamport")),
-    Line("Chang and Roberts, one order", _in_one_order(1), _RINGS),
-    Line(
+    Algorithm("Lamport's", _with_crash("lamport")),
+    Algorithm("Chang and Roberts, one order", _in_one_order(1), _RINGS),
+    Algorithm(
         "the same without a crash",
         _in_one_order(0),
         _RINGS,
         lambda n: chang_roberts.promela(chang_roberts.one_order(n), per_node=True),
         PROPERTIES[:2],
     ),
-    Line("Randomized", _crashing("randomized")),
-    Line("Raft", _crashing("raft")),
-    Line("Paxos", _crashing("paxos")),
-    Line("ZooKeeper", _crashing("zookeeper")),
+    Algorithm("Randomized", _with_crash("randomized")),
+    Algorithm("Raft", _with_crash("raft")),
+    Algorithm("Paxos", _with_crash("paxos")),
+    Algorithm("ZooKeeper", _with_crash("zookeeper")),
 ]
 
 
-def decided(algorithm: Line, n: int, seconds: int) -> tuple[str, ...]:
+def table_cells(algorithm: Algorithm, n: int, seconds: int) -> tuple[str, ...]:
     """Return the cells of a table row, or none if Conclave leaves a property undecided."""
     selection = [argument for name in algorithm.properties for argument in ("--property", name)]
     limits = ["--seconds", str(seconds), "--memory", f"{GIGABYTES}G", "--json"]
     process = run(
-        [sys.executable, "-m", "conclave", "run", *algorithm.words(n), *selection, *limits], Path.cwd(), (0, 1)
+        [sys.executable, "-m", "conclave", "run", *algorithm.arguments(n), *selection, *limits], Path.cwd(), (0, 1)
     )
     properties = json.JSONDecoder().raw_decode(process.text, process.text.index("{"))[0]["properties"]
     verdicts = {name: properties[name] for name in algorithm.properties}
@@ -103,7 +103,7 @@ def spin_finishes(promela: str, seconds: int) -> bool:
     return "errors: 0" in text and "Search not completed" not in text
 
 
-def _largest_for_spin(algorithm: Line, seconds: int) -> str:
+def _largest_for_spin(algorithm: Algorithm, seconds: int) -> str:
     promela = algorithm.promela
     if promela is None or not shutil.which("spin"):
         return "–"
@@ -116,8 +116,11 @@ def main() -> None:
     parser.add_argument("--seconds", type=int, default=60, help="for one configuration (default: 60)")
     args = parser.parse_args()
     print(f"{page.machine()}\n\n{page.head('algorithm', 'nodes', 'engine', 'violated', 'time', 'SPIN: nodes')}")
-    for algorithm in (entry for entry in LINES if args.only in entry.name):
-        rows = [("none", "", "", ""), *takewhile(bool, (decided(algorithm, n, args.seconds) for n in algorithm.sizes))]
+    for algorithm in (entry for entry in ALGORITHMS if args.only in entry.name):
+        rows = [
+            ("none", "", "", ""),
+            *takewhile(bool, (table_cells(algorithm, n, args.seconds) for n in algorithm.sizes)),
+        ]
         print(page.row(algorithm.name, *rows[-1], _largest_for_spin(algorithm, args.seconds)), flush=True)
 
 

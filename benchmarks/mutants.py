@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from conclave.base.deadline import Deadline
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
@@ -26,7 +26,7 @@ MEMORY = 4 << 30
 
 
 @dataclass(frozen=True)
-class Answer:
+class TimedVerdict:
     """An engine's verdict and its processor time."""
 
     verdict: Verdict
@@ -65,11 +65,11 @@ def main() -> int:
             if args.only not in f"{family} {catch.name}":
                 continue
             total += 1
-            explored = _timed(partial(_explored, catch))
+            explored = _timed(partial(_check_explicit, catch))
             explorer_time += explored.seconds
             print(f"{family:15}{catch.name:26}{catch.violates:17}{'explorer':10}{explored}", flush=True)
             for engine in engines:
-                result = _timed(partial(_symbolic, catch, engine, args.seconds))
+                result = _timed(partial(_check_symbolic, catch, engine, args.seconds))
                 agree = _agree(explored, result)
                 print(f"{'':58}{engine:10}{result}{'' if agree else '   THEY DIFFER'}", flush=True)
                 all_agree &= agree
@@ -81,27 +81,29 @@ def main() -> int:
     return 0 if all_agree else 1
 
 
-def _timed(check: Callable[[], Verdict]) -> Answer:
+def _timed(check: Callable[[], Verdict]) -> TimedVerdict:
     started = time.process_time()
-    return Answer(check(), time.process_time() - started)
+    return TimedVerdict(check(), time.process_time() - started)
 
 
-def _explored(catch: Catch) -> Verdict:
+def _check_explicit(catch: Catch) -> Verdict:
     names = [] if catch.violates == NO_MODEL_ERROR.name else [catch.violates]
-    return ask(Request(catch.model(), catch.name, tuple(names), MEMORY)).verdict(catch.violates)
+    return run_engine(Request(catch.model(), catch.name, tuple(names), MEMORY)).verdict(catch.violates)
 
 
-def _symbolic(catch: Catch, engine: str, seconds: float) -> Verdict:
+def _check_symbolic(catch: Catch, engine: str, seconds: float) -> Verdict:
     # A model error is reported under whichever property is checked.
     names = ["uniqueness" if catch.violates == NO_MODEL_ERROR.name else catch.violates]
     options = {"depth": 100}
-    result = ask(Request(catch.model(), catch.name, tuple(names), deadline=Deadline(seconds), options=options), engine)
+    result = run_engine(
+        Request(catch.model(), catch.name, tuple(names), deadline=Deadline(seconds), options=options), engine
+    )
     if not result.verdicts:  # only bounded model checking handles temporal properties
         return Verdict(names[0], Outcome.UNKNOWN, "", engine, reason="not decided by this engine")
     return result.verdict(names[0])
 
 
-def _agree(explored: Answer, bounded: Answer) -> bool:
+def _agree(explored: TimedVerdict, bounded: TimedVerdict) -> bool:
     if not bounded.is_known or not explored.is_known:
         return True
     if explored.verdict.outcome is not bounded.verdict.outcome:

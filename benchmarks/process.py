@@ -10,11 +10,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-TOP = Path(__file__).parent.parent
+ROOT = Path(__file__).parent.parent
 
 
 @dataclass(frozen=True)
-class Run:
+class ProcessResult:
     """The output and cost of a finished program.
 
     text: standard output and standard error, merged.
@@ -24,11 +24,11 @@ class Run:
 
     text: str
     seconds: float
-    busy: float
+    cpu_time: float
     memory: int
 
 
-REST = 0.2
+PAUSE_SECONDS = 0.2
 """Pause before each program, so that the system can reclaim the memory of the previous one."""
 
 
@@ -36,13 +36,13 @@ class Failed(Exception):
     """A program failed or gave an unexpected result."""
 
 
-def run(command: Sequence[str], directory: Path, allowed: Sequence[int] = (0,)) -> Run:
+def run(command: Sequence[str], directory: Path, allowed: Sequence[int] = (0,)) -> ProcessResult:
     """Run a program in a directory. Raise ``Failed`` if its exit status is not in ``allowed``.
 
     ``PYTHONDONTWRITEBYTECODE`` is unset, so that Python caches bytecode as it does by default.
     """
     environment = {name: value for name, value in os.environ.items() if name != "PYTHONDONTWRITEBYTECODE"}
-    time.sleep(REST)
+    time.sleep(PAUSE_SECONDS)
     with tempfile.TemporaryFile() as output:
         started = time.perf_counter()
         process = subprocess.Popen(
@@ -55,4 +55,4 @@ def run(command: Sequence[str], directory: Path, allowed: Sequence[int] = (0,)) 
         text = output.read().decode(errors="replace")
     if process.returncode not in allowed:
         raise Failed(f"{' '.join(command)} ended with status {process.returncode}:\n{text[-2000:]}")
-    return Run(text, seconds, usage.ru_utime + usage.ru_stime, usage.ru_maxrss << 10)
+    return ProcessResult(text, seconds, usage.ru_utime + usage.ru_stime, usage.ru_maxrss << 10)

@@ -28,17 +28,17 @@ class Ring:
         return ["ring", *parameters, "--property", "uniqueness"]
 
     @property
-    def _names(self) -> int:
+    def _leader_unit(self) -> int:
         """The lowest bit of the leader field in a message."""
         return 1 << self.n
 
     @property
-    def _coordinator(self) -> int:
-        return self._names << (self.n - 1).bit_length()
+    def _coordinator_bit(self) -> int:
+        return self._leader_unit << (self.n - 1).bit_length()
 
     @property
-    def _most(self) -> int:
-        return 2 * self._coordinator - 1
+    def _max_message(self) -> int:
+        return 2 * self._coordinator_bit - 1
 
     def promela(self, per_node: bool = False) -> str:
         """Return the Promela model. Channels are exclusive, but no step is local: nodes read who is alive."""
@@ -46,7 +46,7 @@ class Ring:
         nodes = range(n)
         pairs = [(i, j) for i in nodes for j in nodes if i != j]
         nobody = n
-        message_type = "byte" if self._most < 256 else "short"
+        message_type = "byte" if self._max_message < 256 else "short"
         first = n - 1 if self.starts_led else nobody
         lines = [f"bool alive[{n}] = true, waiting[{n}];", f"byte leader[{n}] = {first};"]
         lines += [f"byte crashes_left = {self.crashes}, restarts_left = {self.restarts};", "hidden short c, h;"]
@@ -66,7 +66,7 @@ class Ring:
             highest = f"h = {i}; " + " ".join(
                 f"if :: ({message}) & {1 << j} -> h = {j} :: else fi;" for j in range(i + 1, n)
             )
-            announcement = f"{self._coordinator} | (h * {self._names})"
+            announcement = f"{self._coordinator_bit} | (h * {self._leader_unit})"
             return f"{highest} waiting[{i}] = false; leader[{i}] = h; {pass_on(i, announcement, 'skip')}"
 
         def join(i: int, message: str) -> str:
@@ -83,12 +83,12 @@ class Ring:
             steps[i].append(f"alive[{i}] && crashes_left > 0 -> {crash}")
             steps[i].append(f"!alive[{i}] && restarts_left > 0 -> restarts_left--; alive[{i}] = true")
         for j, i in pairs:
-            leader = f"(c / {self._names}) & {self._coordinator // self._names - 1}"
+            leader = f"(c / {self._leader_unit}) & {self._coordinator_bit // self._leader_unit - 1}"
             follow = f"waiting[{i}] = false; leader[{i}] = {leader}; {pass_on(i, 'c', 'skip')}"
             steps[i].append(f"""alive[{i}] && nempty(q{j}{i}) -> q{j}{i}?c;
        if
-       :: c & {1 << i} -> if :: !(c & {self._coordinator}) -> {conclude(i, "c")} :: else fi
-       :: else -> if :: !(c & {self._coordinator}) -> {join(i, "c")} :: else -> {follow} fi
+       :: c & {1 << i} -> if :: !(c & {self._coordinator_bit}) -> {conclude(i, "c")} :: else fi
+       :: else -> if :: !(c & {self._coordinator_bit}) -> {join(i, "c")} :: else -> {follow} fi
        fi""")
         if not per_node:
             return "\n".join([*lines, processes(steps, per_node)])

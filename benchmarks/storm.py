@@ -21,12 +21,12 @@ from typing import Any, TypeVar
 import numpy as np
 
 from benchmarks import page
-from conclave.checking.chances import chances_of
-from conclave.liveness.fairness import Fairness
+from conclave.checking.quantitative.probabilities import compute_chances
+from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.run_graph import RunGraph
 from conclave.models.randomized import Randomized
-from conclave.probability.chances import Prospect
-from conclave.probability.process import Steps
+from conclave.probability.mdp import ModelMdp
+from conclave.probability.queries import ReachabilityQuery
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
 
@@ -35,10 +35,10 @@ T = TypeVar("T")
 Table = list[list[dict[int, int]]]
 """An MDP: for each state, its choices as weights by target. State 0 is the goal, and the last state is initial."""
 
-WHOLE = 10**12
+TOTAL_WEIGHT = 10**12
 
 
-def random_process(seed: int) -> Table:
+def random_mdp(seed: int) -> Table:
     """Return an MDP whose choices rarely approach the goal and mostly lead back. For odd seeds, state 1 is a trap."""
     rng = Random(seed)
     size, table = rng.randint(3, 40), [[{0: 1}]] + [[{1: 1}]] * (seed % 2)
@@ -48,13 +48,13 @@ def random_process(seed: int) -> Table:
             odds = {rng.randrange(max(state - 3, 0), state): 10 ** rng.randint(0, 11)}
             for target in rng.sample(range(state, size), min(2, size - state)):
                 odds[target] = 10 ** rng.randint(0, 11)
-            odds[max(odds)] += WHOLE - sum(odds.values())
+            odds[max(odds)] += TOTAL_WEIGHT - sum(odds.values())
             choices.append(odds)
         table.append(choices)
     return table
 
 
-def in_a_row(length: int) -> Table:
+def consecutive_losses(length: int) -> Table:
     """Return a chain whose goal is ``length`` consecutive lost heartbeats, each with probability 1/100."""
     return [[{0: 1}], *([{state - 1: 1, length: 99}] for state in range(1, length + 1))]
 
@@ -63,21 +63,21 @@ def _has_trap(table: Table) -> bool:
     return table[1] == [{1: 1}]
 
 
-def by_conclave(table: Table) -> list[Fraction]:
+def conclave_values(table: Table) -> list[Fraction]:
     """Return the minimum and maximum probability of the goal if there is a trap, else those of the expected steps."""
     choices = [choice for state_choices in table for choice in state_choices]
     targets = np.array([target for choice in choices for target in choice], np.uint32)
     odds = np.array([weight for choice in choices for weight in choice.values()], object)
     offsets = np.cumsum([0, *map(len, table)]), np.cumsum([0, *map(len, choices)])
-    steps = Steps(*offsets, targets, np.full(len(choices), -1), np.arange(targets.size), odds=odds)
-    prospect = Prospect(steps, Fairness.none(0), np.array([len(table) - 1]), np.arange(len(table)) == 0)
+    steps = ModelMdp(*offsets, targets, np.full(len(choices), -1), np.arange(targets.size), odds=odds)
+    prospect = ReachabilityQuery(steps, FairnessGroups.none(0), np.array([len(table) - 1]), np.arange(len(table)) == 0)
     if _has_trap(table):
         return [value.low for value in prospect.probability()]
     average, _ = prospect.average("steps", np.ones(targets.size, np.uint32))
     return [value.low for value in (average.least, average.most) if value is not None]
 
 
-def in_storm(table: Table) -> Any:
+def to_storm(table: Table) -> Any:
     """Build the MDP as a Storm model with exact numbers."""
     import stormpy
 
@@ -92,7 +92,7 @@ def in_storm(table: Table) -> Any:
         return stormpy.build_model[stormpy.Rational](stormpy.parse_prism_program(str(file)))
 
 
-def by_storm(model: Any, queries: list[str]) -> list[Any]:
+def storm_values(model: Any, queries: list[str]) -> list[Any]:
     """Return Storm's values of the queries in the first initial state."""
     import stormpy
 
@@ -106,29 +106,29 @@ def _timed(work: Callable[[], T]) -> tuple[T, float]:
     return work(), time.process_time() - started
 
 
-def compared(table: Table) -> tuple[float, float]:
+def compare(table: Table) -> tuple[float, float]:
     """Return the times of Conclave and Storm. Raise ``AssertionError`` if their values differ."""
-    model, queries = in_storm(table), ["Pmin", "Pmax"] if _has_trap(table) else ["Rmin", "Rmax"]
-    values, conclave_time = _timed(lambda: by_conclave(table))
-    expected, storm_time = _timed(lambda: by_storm(model, queries))
+    model, queries = to_storm(table), ["Pmin", "Pmax"] if _has_trap(table) else ["Rmin", "Rmax"]
+    values, conclave_time = _timed(lambda: conclave_values(table))
+    expected, storm_time = _timed(lambda: storm_values(model, queries))
     assert values == [Fraction(str(value)) for value in expected], table
     return conclave_time, storm_time
 
 
-def _of_a_large_graph() -> tuple[float, float]:
+def _time_large_graph() -> tuple[float, float]:
     import stormpy
 
     runs = RunGraph(explore(Request(Randomized(n=4))))
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder) / "randomized.umb"
-        chances_of(runs, umb=file)
+        compute_chances(runs, umb=file)
         model = stormpy.build_model_from_umb(str(file))
     queries = [
         "Pmin",
         "Pmax",
         *(f'R{{"{reward}"}}{extremum}' for reward in ("rounds", "messages") for extremum in ("min", "max")),
     ]
-    return _timed(lambda: chances_of(runs))[1], _timed(lambda: by_storm(model, queries))[1]
+    return _timed(lambda: compute_chances(runs))[1], _timed(lambda: storm_values(model, queries))[1]
 
 
 def main() -> None:
@@ -139,11 +139,11 @@ def main() -> None:
         print("skipped: pip install stormpy")
         return
     sys.set_int_max_str_digits(0)
-    compared(in_a_row(2))  # loads both
-    rows = {f"{length} losses in a row, exact": compared(in_a_row(length)) for length in (4, 10, 100)}
-    conclave_times, storm_times = zip(*(compared(random_process(seed)) for seed in range(count)), strict=True)
+    compare(consecutive_losses(2))  # loads both
+    rows = {f"{length} losses in a row, exact": compare(consecutive_losses(length)) for length in (4, 10, 100)}
+    conclave_times, storm_times = zip(*(compare(random_mdp(seed)) for seed in range(count)), strict=True)
     rows[f"{count} seeded processes, exact"] = sum(conclave_times), sum(storm_times)
-    rows["`randomized n=4`, six values; Storm in floating point"] = _of_a_large_graph()
+    rows["`randomized n=4`, six values; Storm in floating point"] = _time_large_graph()
     print(page.head("process", "Conclave", f"stormpy {version('stormpy')}"))
     for name, (conclave_time, storm_time) in rows.items():
         print(f"| {name} | {conclave_time:.3f} s | {storm_time:.3f} s |")

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from conclave.base.errors import ModelFault
 from conclave.language.model import State
-from conclave.language.properties import Property, Scope, is_asked_beside
+from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.runs.interpreter import Interpreter
 from tests.horizon import rules_of
 
@@ -65,7 +65,8 @@ def search(interpreter: Interpreter, properties: Sequence[Property], most: int) 
             for name in set(rules):
                 found.enabled[name] += 1
             is_quiet, is_stuck = (
-                all(is_asked_beside(known[name], scope) for name in rules) for scope in (Scope.QUIESCENT, Scope.STUCK)
+                all(is_checked_if_enabled(known[name], scope) for name in rules)
+                for scope in (Scope.QUIESCENT, Scope.STUCK)
             )
             found.terminal += is_stuck
             found.quiescent += is_quiet

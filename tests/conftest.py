@@ -5,7 +5,7 @@ import signal
 import pytest
 from hypothesis import settings
 
-from conclave.checking import dependencies
+from conclave.checking.loading import dependencies
 from tests import random_cases
 
 # Shells start what runs in the background with Ctrl-C ignored, for its child processes, too.
@@ -14,7 +14,9 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 settings.register_profile("conclave", deadline=None)  # how long an example takes depends on what else the machine does
 settings.load_profile("conclave")
 
-dependencies._STARTED = 0  # as if every file had changed since: no test is answered by what an earlier check has found
+dependencies._STARTED_NS = (
+    0  # as if every file had changed since: no test is answered by what an earlier check has found
+)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

@@ -58,11 +58,11 @@ def _z3(system: TransitionSystem, states: Sequence[CellState]) -> Iterator[Steps
     for cells in states:
         put, steps = Substitution(*zip(*assignment(encoding.now, cells), strict=True)), Steps()
         for one in encoding.instances:
-            if z3.is_true(z3.simplify(put(one.fault))):
+            if z3.is_true(z3.simplify(put(one.error))):
                 steps[_name(system, one.instance, cells)] = None
             elif z3.is_true(z3.simplify(put(one.enabled))):
                 numbers = encoding.now.numbers(cells)
-                for index, term in one.after.items():
+                for index, term in one.updates.items():
                     value = z3.simplify(put(term))
                     numbers[index] = int(z3.is_true(value)) if z3.is_bool(value) else value.as_long()
                 steps[_name(system, one.instance, cells)] = system.decode(encoding.now.cells(numbers))
@@ -70,11 +70,11 @@ def _z3(system: TransitionSystem, states: Sequence[CellState]) -> Iterator[Steps
 
 
 def _javascript(system: TransitionSystem, states: Sequence[CellState]) -> Iterator[Steps]:
-    printer, places = javascript.Printer(system), system.variable_cells
-    functions = [printer.steps(one) for one in system.instances]
+    printer, places = javascript.JavaScriptPrinter(system), system.variable_cells
+    functions = [printer.step_function(one) for one in system.instances]
     script = [
         (Path(javascript.__file__).parent / "machine.js").read_text(),
-        f"const about = {{cells: {json.dumps(javascript.cells_of(system))}}};",
+        f"const about = {{cells: {json.dumps(javascript.cell_encodings(system))}}};",
         *(f"const {name} = {text};" for text, name in printer.tables.items()),
         f"const functions = [{','.join(functions)}];",
         f"const given = {json.dumps([[cells[number] for number in places] for cells in states])};",

@@ -86,7 +86,7 @@ def test_no_modules_import_each_other_in_a_cycle_at_run_time() -> None:
         for module, path in paths.items()
         if (text := path.read_text())
     }
-    assert "conclave.checking.sizing" in imported["conclave.checking.ask"]  # an import inside a function
+    assert "conclave.checking.sizes.sizing" in imported["conclave.checking.run_engine"]  # an import inside a function
     TopologicalSorter(imported).prepare()
 
 

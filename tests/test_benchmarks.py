@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from benchmarks import cases, process
 from benchmarks import chang_roberts as cr
-from benchmarks import lines, process
 from benchmarks.bully import Bully
 from benchmarks.paxos import Paxos
 from benchmarks.peers import Conclave, Spin, counts_of_pan, pan
@@ -21,16 +21,16 @@ pytestmark = pytest.mark.skipif(not (shutil.which("spin") and shutil.which("gcc"
 
 @pytest.fixture(autouse=True)
 def without_rest(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(process, "REST", 0)
+    monkeypatch.setattr(process, "PAUSE_SECONDS", 0)
 
 
-def counted(line: lines.Line) -> lines.Line:
+def counted(line: cases.Benchmark) -> cases.Benchmark:
     """With the counts that Conclave finds."""
-    found, _ = Conclave(threads=1).ask([*line.conclave, "--exhaustive"])
+    found, _ = Conclave(threads=1).invoke([*line.conclave, "--exhaustive"])
     return replace(line, states=found["states"], transitions=found["transitions"])
 
 
-def with_mistake(line: lines.Line, right: str, wrong: str) -> lines.Line:
+def with_mistake(line: cases.Benchmark, right: str, wrong: str) -> cases.Benchmark:
     return replace(line, promela=lambda per_node: line.promela(per_node).replace(right, wrong))
 
 
@@ -46,14 +46,14 @@ def with_mistake(line: lines.Line, right: str, wrong: str) -> lines.Line:
     ids=str,
 )
 def test_both_forms_have_the_counts_of_conclave(model: Bully | Ring | Paxos, tmp_path: Path) -> None:
-    line = counted(lines.line_of("", model, 0, 0))
+    line = counted(cases.benchmark_of("", model, 0, 0))
     for reduces in (False, True):
         assert Spin(reduces).check(line, tmp_path).states == line.states
 
 
 @pytest.mark.parametrize("orders", [pytest.param(cr.one_order(5), marks=pytest.mark.full), cr.all_orders(3)], ids=len)
 def test_a_process_for_each_node_adds_only_known_states(orders: cr.Orders, tmp_path: Path) -> None:
-    line = counted(lines.chang_roberts("", orders, 0, 0, reduced=1))
+    line = counted(cases.chang_roberts("", orders, 0, 0, reduced=1))
     states, transitions = cr.promela_extra(orders, per_node=True)
     unreduced = pan(line.promela(True), tmp_path, ["-DNOREDUCE"], line.states)
     assert counts_of_pan(unreduced[-1]) == (line.states + states, line.transitions + transitions)
@@ -62,7 +62,7 @@ def test_a_process_for_each_node_adds_only_known_states(orders: cr.Orders, tmp_p
 
 @pytest.mark.parametrize("reduces", [False, True])
 def test_termination_fails_if_larger_identities_are_discarded(reduces: bool, tmp_path: Path) -> None:
-    line = lines.termination("", cr.one_order(4), 0, 0)
+    line = cases.termination("", cr.one_order(4), 0, 0)
     with pytest.raises(Failed, match="acceptance cycle"):
         Spin(reduces).check(with_mistake(line, ":: c > ", ":: false && c > "), tmp_path)
 
@@ -71,16 +71,18 @@ def test_termination_fails_if_larger_identities_are_discarded(reduces: bool, tmp
 @pytest.mark.parametrize(
     ("line", "right", "wrong"),
     [
-        (lines.chang_roberts("", cr.one_order(4), 0, 0), ":: c > ", ":: c != "),
-        (lines.line_of("", Paxos(3, 2), 0, 0), "latest[i] % P : i", "i : i"),
+        (cases.chang_roberts("", cr.one_order(4), 0, 0), ":: c > ", ":: c != "),
+        (cases.benchmark_of("", Paxos(3, 2), 0, 0), "latest[i] % P : i", "i : i"),
     ],
     ids=["all identities are forwarded", "votes are ignored"],
 )
-def test_the_reduction_keeps_a_violated_invariant(line: lines.Line, right: str, wrong: str, tmp_path: Path) -> None:
+def test_the_reduction_keeps_a_violated_invariant(
+    line: cases.Benchmark, right: str, wrong: str, tmp_path: Path
+) -> None:
     with pytest.raises(Failed, match="assertion violated"):
         Spin(reduces=True).check(with_mistake(line, right, wrong), tmp_path)
 
 
 def test_other_counts_are_refused(tmp_path: Path) -> None:
     with pytest.raises(Failed, match="counts 118 states and 162 transitions, not 118 and 161"):
-        Spin(reduces=False).check(lines.line_of("", Paxos(2, 2), 118, 161), tmp_path)
+        Spin(reduces=False).check(cases.benchmark_of("", Paxos(2, 2), 118, 161), tmp_path)

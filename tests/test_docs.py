@@ -27,11 +27,11 @@ import pytest
 
 from conclave import assert_holds, check
 from conclave.checking.engine import engines
-from conclave.checking.find_model import shipped
-from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
+from conclave.checking.loading.find_model import shipped_models
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.language.model import Model
-from conclave.reports.evidence import ending
+from conclave.reports.evidence import trace_caption
 from conclave.reports.sequence.svg import sequence_svg
 from tests import random_cases
 from tests.published.test_counts import FILES as PUBLISHED
@@ -68,7 +68,7 @@ def picture() -> str:
     run = check("bully", n=3, crashes=1, restarts=1, properties="uniqueness")
     verdict = run.violated["uniqueness"]
     assert verdict.trace is not None
-    return sequence_svg(verdict.trace, ending(verdict)) + "\n"
+    return sequence_svg(verdict.trace, trace_caption(verdict)) + "\n"
 
 
 class Reader:
@@ -109,11 +109,11 @@ class Reader:
     def _type(self, block: Block) -> None:
         if block.language == "bash":
             for line in block.text.splitlines():
-                self._command(line, EXPECTED)
+                self._command(line, EXIT_OK)
             return
         for part in re.split(r"^\$ ", block.text, flags=re.M)[1:]:
             command, _, shown = part.partition("\n")
-            printed, end = "\n" + _compact(self._command(command, EXPECTED, DIFFERENT, MISTAKE)), 1
+            printed, end = "\n" + _compact(self._command(command, EXIT_OK, EXIT_FAILED, EXIT_USAGE)), 1
             for piece in re.split(r"^\.\.\.\n", shown, flags=re.M):
                 found = printed.find("\n" + _compact(piece), end - 1)
                 assert found >= 0, f"$ {command}\nprints no\n{piece}\nbut\n{printed}"
@@ -182,7 +182,7 @@ def test_as_many_published_models_as_the_readme_says() -> None:
 
 
 def test_as_many_shipped_models_as_the_readme_says() -> None:
-    assert f"{len(shipped())} models, from Bully" in PAGES[0].read_text()
+    assert f"{len(shipped_models())} models, from Bully" in PAGES[0].read_text()
 
 
 def test_every_engine_is_in_the_table() -> None:

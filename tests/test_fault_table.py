@@ -13,11 +13,11 @@ from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.checking.find_model import find_model, name_of, shipped
+from conclave.checking.loading.find_model import find_model, name_of, shipped_models
 from conclave.checking.suites.suite import Configuration, read_suite, suite_files
-from conclave.language.parameter_words import bind, parameters_of_call
-from conclave.runs.choose import choose
-from conclave.runs.claims import names_of_claims
+from conclave.language.parameter_text import instantiate, parameters_from_keywords
+from conclave.runs.election_properties import election_property_names
+from conclave.runs.property_selection import select_properties
 from conclave.runs.verdict import Outcome
 
 PAGE = Path(__file__).parent.parent / "docs" / "README.md"
@@ -94,7 +94,7 @@ class Row:
 @cache
 def rows() -> list[Row]:
     found: dict[tuple[str, str], dict[str, Configuration]] = {
-        (name, variant): {} for name in shipped() for variant in VARIANTS.get(name, ["n=3"])
+        (name, variant): {} for name in shipped_models() for variant in VARIANTS.get(name, ["n=3"])
     }
     for suite in map(read_suite, suite_files()):
         for one in suite.configurations:
@@ -106,7 +106,7 @@ def rows() -> list[Row]:
 def answers(one: Configuration) -> dict[str, str]:
     """By property that is checked and not vacuous: ``✓``, ``?``, or ``✗`` with the length of a counterexample."""
     kind = find_model(one.model)
-    chosen = choose(bind(kind, parameters_of_call(kind, one.parameters)))
+    chosen = select_properties(instantiate(kind, parameters_from_keywords(kind, one.parameters)))
     vacuous = {*one.vacuous, *(() if "crashes" in one.parameters else ["no dead leader"])}
     signs = {Outcome.HOLDS: "✓", Outcome.UNKNOWN: "?"}
     return {
@@ -118,7 +118,7 @@ def answers(one: Configuration) -> dict[str, str]:
 
 def summary(one: Configuration) -> str:
     """``✓``, or what is violated, or else what is unknown."""
-    common = names_of_claims(find_model(one.model))
+    common = election_property_names(find_model(one.model))
     for sign, is_unknown in (("✗", False), ("?", True)):
         names = [name for name in one.expect if (one.expected(name) is Outcome.UNKNOWN) is is_unknown]
         if names:
@@ -141,7 +141,7 @@ def cell(row: Row, column: tuple[str, ...]) -> str:
 def has(row: Row, column: tuple[str, ...]) -> bool:
     """Whether a fault can make a difference to a model: losses need a network, and pauses timers."""
     try:
-        bind(find_model(row.model), dict.fromkeys(column, 1))
+        instantiate(find_model(row.model), dict.fromkeys(column, 1))
     except UsageError:
         return False
     return True
@@ -170,7 +170,9 @@ def table_of(model: str) -> Iterator[str]:
         for one in row.configurations
     }
     checked = dict.fromkeys(name for some in found.values() for name in some)
-    columns = [*dict.fromkeys([*(name for name in names_of_claims(find_model(model)) if name in checked), *checked])]
+    columns = [
+        *dict.fromkeys([*(name for name in election_property_names(find_model(model)) if name in checked), *checked])
+    ]
     yield f"### {model}\n"
     yield line([f"`conclave run {model}`", *columns])
     yield line(["---"] * (len(columns) + 1))
@@ -194,7 +196,7 @@ def test_no_row_is_empty() -> None:
 
 
 def test_names_are_those_of_classes() -> None:
-    assert all(name_of(find_model(name)) == name for name in shipped())
+    assert all(name_of(find_model(name)) == name for name in shipped_models())
 
 
 if __name__ == "__main__":

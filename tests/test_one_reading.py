@@ -15,12 +15,12 @@ import pytest
 
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
-from conclave.every_n.invariants.goals import claim_of
-from conclave.every_n.translation.steps import rules_of
-from conclave.every_n.validation.compiled_instance import CompiledInstance, Size
-from conclave.every_n.validation.findings import NoAnswer, Wrong
+from conclave.every_n.invariants.goals import translate_predicate
+from conclave.every_n.translation.transitions import translate_rules
+from conclave.every_n.validation.compiled_instance import CompiledInstance, InstanceSize
+from conclave.every_n.validation.errors import Inconclusive, TranslationMismatch
 from conclave.every_n.validation.formula_graph import FormulaGraph
-from conclave.every_n.validation.refinement import Refinement
+from conclave.every_n.validation.refinement import RefinementChecker
 from conclave.language.model import InitialKind, InitialValues
 from conclave.language.warnings import warnings_of
 from conclave.runs.interpreter import Interpreter
@@ -57,18 +57,18 @@ def compare_formulas(program: NodeProgram, n: int) -> str:
     """Assert that the formulas have all steps of the compiled rule, in all states; or say why that is not known."""
     rules = None
     try:
-        rules = rules_of(program.model_class(), counts_messages=len(program.source) % 2 == 0)
-        instance = CompiledInstance(program.model_class(n=n), rules, Size(n))
-        refinement = Refinement(instance, FormulaGraph(rules.vocabulary))
+        rules = translate_rules(program.model_class(), counts_messages=len(program.source) % 2 == 0)
+        instance = CompiledInstance(program.model_class(n=n), rules, InstanceSize(n))
+        refinement = RefinementChecker(instance, FormulaGraph(rules.vocabulary))
         with suppress(ModelMistake):
-            refinement.check_claim(claim_of(rules.vocabulary, program.model_class.claim))
+            refinement.check_predicate(translate_predicate(rules.vocabulary, program.model_class.claim))
         refinement.check_rule(instance.model.rules[0])
     except ModelMistake as mistake:
         assert rules is None and "cannot be translated" in mistake.problem and mistake.position, program.source
         return "refused"
-    except NoAnswer:
+    except Inconclusive:
         return "no answer"
-    except Wrong as problem:
+    except TranslationMismatch as problem:
         pytest.fail(f"{problem}\n{program.source}")
     return "validated"
 
@@ -99,4 +99,4 @@ def test_back_ends_agree_on_the_python_that_formulas_lack(seed: int) -> None:
     with suppress(ModelMistake):  # a few depend on the order of a set
         assert not list(differences(compile_model(scope["M"](), []), states)), source
     with pytest.raises(ModelMistake, match="cannot be translated for every n"):
-        rules_of(scope["M"]())
+        translate_rules(scope["M"]())

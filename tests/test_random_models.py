@@ -28,7 +28,7 @@ from conclave.search import exploration as module
 from conclave.search.exploration import Exploration, explore
 from conclave.search.memory import memory_search as module_of_searches
 from conclave.search.persistence import Persistence
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 from tests.breadth_first import Found, TooMany, search
 from tests.compiler.comparing import system_differs
 from tests.horizon import UpToHorizon
@@ -70,9 +70,9 @@ def explored(system: TransitionSystem, properties: Sequence[Property], way: str,
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(module, "compile_model", lambda *_: system)
         if way == "skipping":
-            patch.setattr(module_of_searches, "COMMUTING_AFTER", 0)
-            patch.setattr(module_of_searches, "FOR_ALL_THREADS", 0)
-            patch.setattr(module_of_searches, "QUEUE", 16)
+            patch.setattr(module_of_searches, "SLEEP_SETS_AFTER", 0)
+            patch.setattr(module_of_searches, "PARALLEL_FROM", 0)
+            patch.setattr(module_of_searches, "MIN_QUEUE", 16)
         request = Request(system.model, memory=memory, threads=2 if way == "skipping" else 1)
         return explore(request, properties, persistence=persistence.get(way))
 
@@ -81,11 +81,11 @@ def search_differs(exploration: Exploration, expected: Found) -> str:
     """What a whole search differs in from a plain one; empty for nothing."""
     found = exploration.search
     if expected.error_depth is not None:
-        if found.status is not Status.MODEL_ERROR:
+        if found.status is not SearchStatus.MODEL_ERROR:
             return f"{found.status} where there is a model error"
         depth = len(exploration.path(found.error_state)[1])
         return "" if depth == expected.error_depth else f"a model error at {depth}, not at {expected.error_depth}"
-    if found.status is not Status.DONE:
+    if found.status is not SearchStatus.DONE:
         return f"{found.status} where there is no model error"
     rules = [rule.name for rule in exploration.system.rules]
     pairs = {
@@ -100,7 +100,7 @@ def search_differs(exploration: Exploration, expected: Found) -> str:
         ),
         "taken": (dict(zip(rules, found.taken.tolist(), strict=True)), {name: expected.taken[name] for name in rules}),
     }
-    if exploration.long is None:  # of files, only some states are known by number
+    if exploration.persistent is None:  # of files, only some states are known by number
         levels = Counter(found.level(number) for number in range(found.states))
         pairs["levels"] = ([levels[level] for level in range(len(levels))], expected.levels)
     for number, prop in zip(found.first_violation, exploration.properties, strict=False):
@@ -129,8 +129,8 @@ def compare(random: RandomModel, seed: int) -> Counter[str]:
             with TemporaryDirectory() as directory:
                 exploration = explored(system, properties, way, directory)
                 problem = search_differs(exploration, expected)
-                if exploration.long is not None:
-                    exploration.long.close(is_done=True)
+                if exploration.persistent is not None:
+                    exploration.persistent.close(is_done=True)
             assert not problem, f"model {seed}, {way}: {problem}\n{random.source}"
     except (TooMany, UsageError):  # too many states, or initial states
         return Counter(figures)

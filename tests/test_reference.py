@@ -13,7 +13,7 @@ from typing import Any
 
 import conclave
 from conclave.command import public_names
-from conclave.command.main import parser
+from conclave.command.main import build_parser
 
 PAGE = Path(__file__).parent.parent / "docs" / "reference.md"
 
@@ -34,7 +34,7 @@ def summary(name: str, value: Any) -> str:
 
 def page() -> str:
     """The whole page."""
-    top, _ = parser()
+    top, _ = build_parser()
     (commands,) = (one for one in top._actions if isinstance(one, argparse._SubParsersAction))
     rows = [f"| `conclave {one.dest}` | {one.help} |" for one in commands._choices_actions]
     names = [f"| `{name}` | {summary(name, getattr(conclave, name))} |" for name in sorted(public_names.__all__)]

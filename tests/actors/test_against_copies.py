@@ -44,7 +44,7 @@ def case(seed):
 def test_same_as_a_search_that_copies(seed, monkeypatch):
     text, n, faults, expected = case(seed)
     if seed % 2:  # then every size has to be found by searching again
-        monkeypatch.setattr(numbering, "_RUNS", 0)
+        monkeypatch.setattr(numbering, "_WARM_UP_RUNS", 0)
     asked = ("no model error", "uniqueness", "small")
     run = check(class_of(text, Actor, invariant), properties=asked, n=n, **faults)
     shortest = {name: len(one.trace) for name, one in run.violated.items()}

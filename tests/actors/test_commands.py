@@ -194,7 +194,7 @@ class Late(Actor):
 
 @pytest.mark.full
 def test_the_counterexample_does_not_depend_on_threads(monkeypatch):
-    monkeypatch.setattr(numbering, "_RUNS", 0)
+    monkeypatch.setattr(numbering, "_WARM_UP_RUNS", 0)
     one, two = (check(Late, properties="far", threads=threads) for threads in (1, 2))
     assert one.figures.states == two.figures.states == 28**3
     assert str(one.violated["far"].trace) == str(two.violated["far"].trace)

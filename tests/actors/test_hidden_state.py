@@ -99,7 +99,7 @@ def test_shared_data_is_refused_each_time(tmp_path, step, more, line):
 
 
 def test_a_refusal_passes_through_machine_code(tmp_path, monkeypatch):
-    monkeypatch.setattr(numbering, "_RUNS", 0)
+    monkeypatch.setattr(numbering, "_WARM_UP_RUNS", 0)
     assert line_of(refusal(written(tmp_path, "self.x += 1\nif self.x == 3:\n    now()"))) == "now()"
 
 

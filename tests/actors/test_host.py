@@ -18,7 +18,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import Actor, Party
-from conclave.actors.host import MOST_BYTES
+from conclave.actors.host import MAX_MESSAGE_BYTES
 from conclave.actors.serve import serve
 from conclave.actors.wire import Codec, Malformed
 from conclave.errors import UsageError
@@ -99,7 +99,14 @@ class Client(Actor):
 
 def test_requests_bad_lines_and_a_restart(tmp_path, caplog):
     addresses = free_addresses(2)
-    bad = [b"\xff\n", b"{}\n", b'[9,"x"]\n', b'[0,{"$Popen":{}}]\n', b"[" * 9999 + b"\n", b"x" * 3 * MOST_BYTES + b"\n"]
+    bad = [
+        b"\xff\n",
+        b"{}\n",
+        b'[9,"x"]\n',
+        b'[0,{"$Popen":{}}]\n',
+        b"[" * 9999 + b"\n",
+        b"x" * 3 * MAX_MESSAGE_BYTES + b"\n",
+    ]
 
     async def main():
         options = {"addresses": addresses, "n": 1, "tick": 0.01}

@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.actors.process import Event, Kind, Message
+from conclave.actors.process import ActorEvent, EventKind, InternedMessage
 from conclave.actors.unreached import unreached_lines
 
 
@@ -155,7 +155,9 @@ def test_a_step_that_no_run_takes_does_not_count(tmp_path):
     source = SWITCHES.replace('message == "probe":', 'message == "forged":').replace("votes = 2", "votes = 2  # !")
     run = checked(tmp_path, source, ":Node")
     behavior = run.model._tables.behavior
-    [outcome] = behavior.step(run.model._tables.numbering.states[-1], Event(Kind.MESSAGE, Message("forged"))).outcomes
+    [outcome] = behavior.step(
+        run.model._tables.numbering.states[-1], ActorEvent(EventKind.MESSAGE, InternedMessage("forged"))
+    ).outcomes
     assert outcome.lines
     assert lines_in(unreached_lines(behavior, has_faults=False)) == marked(source)
 

@@ -91,7 +91,7 @@ class Sabotage:
         def sabotaged(executor, node, *frame):
             if node.text != self.text:
                 return right(executor, node, *frame)
-            evaluator = executor.run if is_statement else executor
+            evaluator = executor.evaluator if is_statement else executor
             return self.wrong(lambda changed: right(executor, changed, *frame), node, evaluator)
 
         monkeypatch.setitem(table, self.kind, sabotaged)

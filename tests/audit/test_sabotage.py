@@ -4,7 +4,7 @@ import pytest
 
 from conclave.audit import by_coverage, random_runs
 from conclave.audit.discrepancy import AuditError
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.compiler.expr import Op
 from conclave.native import expressions
 from conclave.runs.request import Request
@@ -22,12 +22,12 @@ def coverage_alone(monkeypatch):
 @pytest.fixture
 def long_runs(monkeypatch):
     """A budget in steps, so that a test does not depend on the speed of the machine."""
-    monkeypatch.setattr(random_runs, "budget", lambda *_: iter([*[True] * 150, *[False] * 9]).__next__)
+    monkeypatch.setattr(random_runs, "time_budget", lambda *_: iter([*[True] * 150, *[False] * 9]).__next__)
 
 
 def error_of(model, properties, engine="explorer", **options):
     with pytest.raises(AuditError) as caught:
-        ask(Request(model, properties=properties, options=options, threads=1), engine)
+        run_engine(Request(model, properties=properties, options=options, threads=1), engine)
     return str(caught.value)
 
 
@@ -52,7 +52,7 @@ def test_a_wrong_predicate_is_caught_in_such_a_branch(sabotage, name, monkeypatc
 
 @pytest.mark.parametrize("sabotage", OF_STEPS, ids=str)
 def test_the_same_models_pass_without_sabotage(sabotage):
-    outcome = ask(Request(model_with(3, sabotage.line), properties=["no model error"])).verdicts[0].outcome
+    outcome = run_engine(Request(model_with(3, sabotage.line), properties=["no model error"])).verdicts[0].outcome
     assert outcome is (Outcome.MODEL_ERROR if sabotage.line.startswith("assert") else Outcome.HOLDS)
 
 

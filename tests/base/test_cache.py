@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave.base.cache import cache_directory, keep, read_kept
+from conclave.base.cache import cache_directory, read_cached, write_cached
 
 
 @pytest.fixture
@@ -23,17 +23,17 @@ def folders(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> tuple[Path, Path
 
 def test_cached_content_is_read_back(folders: tuple[Path, Path]) -> None:
     path = cache_directory() / "found" / "one"
-    assert read_kept(path) is None
-    assert keep(path, b"something")
-    assert read_kept(path) == b"something"
+    assert read_cached(path) is None
+    assert write_cached(path, b"something")
+    assert read_cached(path) == b"something"
     assert path.exists() and not [*folders[1].iterdir()]
 
 
 def test_an_unwritable_cache_has_a_fallback(folders: tuple[Path, Path]) -> None:
     folders[0].write_text("not a folder")
     path = cache_directory() / "found" / "one"
-    assert keep(path, b"something")
-    assert read_kept(path) == b"something"
+    assert write_cached(path, b"something")
+    assert read_cached(path) == b"something"
 
 
 def test_a_full_disk_leaves_nothing_behind(folders: tuple[Path, Path], monkeypatch: pytest.MonkeyPatch) -> None:
@@ -42,6 +42,6 @@ def test_a_full_disk_leaves_nothing_behind(folders: tuple[Path, Path], monkeypat
 
     monkeypatch.setattr(os, "replace", full)
     path = cache_directory() / "one"
-    assert not keep(path, b"something")
-    assert read_kept(path) is None
+    assert not write_cached(path, b"something")
+    assert read_cached(path) is None
     assert not [path for folder in folders for path in folder.rglob("*") if path.is_file()]

@@ -9,8 +9,8 @@ import time
 
 import pytest
 
-from conclave.base.deadline import Deadline, GaveUp, Interrupted, keep_going, time_limit, until
-from conclave.checking.ask import ask
+from conclave.base.deadline import Deadline, GaveUp, Interrupted, check_deadlines, interruptible, time_limit
+from conclave.checking.run_engine import run_engine
 from conclave.models.bully import Bully
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
@@ -18,59 +18,63 @@ from conclave.smt.effort import METHODS
 
 
 def test_without_a_deadline_work_continues() -> None:
-    keep_going()
-    with until(Deadline()):
-        keep_going()
+    check_deadlines()
+    with interruptible(Deadline()):
+        check_deadlines()
 
 
 @pytest.mark.parametrize(("outer", "inner"), [(0.0, None), (None, 0.0), (0.0, 100.0)])
 def test_nested_work_has_both_deadlines(outer: float | None, inner: float | None) -> None:
-    with until(Deadline(outer)), until(Deadline(inner)), pytest.raises(GaveUp, match="out of time after 0 s"):
-        keep_going()
-    keep_going()
+    with (
+        interruptible(Deadline(outer)),
+        interruptible(Deadline(inner)),
+        pytest.raises(GaveUp, match="out of time after 0 s"),
+    ):
+        check_deadlines()
+    check_deadlines()
 
 
 def test_an_inner_deadline_ends_with_its_block() -> None:
-    with until(Deadline()):
-        with until(Deadline(0.0)):
+    with interruptible(Deadline()):
+        with interruptible(Deadline(0.0)):
             pass
-        keep_going()
+        check_deadlines()
 
 
 def test_an_interrupt_is_raised_at_the_next_poll() -> None:
     before = signal.getsignal(signal.SIGINT)
-    with until(Deadline()):
+    with interruptible(Deadline()):
         os.kill(os.getpid(), signal.SIGINT)
         with pytest.raises(Interrupted, match="interrupted after 0 s"):
-            keep_going()
+            check_deadlines()
         with pytest.raises(KeyboardInterrupt):
             os.kill(os.getpid(), signal.SIGINT)
-            keep_going()
+            check_deadlines()
     assert signal.getsignal(signal.SIGINT) is before
 
 
 def test_an_inner_interrupt_interrupts_outer_work() -> None:
     before = signal.getsignal(signal.SIGINT)
     whole, part, later = Deadline(), Deadline(), Deadline()
-    with until(whole):
-        with until(part):
+    with interruptible(whole):
+        with interruptible(part):
             os.kill(os.getpid(), signal.SIGINT)
             for deadline in (whole, part):
                 with pytest.raises(Interrupted):
                     deadline.check_time()
             with pytest.raises(KeyboardInterrupt):
                 os.kill(os.getpid(), signal.SIGINT)
-                keep_going()
+                check_deadlines()
         with pytest.raises(Interrupted):
-            keep_going()
-        with until(later), pytest.raises(Interrupted):
+            check_deadlines()
+        with interruptible(later), pytest.raises(Interrupted):
             later.check_time()
     assert signal.getsignal(signal.SIGINT) is before
 
 
 def test_an_interrupt_that_is_never_polled_is_not_lost() -> None:
     is_over = False
-    with pytest.raises(Interrupted), until(Deadline()):
+    with pytest.raises(Interrupted), interruptible(Deadline()):
         os.kill(os.getpid(), signal.SIGINT)
         is_over = True
     assert is_over
@@ -79,7 +83,7 @@ def test_an_interrupt_that_is_never_polled_is_not_lost() -> None:
 @pytest.fixture
 def patience(monkeypatch: pytest.MonkeyPatch) -> None:
     """Loading modules may take longer on a busy machine than is allowed after a deadline."""
-    monkeypatch.setattr("conclave.base.deadline.GRACE", 60.0)
+    monkeypatch.setattr("conclave.base.deadline.GRACE_SECONDS", 60.0)
 
 
 def everything_is_unknown(run: Run) -> None:
@@ -91,12 +95,12 @@ def everything_is_unknown(run: Run) -> None:
 @pytest.mark.usefixtures("patience")
 @pytest.mark.parametrize("engine", METHODS)
 def test_compiling_a_model_for_z3_takes_no_longer_than_allowed(engine: str) -> None:
-    everything_is_unknown(ask(Request(Bully(n=3), "bully", [], deadline=Deadline(0.0)), engine))
+    everything_is_unknown(run_engine(Request(Bully(n=3), "bully", [], deadline=Deadline(0.0)), engine))
 
 
 @pytest.mark.usefixtures("patience")
 def test_compiling_a_model_for_the_explorer_takes_no_longer_than_allowed() -> None:
-    everything_is_unknown(ask(Request(Bully(n=3), "bully", [], 1 << 30, deadline=Deadline(0.0))))
+    everything_is_unknown(run_engine(Request(Bully(n=3), "bully", [], 1 << 30, deadline=Deadline(0.0))))
 
 
 class Slow:
@@ -122,15 +126,15 @@ def test_a_deadline_does_not_fire_in_a_finalizer(monkeypatch: pytest.MonkeyPatch
 
 
 def test_no_deadline_leaks_after_an_interrupt_at_a_block_boundary() -> None:
-    from conclave.base.deadline import within
+    from conclave.base.deadline import deadline_scope
 
-    with time_limit(Deadline()), within(Deadline(0.0)):
-        never_left = within(Deadline(0.0))
+    with time_limit(Deadline()), deadline_scope(Deadline(0.0)):
+        never_left = deadline_scope(Deadline(0.0))
         never_left.__enter__()
-    keep_going()
+    check_deadlines()
     never_left.gen.close()  # as the garbage collector does, at any later time
-    keep_going()
+    check_deadlines()
     with time_limit(Deadline()):
-        never_left = within(Deadline(0.0))
+        never_left = deadline_scope(Deadline(0.0))
         never_left.__enter__()
-    keep_going()
+    check_deadlines()

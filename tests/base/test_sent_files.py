@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from conclave.base.sent_files import PACKAGE, SentFiles, here
-from conclave.checking.find_model import files_read, find_model, forget_edited
+from conclave.base.sent_files import PACKAGE, SentFiles, local_path
+from conclave.checking.loading.find_model import files_read, find_model, unload_edited
 
 MODEL = """
 from conclave import Model, Range, Var, rule
@@ -34,11 +34,11 @@ def test_a_sent_model_is_found_at_its_original_path(tmp_path: Path, monkeypatch:
     assert {path.name for path in read} == {"counter.py", "limits.py"}
     for path in read:
         path.unlink()
-    forget_edited()
-    with SentFiles(read, folder).at_hand():
+    unload_edited()
+    with SentFiles(read, folder).mounted():
         for name in ("counter.py", str(folder / "counter.py")):
             assert str(find_model(name)().variables["x"]) == "Range(0, 7)"
-        place = here(folder / "counter.py")
+        place = local_path(folder / "counter.py")
         assert place != folder / "counter.py"
     assert not place.exists()
     assert Path.cwd() == folder
@@ -46,6 +46,6 @@ def test_a_sent_model_is_found_at_its_original_path(tmp_path: Path, monkeypatch:
 
 def test_shipped_files_are_not_sent() -> None:
     elsewhere = Path("/another/machine/conclave")
-    with SentFiles({}, Path.cwd(), elsewhere).at_hand():
-        assert here(elsewhere / "models" / "bully.py") == PACKAGE / "models" / "bully.py"
-    assert here(elsewhere) == elsewhere
+    with SentFiles({}, Path.cwd(), elsewhere).mounted():
+        assert local_path(elsewhere / "models" / "bully.py") == PACKAGE / "models" / "bully.py"
+    assert local_path(elsewhere) == elsewhere

@@ -10,14 +10,14 @@ import pytest
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake
-from conclave.bdd.claims import about_states
-from conclave.bdd.confirm import Script
-from conclave.bdd.prover import Proved, Prover
-from conclave.bdd.subject import Subject
-from conclave.checking.ask import ask
-from conclave.checking.find_model import find_model, mistakes
+from conclave.bdd.confirm import ConfirmationScript
+from conclave.bdd.properties import negate_state_property
+from conclave.bdd.prover import BddProver, Proved
+from conclave.bdd.subject import ProofSubject
+from conclave.checking.loading.find_model import find_model, shipped_mistakes
+from conclave.checking.run_engine import run_engine
 from conclave.compiler.compile import compile_model
-from conclave.language.parameter_words import parameters_of_call
+from conclave.language.parameter_text import parameters_from_keywords
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
@@ -35,11 +35,11 @@ MEMORY = 1 << 30
 def compare_protocol(seed: int) -> Counter[str]:
     """How often what was said of the properties of a random protocol."""
     made, said = protocol(seed), Counter[str]()
-    request = Request(made.model(), memory=MEMORY, threads=1, options={"exhaustive": True}, most_states=20_000)
-    truth = ask(request)
+    request = Request(made.model(), memory=MEMORY, threads=1, options={"exhaustive": True}, max_states=20_000)
+    truth = run_engine(request)
     if any(one.outcome in (Outcome.MODEL_ERROR, Outcome.UNKNOWN) for one in truth.verdicts):
         return said
-    for one in ask(replace(request, options={}), "bdd").verdicts:
+    for one in run_engine(replace(request, options={}), "bdd").verdicts:
         real = truth.verdict(one.property)
         assert "when it is checked" not in one.reason, f"seed {seed}: {one.reason}\n{made}"
         assert one.outcome in (real.outcome, Outcome.UNKNOWN), f"seed {seed}: {one.property}\n{made}"
@@ -71,13 +71,13 @@ def compare_model(seed: int) -> Counter[Outcome]:
     for predicate in predicates:
         scope = rng.choice(list(Scope))
         outcome, length = verdict(system, reached, predicate, scope)
-        subject = Subject(
-            system, {"it": about_states(replace(predicate, name="it"), scope)}, {}, False, None, frozenset()
+        subject = ProofSubject(
+            system, {"it": negate_state_property(replace(predicate, name="it"), scope)}, {}, False, None, frozenset()
         )
-        found = next(Prover([subject], ["it"], MEMORY, lambda *_: None).findings())
+        found = next(BddProver([subject], ["it"], MEMORY, lambda *_: None).findings())
         assert isinstance(found, Proved) == (outcome is Outcome.HOLDS), f"seed {seed}\n{made}"
         if isinstance(found, Proved):
-            seen = Script(subject, found.proof).confirmed(Limits())
+            seen = ConfirmationScript(subject, found.proof).confirm(Limits())
             assert seen.proved == seen.count, f"seed {seed}: {seen}\n{made}"
         else:
             trace = replay(system.model, found.initial, found.steps)
@@ -93,7 +93,7 @@ def test_random_models_of_the_whole_language(first: int) -> None:
 
 
 def is_proved(model, name: str) -> bool:
-    run = ask(Request(model, "model", [name], MEMORY, Deadline(10 if is_full else 2)), "bdd")
+    run = run_engine(Request(model, "model", [name], MEMORY, Deadline(10 if is_full else 2)), "bdd")
     return run.verdict(name).outcome is Outcome.HOLDS
 
 
@@ -105,7 +105,7 @@ def test_no_seeded_mistake_is_proved(catch) -> None:
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("name", mistakes())
+@pytest.mark.parametrize("name", shipped_mistakes())
 def test_no_shipped_mistake_is_proved(name: str) -> None:
     mistake = find_model(name)
-    assert not is_proved(mistake(**parameters_of_call(mistake, mistake.where)), mistake.shows)
+    assert not is_proved(mistake(**parameters_from_keywords(mistake, mistake.where)), mistake.shows)

@@ -9,16 +9,16 @@ from functools import cache
 import pytest
 
 from conclave.base.deadline import GaveUp
-from conclave.bdd import confirm, encoding, questions, queues
-from conclave.bdd.confirm import Script
+from conclave.bdd import confirm, discharge, encoding, queues
+from conclave.bdd.confirm import ConfirmationScript
 from conclave.bdd.proof import Diagram
-from conclave.bdd.prover import Proved, Prover
+from conclave.bdd.prover import BddProver, Proved
 from conclave.bdd.subject import subject_of
-from conclave.checking.ask import ask
-from conclave.checking.verify_certificate import check_certificate
-from conclave.liveness.resolve import resolved
+from conclave.checking.certificates.verification import check_certificate
+from conclave.checking.run_engine import run_engine
+from conclave.liveness.resolve import resolve_atoms
 from conclave.models.bully import Bully
-from conclave.runs.choose import choose
+from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
 from conclave.smt.limits import Limits
 
@@ -26,16 +26,16 @@ from conclave.smt.limits import Limits
 @cache
 def proved() -> Proved:
     model = Bully(n=2, crashes=1)
-    chosen = choose(model, ["uniqueness", "recovery"])
-    runs = {one.name: resolved(model, claim) for one, claim in chosen.temporal}
+    chosen = select_properties(model, ["uniqueness", "recovery"])
+    runs = {one.name: resolve_atoms(model, claim) for one, claim in chosen.temporal}
     subject = subject_of(model, chosen.states, runs, True, None)
-    found = next(Prover([subject], list(subject.claims), 1 << 28, lambda *_: None).findings())
+    found = next(BddProver([subject], list(subject.properties), 1 << 28, lambda *_: None).findings())
     assert isinstance(found, Proved) and len(found.proof.arguments) == 2
     return found
 
 
 def refuted(**changes) -> str:
-    return Script(proved().subject, replace(proved().proof, **changes)).confirmed(Limits()).refuted
+    return ConfirmationScript(proved().subject, replace(proved().proof, **changes)).confirm(Limits()).refuted
 
 
 def with_ranks(ranks) -> str:
@@ -57,13 +57,13 @@ def test_an_invariant_that_is_too_large_or_too_small_is_not() -> None:
 
 def test_hard_obligations_get_their_own_solver_and_none_is_lost(monkeypatch) -> None:
     ranks = proved().proof.arguments["recovery"][0].ranks
-    script, first_wrong = Script(proved().subject, proved().proof), with_ranks(ranks[:-1])
-    solver_for, solvers = questions._solver_for, []
-    monkeypatch.setattr(questions, "_solver_for", lambda *given: solvers.append(1) or solver_for(*given))
-    monkeypatch.setattr(questions, "HARD", 0)
-    found = script.confirmed(Limits())
-    assert (found.proved, found.refuted, found.stopped) == (len(script.questions), "", None)
-    assert len(solvers) > len(list(questions._batches(script.questions)))
+    script, first_wrong = ConfirmationScript(proved().subject, proved().proof), with_ranks(ranks[:-1])
+    solver_for, solvers = discharge._solver_for, []
+    monkeypatch.setattr(discharge, "_solver_for", lambda *given: solvers.append(1) or solver_for(*given))
+    monkeypatch.setattr(discharge, "MAX_SHARED_CONFLICTS", 0)
+    found = script.confirm(Limits())
+    assert (found.proved, found.refuted, found.stopped) == (len(script.obligations), "", None)
+    assert len(solvers) > len(list(discharge._batches(script.obligations)))
     assert with_ranks(ranks[:-1]) == first_wrong
 
 
@@ -80,15 +80,15 @@ def test_a_message_that_is_left_out_is_missed() -> None:
 
 def forgets_copies(self, about, queue):
     head = self._known_head(about)
-    return queues.Members(queue.cell, {key: entry for key, entry in queue.entries.items() if entry[1] is not head})
+    return queues.MessageSet(queue.cell, {key: entry for key, entry in queue.entries.items() if entry[1] is not head})
 
 
 @pytest.mark.parametrize(
     ("where", "name", "wrong"),
     [
-        (queues.Lowering, "_without_head", forgets_copies),
+        (queues.QueueFlattener, "_without_head", forgets_copies),
         (encoding, "contains", lambda terms, entries, message: terms.false),
-        (queues, "some", lambda terms, queue: terms.false),
+        (queues, "is_nonempty", lambda terms, queue: terms.false),
     ],
 )
 def test_a_wrong_abstraction_is_found_by_the_solver(where, name, wrong, monkeypatch) -> None:
@@ -99,7 +99,7 @@ def test_a_wrong_abstraction_is_found_by_the_solver(where, name, wrong, monkeypa
 
 def test_a_certificate_is_accepted_as_it_was_written_alone(tmp_path) -> None:
     file = tmp_path / "proof.smt2"
-    run = ask(Request(Bully(n=2, crashes=1), "bully", ["recovery"], options={"certificate": file}), "bdd")
+    run = run_engine(Request(Bully(n=2, crashes=1), "bully", ["recovery"], options={"certificate": file}), "bdd")
     assert run.verdict("recovery").certificate == file
     text = file.read_text()
     assert check_certificate(file)[1].accepted
@@ -123,14 +123,14 @@ def test_a_certificate_is_accepted_as_it_was_written_alone(tmp_path) -> None:
 def test_cvc5_checks_the_obligations_too(tmp_path, monkeypatch) -> None:
     pytest.importorskip("cvc5")
     file = tmp_path / "proof.smt2"
-    ask(Request(Bully(n=2, crashes=1), "bully", ["recovery"], options={"certificate": file}), "bdd")
+    run_engine(Request(Bully(n=2, crashes=1), "bully", ["recovery"], options={"certificate": file}), "bdd")
     assert "proved by Z3 and cvc5" in check_certificate(file)[1].reason
     text = file.read_text()
     line = next(line for line in text.splitlines() if line.startswith("; proof: "))
     data = json.loads(line.removeprefix("; proof: "))
     data["arguments"]["recovery"][0]["ranks"].pop()
     file.write_text(text.replace(line, f"; proof: {json.dumps(data)}"))
-    monkeypatch.setattr(confirm, "ask", lambda *_: questions.Confirmation(1, 1))  # a Z3 that proves anything
+    monkeypatch.setattr(confirm, "discharge", lambda *_: discharge.Confirmation(1, 1))  # a Z3 that proves anything
     assert check_certificate(file)[1].reason == "cvc5 answers sat"
 
 
@@ -140,7 +140,7 @@ def test_a_time_limit_that_suffices_for_z3_suffices_for_the_certificate(tmp_path
 
     pytest.importorskip("cvc5")
     file = tmp_path / "proof.smt2"
-    ask(Request(Bully(n=2, crashes=1), "bully", ["uniqueness"], options={"certificate": file}), "bdd")
-    monkeypatch.setattr("conclave.smt.script.Apart.call", late)
+    run_engine(Request(Bully(n=2, crashes=1), "bully", ["uniqueness"], options={"certificate": file}), "bdd")
+    monkeypatch.setattr("conclave.smt.script.SubprocessWorker.call", late)
     check = check_certificate(file)[1]
     assert check.accepted and check.reason.endswith("; cvc5 did not decide all obligations: out of time")

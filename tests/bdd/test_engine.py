@@ -12,11 +12,11 @@ from conclave import Model
 from conclave.base.deadline import Deadline
 from conclave.bdd import prover
 from conclave.bdd.attempt import Attempt
-from conclave.bdd.diagrams import Relation
+from conclave.bdd.diagrams import TransitionRelation
 from conclave.bdd.encoding import Encoding
-from conclave.checking import diagram_verdicts
-from conclave.checking.ask import ask
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.run_engine import run_engine
+from conclave.checking.verdicts import bdd
 from conclave.compiler.compile import compile_model
 from conclave.models.bully import Bully
 from conclave.runs.request import Request
@@ -25,7 +25,7 @@ from tests.random_cases import large
 
 
 def run_of(model: Model, *names: str):
-    return ask(Request(model, "model", names, 1 << 30), "bdd")
+    return run_engine(Request(model, "model", names, 1 << 30), "bdd")
 
 
 @pytest.mark.parametrize(
@@ -37,7 +37,7 @@ def test_the_exact_encoding_has_the_states_of_the_explorer(name, parameters) -> 
     list(attempt.search.search())
     bits = attempt.search.diagrams.manager.num_vars()
     count = attempt.search.states.sat_count(bits) >> bits - sum(one.width for one in attempt.encoding.state)
-    assert count == ask(Request(model, options={"exhaustive": True})).figures.states
+    assert count == run_engine(Request(model, options={"exhaustive": True})).figures.states
 
 
 @pytest.mark.parametrize("n", [3, large(4), large(5)])
@@ -96,14 +96,14 @@ def test_no_model_error_is_claimed_as_far_as_it_was_checked() -> None:
 
 
 def test_a_proof_that_z3_has_no_time_for_says_so(monkeypatch) -> None:
-    monkeypatch.setattr(diagram_verdicts, "CONFIRMATION", 0.0)
+    monkeypatch.setattr(bdd, "CONFIRM_SECONDS", 0.0)
     run = run_of(Bully(n=2), "uniqueness")
     assert run.verdict("uniqueness").scope.endswith("not wholly confirmed by Z3")
     assert any(note.startswith("Z3 has confirmed 0 of") for note in run.notes)
 
 
 def test_too_little_memory_is_no_verdict() -> None:
-    verdict = ask(Request(Bully(n=4, crashes=1), "model", ["uniqueness"], 1 << 16), "bdd").verdict("uniqueness")
+    verdict = run_engine(Request(Bully(n=4, crashes=1), "model", ["uniqueness"], 1 << 16), "bdd").verdict("uniqueness")
     assert verdict.outcome is Outcome.UNKNOWN and "--memory" in verdict.reason
 
 
@@ -128,7 +128,7 @@ def test_a_suite_expects_its_verdicts(tmp_path, capsys) -> None:
 
 
 def test_a_probe_for_full_links_stops_during_a_step(monkeypatch) -> None:
-    monkeypatch.setattr(prover, "GLANCE_SECONDS", 0)
+    monkeypatch.setattr(prover, "PROBE_SECONDS", 0)
     run = run_of(piling({"capacity": 11}, "self.sent > 11")())
     assert run.verdict("few").outcome is Outcome.HOLDS
     assert run.verdict("no model error").reason == prover.FULL_LINK
@@ -142,7 +142,7 @@ def test_the_time_limit_interrupts_a_bdd_operation(monkeypatch) -> None:
         assert is_over.wait(30), "somebody waits for the operation"
         return states
 
-    monkeypatch.setattr(Relation, "image", endless)
-    run = ask(Request(Bully(n=2), "bully", ["uniqueness"], deadline=deadline), "bdd")
+    monkeypatch.setattr(TransitionRelation, "image", endless)
+    run = run_engine(Request(Bully(n=2), "bully", ["uniqueness"], deadline=deadline), "bdd")
     is_over.set()
     assert run.verdict("uniqueness").reason.startswith("out of time")

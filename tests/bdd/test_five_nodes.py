@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 
 from conclave import Election, rule, when
-from conclave.bdd.prover import Prover
+from conclave.bdd.prover import BddProver
 from conclave.bdd.subject import subject_of
-from conclave.checking.ask import ask
-from conclave.liveness.resolve import resolved
+from conclave.checking.run_engine import run_engine
+from conclave.liveness.resolve import resolve_atoms
 from conclave.models.bully import Bully, Kind, Phase
 from conclave.models.ring import Ring
-from conclave.runs.choose import choose
+from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.random_cases import large
@@ -66,9 +66,9 @@ def wrapping(last: int, _: int):
 
 
 def proved_with_sets(model, name: str) -> bool:
-    chosen = choose(model, [name])
-    runs = {one.name: resolved(model, claim) for one, claim in chosen.temporal}
-    prover = Prover([subject_of(model, chosen.states, runs, True, None)], [name], 2 << 30, lambda *_: None)
+    chosen = select_properties(model, [name])
+    runs = {one.name: resolve_atoms(model, claim) for one, claim in chosen.temporal}
+    prover = BddProver([subject_of(model, chosen.states, runs, True, None)], [name], 2 << 30, lambda *_: None)
     return any(name in found.proof.arguments for found in prover.findings())
 
 
@@ -84,6 +84,6 @@ def proved_with_sets(model, name: str) -> bool:
 )
 def test_it_is_proved_with_four_nodes_alone(mistake, node: int, crashes: int, name: str) -> None:
     with_three = mistake(2, node // 3)(n=3, crashes=crashes)
-    assert ask(Request(with_three, "model", [name]), "explorer").verdict(name).outcome is Outcome.VIOLATED
+    assert run_engine(Request(with_three, "model", [name]), "explorer").verdict(name).outcome is Outcome.VIOLATED
     assert proved_with_sets(mistake(4, node)(n=4, crashes=crashes), name)
     assert not proved_with_sets(mistake(4, node)(n=5, crashes=crashes), name)

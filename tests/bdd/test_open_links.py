@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from conclave.base.deadline import Deadline
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.random_cases import large
@@ -93,7 +93,9 @@ def model(body, most, is_assertion=False, in_step="pass"):
 
 
 def verdicts(bound):
-    return ask(Request(bound, memory=1 << 28, threads=1, deadline=Deadline(60), finds_sizes=False), "bdd").verdicts
+    return run_engine(
+        Request(bound, memory=1 << 28, threads=1, deadline=Deadline(60), finds_sizes=False), "bdd"
+    ).verdicts
 
 
 def first_false(body):
@@ -124,7 +126,7 @@ def test_nothing_is_proved_that_fails_with_many_messages(seed, is_assertion):
 @pytest.mark.parametrize("limit", [7, 8, 9])
 def test_an_assertion_is_not_taken_for_a_check_of_capacity(limit):
     bound = model("return True", 12, in_step=f"assert self.net.count(0, 1) < {limit}")
-    verdict = ask(Request(bound, memory=1 << 28, threads=1), "bdd").verdict("no model error")
+    verdict = run_engine(Request(bound, memory=1 << 28, threads=1), "bdd").verdict("no model error")
     assert (verdict.outcome, len(verdict.trace)) == (Outcome.MODEL_ERROR, limit + 1)
 
 

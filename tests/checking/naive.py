@@ -54,7 +54,7 @@ class Naive:
         rule = next(rule for rule in rules_of(self.model) if rule.name == step.rule)
         if rule.kind is RuleKind.FAULT or rule.fairness is Fairness.NONE:
             return None
-        drawn = [parameter.name for parameter in rule.parameters if parameter.drawn]
+        drawn = [parameter.name for parameter in rule.parameters if parameter.is_random]
         return (step.rule, rule.fairness, *(a.value for a in step.arguments if a.name not in drawn))
 
     def case(self, atoms: Mapping[str, Predicate], steps: Mapping[str, Callable[[Step], bool]], copies: bool) -> Case:

@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 
-from conclave.checking.temporal_verdicts import decide
+from conclave.checking.verdicts.temporal import decide
 from conclave.counterexamples.confirm import confirm_lasso
-from conclave.language.formula import Atom, StepAtom, is_branching
+from conclave.language.formula import Atom, StepAtom, is_ctl
 from conclave.language.model import Model
 from conclave.language.rules import Fairness
 from conclave.language.steps import Step
@@ -87,7 +87,7 @@ def compare_model(
         claim = renamed(plain, atoms, steps)
         found = decide(runs, claim)
         verdicts.append(found.holds)
-        if is_branching(plain):
+        if is_ctl(plain):
             expected = set(naive.initial) <= oracle.branching(cases[False], plain)
         else:
             expected = oracle.holds(cases[True], plain)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from conclave.checking.ask import ask
-from conclave.checking.suites.compare import bounds_of
+from conclave.checking.run_engine import run_engine
+from conclave.checking.suites.compare import bounds_entry
 from conclave.models.bully import Beginning, Bully
 from conclave.models.ring import Beginning as RingBeginning
 from conclave.models.ring import Ring
@@ -13,8 +13,8 @@ from conclave.runs.request import Request
 
 
 def all_messages(model: Bully | Ring) -> list[int | str]:
-    run = ask(Request(model, "model", ["termination"], 256 << 20, options={"bounds": True}))
-    return bounds_of(run)["all messages"]
+    run = run_engine(Request(model, "model", ["termination"], 256 << 20, options={"bounds": True}))
+    return bounds_entry(run)["all messages"]
 
 
 @pytest.mark.parametrize("n", [3, 4, 5])

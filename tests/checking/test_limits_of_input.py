@@ -7,9 +7,9 @@ import pytest
 from conclave import Model, Range, Var, atom, check, implies, next_, rule, temporal
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking import simplify_counterexample
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.checking.suites.toml_values import read_toml
+from conclave.checking.verdicts import simplification
 from conclave.models.bully import Bully
 from conclave.runs.request import Request
 
@@ -50,9 +50,9 @@ def test_deep_toml(text, tmp_path):
 
 
 def test_a_late_counterexample_is_kept_but_not_explained(monkeypatch):
-    run = ask(Request(Bully(n=2, crashes=1, restarts=1), properties=["uniqueness"]))
-    monkeypatch.setattr(simplify_counterexample, "_MOMENT", 0.0)
-    early, late = (simplify_counterexample.retold(run, None, Deadline(one)).verdicts[-1] for one in (None, 0.0))
+    run = run_engine(Request(Bully(n=2, crashes=1, restarts=1), properties=["uniqueness"]))
+    monkeypatch.setattr(simplification, "_GRACE_SECONDS", 0.0)
+    early, late = (simplification.simplify_traces(run, None, Deadline(one)).verdicts[-1] for one in (None, 0.0))
     assert early.why and not late.why
     assert len(late.trace) == len(early.trace)
 

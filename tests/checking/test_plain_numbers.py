@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.checking.plain_numbers import Found, Plain, Written
@@ -26,7 +26,7 @@ def compare(seed: int, engine: str = "explorer") -> Counter[str]:
         near, far = (Found(Plain(written, written.spread + more)) for more in (0, 3))
     except OverflowError:  # too many states for plain Python
         return Counter()
-    run = ask(Request(model, threads=1), engine)
+    run = run_engine(Request(model, threads=1), engine)
     counts: Counter[str] = Counter()
     for verdict in run.verdicts:
         name, what = verdict.property.replace(" ", "_"), f"{seed}, {engine}: {verdict}\n{text}"

@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.random_models import RandomModel
@@ -49,6 +49,6 @@ def test_a_search_with_too_small_sizes_proves_nothing(engine):
         model = RandomModel(MODEL.format(declaration=declaration, grow=grow, claim=claim), ()).model_class()
         for properties in ([], ["small"]):
             told = []
-            request = Request(model, "m", properties, 1 << 28, threads=1, tell=told.append, finds_sizes=False)
-            verdicts = [*ask(request, engine).verdicts, *told]
+            request = Request(model, "m", properties, 1 << 28, threads=1, on_verdict=told.append, finds_sizes=False)
+            verdicts = [*run_engine(request, engine).verdicts, *told]
             assert not [verdict for verdict in verdicts if verdict.outcome is Outcome.HOLDS], (claim, properties)

@@ -11,7 +11,7 @@ import pytest
 
 from conclave import UNLIMITED, assert_holds, check
 from conclave.base.errors import UsageError
-from conclave.checking import ask
+from conclave.checking import run_engine
 from conclave.models.chang_roberts import ChangRoberts
 
 MODEL = """
@@ -115,8 +115,8 @@ def test_options_are_written_as_on_a_command_line(tmp_path: Path) -> None:
 
 def test_choosing_the_explorer_runs_it_alone(monkeypatch: pytest.MonkeyPatch) -> None:
     asked = []
-    real = ask.ask
-    monkeypatch.setattr(ask, "ask", lambda request, name: asked.append(name) or real(request, name))
+    real = run_engine.run_engine
+    monkeypatch.setattr(run_engine, "run_engine", lambda request, name: asked.append(name) or real(request, name))
     check(ChangRoberts, n=2)
     check(ChangRoberts, n=2, engine="explorer")
     assert asked == ["auto", "explorer"]

@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.command.check import _about_shipped, parse_duration
-from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
+from conclave.command.check import _shipped_banner, parse_duration
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
-from conclave.command.progress import Counter
+from conclave.command.progress import ProgressCounter
 
 SUITE = 'model = "chang-roberts"\n[[configuration]]\nname = "two"\nparameters = { n = 2 }\n'
 
@@ -21,13 +21,13 @@ def test_a_folder_stands_for_its_suites(
 ) -> None:
     monkeypatch.chdir(tmp_path)
     (tmp_path / "pyproject.toml").write_text('[project]\nname = "mine"\n')
-    assert main(["check", "."]) == MISTAKE
+    assert main(["check", "."]) == EXIT_USAGE
     assert "there is no suite in ." in capsys.readouterr().err
-    assert "conclave check ." not in _about_shipped(300)
+    assert "conclave check ." not in _shipped_banner(300)
     (tmp_path / "mine.toml").write_text(SUITE)
-    assert main(["check", ".", "--processes", "1"]) == EXPECTED
+    assert main(["check", ".", "--processes", "1"]) == EXIT_OK
     assert "\nmine\n  ok   two" in capsys.readouterr().out
-    told = _about_shipped(300)
+    told = _shipped_banner(300)
     assert "300 shipped configurations" in told and "(mine.toml, ...): conclave check ." in told
 
 
@@ -36,18 +36,18 @@ def test_a_failure_suggests_a_remedy(
 ) -> None:
     monkeypatch.chdir(tmp_path)
     (tmp_path / "mine.toml").write_text(f"{SUITE}states = 3\n")
-    assert main(["check", "mine.toml", "--processes", "1"]) == DIFFERENT
+    assert main(["check", "mine.toml", "--processes", "1"]) == EXIT_FAILED
     assert capsys.readouterr().out.endswith(
         "  mine: two\n      conclave run chang-roberts n=2\n"
         "If the new results are right, record them: conclave check mine.toml --record\n"
     )
-    assert main(["check", "mine.toml", "--processes", "1", "--record"]) == EXPECTED
+    assert main(["check", "mine.toml", "--processes", "1", "--record"]) == EXIT_OK
     assert "record them" not in capsys.readouterr().out
     unexplained = 'model = "ring"\n[[configuration]]\nparameters = { n = 2, crashes = 1, restarts = 1 }\n'
     (tmp_path / "mine.toml").write_text(unexplained)
     main(["check", "mine.toml", "--processes", "1", "--record"])
     capsys.readouterr()
-    assert main(["check", "mine.toml", "--processes", "1"]) == DIFFERENT
+    assert main(["check", "mine.toml", "--processes", "1"]) == EXIT_FAILED
     out = capsys.readouterr().out
     assert "say why in because" in out and "record them" not in out
 
@@ -59,17 +59,17 @@ def test_a_suite_recorded_before_vacuity_detection(
     monkeypatch.chdir(tmp_path)
     parameters = 'parameters = { n = 2, beginning = "leader" }\n'
     (tmp_path / "mine.toml").write_text(f'model = "ring"\nvacuous = ["termination"]\n[[configuration]]\n{parameters}')
-    assert main(["check", "mine.toml", "--processes", "1", "--record"]) == EXPECTED
+    assert main(["check", "mine.toml", "--processes", "1", "--record"]) == EXIT_OK
     recorded = (tmp_path / "mine.toml").read_text().replace('vacuous = ["termination"]\n', "")
     (tmp_path / "mine.toml").write_text(recorded)
-    assert main(["check", "mine.toml", "--processes", "1"]) == EXPECTED
+    assert main(["check", "mine.toml", "--processes", "1"]) == EXIT_OK
     (tmp_path / "mine.toml").write_text(re.sub("transitions = .*", "", recorded))
-    assert main(["check", "mine.toml", "--processes", "1"]) == DIFFERENT
+    assert main(["check", "mine.toml", "--processes", "1"]) == EXIT_FAILED
     assert "termination: expected holds, found that it holds only vacuously" in capsys.readouterr().out
 
 
 def test_an_interruption_explains_how_to_continue(capsys: pytest.CaptureFixture[str]) -> None:
-    with pytest.raises(KeyboardInterrupt), Counter(307) as counter:
+    with pytest.raises(KeyboardInterrupt), ProgressCounter(307) as counter:
         counter.show(120)
         raise KeyboardInterrupt
     assert capsys.readouterr().err == "120 of 307 are done; the same command continues there\n"

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from conclave.checking.comparing.difference import BehaviorDifference
-from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.runs.request import Request
 
@@ -61,15 +61,15 @@ def repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def test_unchanged_observable_behavior(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     repository.write_text(MODEL.replace("x", "so_far").replace("def count", "def one_more"))
-    assert main(["diff", "main:counter.py:Counter", "counter.py:Counter"]) == EXPECTED
+    assert main(["diff", "main:counter.py:Counter", "counter.py:Counter"]) == EXIT_OK
     assert "same" in capsys.readouterr().out
 
 
 def test_changes_since_a_commit(repository: Path, capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
-    assert main(["diff", "--since", "main"]) == EXPECTED
+    assert main(["diff", "--since", "main"]) == EXIT_OK
     assert "no model and no suite has changed" in capsys.readouterr().out
     repository.write_text(MODEL.replace("Param(3)", "Param(4)"))
-    assert main(["diff", "--since", "main", "--summary", "summary.md"]) == DIFFERENT
+    assert main(["diff", "--since", "main", "--summary", "summary.md"]) == EXIT_FAILED
     out = capsys.readouterr().out
     assert "small: holds → violated in 4 steps" in out
     assert "Possible only in the new version: the run below, at whose end small becomes violated" in out
@@ -82,20 +82,20 @@ def test_a_parameter_that_one_version_has(repository: Path, capsys: pytest.Captu
     changed = MODEL.replace("    x = Var", "    step = Param(1)\n    x = Var").replace("+= 1", "+= self.step")
     repository.write_text(changed)
     versions = ["main:counter.py:Counter", "counter.py:Counter"]
-    assert main(["diff", *versions]) == EXPECTED
+    assert main(["diff", *versions]) == EXIT_OK
     (repository.parent / "counter.toml").write_text(SUITE)
-    assert main(["diff", *versions]) == EXPECTED
+    assert main(["diff", *versions]) == EXIT_OK
     out = capsys.readouterr().out
     assert "same  main:counter.py:Counter → counter.py:Counter: to two" in out
     assert "left out  main:counter.py:Counter → counter.py:Counter: in steps of two" in out
     assert "Counter has no parameter step" in out
-    assert main(["diff", *versions, "step=2"]) == MISTAKE
+    assert main(["diff", *versions, "step=2"]) == EXIT_USAGE
     assert "main:counter.py:Counter: Counter has no parameter step" in capsys.readouterr().err
 
 
 def test_a_model_error_in_one_version(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     repository.write_text(MODEL.replace("when(self.x < self.most)", "pass"))
-    assert main(["diff", "main:counter.py:Counter", "counter.py"]) == DIFFERENT
+    assert main(["diff", "main:counter.py:Counter", "counter.py"]) == EXIT_FAILED
     out = capsys.readouterr().out
     assert "no model error: holds → model error" in out
     assert "counter.py has a model error" in out
@@ -104,7 +104,7 @@ def test_a_model_error_in_one_version(repository: Path, capsys: pytest.CaptureFi
 def test_a_run_that_ends_sooner(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """The same is seen up to there: what differs is whether more comes."""
     repository.write_text(MODEL.replace("Param(3)", "Param(2)"))
-    assert main(["diff", "main:counter.py:Counter", "counter.py", "--seen", "properties,x"]) == DIFFERENT
+    assert main(["diff", "main:counter.py:Counter", "counter.py", "--seen", "properties,x"]) == EXIT_FAILED
     out = capsys.readouterr().out
     assert (
         "the old version: the run below, at whose end x changes from 1 to 2; the run goes on, where it may end" in out
@@ -117,15 +117,15 @@ def test_a_run_that_breaks_two_properties_is_drawn_once(repository: Path, capsys
     repository.write_text(MODEL + same)
     git("commit", "-am", "Say it twice")
     repository.write_text(MODEL.replace("Param(3)", "Param(4)") + same)
-    assert main(["diff", "main:counter.py:Counter", "counter.py"]) == DIFFERENT
+    assert main(["diff", "main:counter.py:Counter", "counter.py"]) == EXIT_FAILED
     assert "  small and still small are violated in the new version:\n" in capsys.readouterr().out
 
 
 def test_variables_are_observed_on_request(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     repository.write_text(MODEL.replace("self.x += 1", "self.x += 3"))
     words = ["diff", "main:counter.py:Counter", "counter.py"]
-    assert main(words) == EXPECTED
-    assert main([*words, "--seen", "x"]) == DIFFERENT
+    assert main(words) == EXIT_OK
+    assert main([*words, "--seen", "x"]) == EXIT_FAILED
     assert "at whose end x changes from 0 to 3" in capsys.readouterr().out
 
 
@@ -140,7 +140,7 @@ def test_variables_are_observed_on_request(repository: Path, capsys: pytest.Capt
     ],
 )
 def test_mistakes(repository: Path, words: list[str], message: str, capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["diff", *words]) == MISTAKE
+    assert main(["diff", *words]) == EXIT_USAGE
     assert message in capsys.readouterr().err
 
 
@@ -151,8 +151,8 @@ def test_an_interrupt_ends_it(capsys: pytest.CaptureFixture[str], monkeypatch: p
         old.deadline.is_interrupted = True
         return BehaviorDifference(unknown="interrupted after 2 s")
 
-    monkeypatch.setattr("conclave.checking.comparing.change.difference", interrupted)
-    assert main(["diff", "chang-roberts", "chang-roberts"]) == DIFFERENT
+    monkeypatch.setattr("conclave.checking.comparing.change.behavior_difference", interrupted)
+    assert main(["diff", "chang-roberts", "chang-roberts"]) == EXIT_FAILED
     out, error = capsys.readouterr()
     assert out.count("chang-roberts → chang-roberts") == 1
     assert "unknown  chang-roberts → chang-roberts: two nodes" in out

@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.find_model import forget_edited
-from conclave.checking.sibling_modules import forget_neighbors_in
-from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
+from conclave.checking.loading.find_model import unload_edited
+from conclave.checking.loading.sibling_modules import forget_folders_under
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from tests.command.test_diff import git
 from tests.random_cases import is_full
@@ -86,8 +86,8 @@ def _in_a_repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterato
 
 
 def as_in_a_new_process(root: Path) -> None:
-    forget_edited()
-    forget_neighbors_in(root)
+    unload_edited()
+    forget_folders_under(root)
     for name, module in list(sys.modules.items()):
         if name.partition(".")[0] == "app" or str(getattr(module, "__dict__", {}).get("__file__")).startswith(
             str(root)
@@ -120,7 +120,7 @@ def test_a_change_is_found(
         monkeypatch.syspath_prepend(tmp_path / "src")
     monkeypatch.setattr(sys, "dont_write_bytecode", False)
     Path("README").write_text("no model")
-    assert main(["diff", "--since", "main"]) == EXPECTED
+    assert main(["diff", "--since", "main"]) == EXIT_OK
     raise_limit(files)
     (model,) = (Path(name) for name in files if name.endswith("m.py"))
     ways = list(product((Path(), model.parent), (True, False)))
@@ -128,7 +128,7 @@ def test_a_change_is_found(
         monkeypatch.chdir(tmp_path / folder)
         file = model.relative_to(folder)
         as_in_a_new_process(tmp_path)
-        assert main(["diff", *(["--since", "main"] if is_since else [f"main:{file}", str(file)])]) == DIFFERENT
+        assert main(["diff", *(["--since", "main"] if is_since else [f"main:{file}", str(file)])]) == EXIT_FAILED
         assert "small: holds → violated in 3 steps" in capsys.readouterr().out
 
 
@@ -137,7 +137,7 @@ def test_unchanged_models_are_not_compared_and_no_script_is_run(capsys: pytest.C
     other = "from django import Model\nclass Row(Model): pass"
     commit({**LAYOUTS["beside"], "other.py": LIMIT + CLASS, "script.py": script, "rows.py": other})
     raise_limit(LAYOUTS["beside"])
-    assert main(["diff", "--since", "main"]) == DIFFERENT
+    assert main(["diff", "--since", "main"]) == EXIT_FAILED
     out = capsys.readouterr().out
     assert "m.py:Base" in out and "other.py" not in out and "rows.py" not in out
     assert not Path("ran").exists()
@@ -148,7 +148,7 @@ def test_a_suite_in_another_folder_gives_the_configurations(capsys: pytest.Captu
     commit({"models/m.py": "LIMIT = 1" + CLASS, "specs/m.toml": suite})
     Path("models/m.py").write_text(LIMIT + CLASS)
     for words in (["--since", "main"], ["main:models/m.py", "models/m.py"]):
-        assert main(["diff", *words]) == DIFFERENT
+        assert main(["diff", *words]) == EXIT_FAILED
         assert "one more\n    small: holds → violated" in capsys.readouterr().out
 
 
@@ -156,7 +156,7 @@ def test_actors_whose_models_are_made_for_them(capsys: pytest.CaptureFixture[str
     actor = "from conclave import Actor\nfrom limits import LIMIT\nclass Idle(Actor):\n    def on_start(self): pass\n"
     commit({"m.py": actor, "limits.py": LIMIT})
     Path("limits.py").write_text("LIMIT = 3\n")
-    assert main(["diff", "--since", "main"]) == EXPECTED
+    assert main(["diff", "--since", "main"]) == EXIT_OK
     assert "  same  main:m.py:Idle" in capsys.readouterr().out
 
 
@@ -168,20 +168,20 @@ def test_a_submodule(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: py
         commit({"limits.py": LIMIT})
     commit({"m.py": "from lib.limits import LIMIT" + CLASS})
     Path("lib/limits.py").write_text("LIMIT = 3\n")
-    assert main(["diff", "--since", "main"]) == DIFFERENT
+    assert main(["diff", "--since", "main"]) == EXIT_FAILED
     assert "small: holds → violated in 3 steps" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(
     ("now", "status", "words"),
     [
-        ({"moved.py": "LIMIT = 3" + CLASS}, DIFFERENT, "CHANGED  main:m.py:Base → moved.py:Base"),
-        ({"m.py": "LIMIT = 3" + CLASS.replace("Base", "Other")}, DIFFERENT, "CHANGED  main:m.py:Base → m.py:Other"),
-        ({"m.py": LIMIT + CLASS + "class Second(Base): pass"}, EXPECTED, "  new  m.py:Second"),
-        ({}, DIFFERENT, "  REMOVED  m.py:Base"),
-        ({"m.py": LIMIT + CLASS.replace("    @invariant\n", "")}, DIFFERENT, "small: holds → not checked"),
-        ({"m.py": CLASS + "("}, MISTAKE, "  ERROR  m.py\n"),
-        ({"m.py": LIMIT + CLASS.replace("self.x += 1", "self.y += 1")}, MISTAKE, "  ERROR  m.py:Base\n"),
+        ({"moved.py": "LIMIT = 3" + CLASS}, EXIT_FAILED, "CHANGED  main:m.py:Base → moved.py:Base"),
+        ({"m.py": "LIMIT = 3" + CLASS.replace("Base", "Other")}, EXIT_FAILED, "CHANGED  main:m.py:Base → m.py:Other"),
+        ({"m.py": LIMIT + CLASS + "class Second(Base): pass"}, EXIT_OK, "  new  m.py:Second"),
+        ({}, EXIT_FAILED, "  REMOVED  m.py:Base"),
+        ({"m.py": LIMIT + CLASS.replace("    @invariant\n", "")}, EXIT_FAILED, "small: holds → not checked"),
+        ({"m.py": CLASS + "("}, EXIT_USAGE, "  ERROR  m.py\n"),
+        ({"m.py": LIMIT + CLASS.replace("self.x += 1", "self.y += 1")}, EXIT_USAGE, "  ERROR  m.py:Base\n"),
     ],
 )
 def test_models_that_come_go_and_break(
@@ -201,5 +201,5 @@ def test_an_old_version_that_cannot_be_loaded(capsys: pytest.CaptureFixture[str]
     """The module of today does not stand in for one that the commit lacks."""
     commit({"m.py": LAYOUTS["beside"]["m.py"]})
     Path("limits.py").write_text(LIMIT)
-    assert main(["diff", "--since", "main"]) == DIFFERENT
+    assert main(["diff", "--since", "main"]) == EXIT_FAILED
     assert "  unknown  m.py:Base\n    in main: m.py:1:1: No module named 'limits'" in capsys.readouterr().out

@@ -7,10 +7,10 @@ import sys
 
 import pytest
 
-from conclave.base.apart import command_for, serve
 from conclave.base.sent_files import PACKAGE
+from conclave.base.subprocess_worker import command_for, serve
 from conclave.checking.comparing import old_tree
-from conclave.command.common import DIFFERENT
+from conclave.command.common import EXIT_FAILED
 from conclave.command.main import main
 from tests.command.test_diff import git
 
@@ -72,7 +72,7 @@ def test_each_version_reads_its_own_files(model, read, old, new, tmp_path, monke
         git(*words)
     (tmp_path / "limit.py").write_text(f"LIMIT = {new}")
     try:
-        assert main(["diff", "--since", "HEAD", "--summary", "summary.md"]) == DIFFERENT
+        assert main(["diff", "--since", "HEAD", "--summary", "summary.md"]) == EXIT_FAILED
     finally:
         sys.modules.pop("limit", None)
     assert set(sys.limits_read) == {("6", "6"), ("9", "9")}

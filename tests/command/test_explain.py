@@ -101,7 +101,7 @@ def test_a_log_that_comes_later_than_others_is_waited_for(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """s1 has heard of a new primary from s2, whose log does not tell of the promotion yet."""
-    monkeypatch.setattr(follow, "PATIENCE", 1.5)
+    monkeypatch.setattr(follow, "LAG_SECONDS", 1.5)
     for file in sorted((ETCD.parent / "sentinel").glob("*.log")):
         lines = file.read_text().splitlines(keepends=True)
         (tmp_path / file.name).write_text("".join(takewhile(lambda line: "+elected" not in line, lines)))

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from conclave.command.common import EXPECTED, MISTAKE
-from conclave.command.help import about, pages
+from conclave.command.common import EXIT_OK, EXIT_USAGE
+from conclave.command.help import find_topic, pages
 from conclave.command.main import main
 
 
 def test_all_pages_are_listed(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["help"]) == EXPECTED
+    assert main(["help"]) == EXIT_OK
     out = capsys.readouterr().out
     assert {"algorithms", "language", "verdicts", "glossary"} <= {line.partition(" ")[0] for line in out.splitlines()}
 
@@ -27,16 +27,16 @@ def test_all_pages_are_listed(capsys: pytest.CaptureFixture[str]) -> None:
     ],
 )
 def test_a_topic(topic: str, heading: str, capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["help", *topic.split()]) == EXPECTED
+    assert main(["help", *topic.split()]) == EXIT_OK
     assert heading in capsys.readouterr().out
 
 
 def test_a_section_ends_where_the_next_begins() -> None:
-    (section,) = about("exit status")
+    (section,) = find_topic("exit status")
     assert section.text.startswith("## Exit status") and section.text.count("\n## ") == 0
     assert len(pages()) > 15
 
 
 def test_an_unknown_topic(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["help", "glosary"]) == MISTAKE
+    assert main(["help", "glosary"]) == EXIT_USAGE
     assert "did you mean glossary?" in capsys.readouterr().err

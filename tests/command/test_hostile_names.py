@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 
 MODEL = '''
@@ -48,14 +48,14 @@ def test_texts_of_a_model_do_not_steer_the_terminal(words: list[str], capsys: py
 
 def test_two_dashes_end_the_options(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (folder / "two.py").rename(folder / "-two.py")
-    assert main(["run", "--json", "--", "-two.py", "most=1"]) == DIFFERENT
+    assert main(["run", "--json", "--", "-two.py", "most=1"]) == EXIT_FAILED
     assert json.loads(capsys.readouterr().out)["parameters"] == {"most": "1"}
 
 
 def test_suites_have_any_ending_and_spaces_that_do_not_break(folder: Path) -> None:
     text = 'model = "two.py"\n[[configuration]]\nname = "no\\u00a0faults"\nexpect = { zero = "violated" }\n'
     (folder / "own.TOML").write_text(text)
-    assert main(["check", "own.TOML"]) == EXPECTED
+    assert main(["check", "own.TOML"]) == EXIT_OK
 
 
 @pytest.mark.parametrize(
@@ -67,7 +67,7 @@ def test_suites_have_any_ending_and_spaces_that_do_not_break(folder: Path) -> No
 )
 def test_a_file_that_cannot_be_read(text: bytes, remedy: str, folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (folder / "old.py").write_bytes(text)
-    assert main(["run", "./old.py"]) == MISTAKE
+    assert main(["run", "./old.py"]) == EXIT_USAGE
     assert remedy in capsys.readouterr().err
 
 

@@ -6,8 +6,8 @@ import json
 
 import pytest
 
-from conclave.checking.find_model import mistakes
-from conclave.command.common import DIFFERENT
+from conclave.checking.loading.find_model import shipped_mistakes
+from conclave.command.common import EXIT_FAILED
 from conclave.command.main import main
 
 
@@ -15,11 +15,11 @@ def test_mistakes_are_listed_and_run_by_name(capsys: pytest.CaptureFixture[str])
     """With the parameters with which they show, asked for the property that they violate."""
     main(["list", "--mistakes"])
     listed = capsys.readouterr().out
-    assert all(f"{name} " in listed for name in mistakes())
+    assert all(f"{name} " in listed for name in shipped_mistakes())
     assert "A node forgets whom it has voted for when it hears from the leader" in listed
     main(["list", "raft-vote-forgotten"])
     assert "It violates uniqueness where n=3 early_timeouts=1." in capsys.readouterr().out
-    assert main(["run", "raft-vote-forgotten", "--json"]) == DIFFERENT
+    assert main(["run", "raft-vote-forgotten", "--json"]) == EXIT_FAILED
     run = json.loads(capsys.readouterr().out)
     assert run["parameters"] == {"n": "3", "early_timeouts": "1"}
     assert list(run["properties"]) == ["no model error", "uniqueness"]

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from conclave.checking.state_verdicts import run_of
+from conclave.checking.verdicts.states import exploration_result
 from conclave.command.main import main
 
 COIN = Path(__file__).parents[1] / "examples" / "coin.py"
@@ -199,7 +199,7 @@ def test_a_run_that_was_interrupted_is_not_as_expected(
     def interrupted(runs: object) -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("conclave.checking.message_bounds.costs_of", interrupted)
+    monkeypatch.setattr("conclave.checking.quantitative.message_bounds.compute_costs", interrupted)
     assert main(["run", "chang-roberts", "n=2", "--bounds"]) == 1
     assert "messages and steps were not counted: interrupted" in capsys.readouterr().out
 
@@ -215,9 +215,9 @@ def test_results_are_printed_after_a_late_interrupt(
         calls += 1
         if calls == 1:
             raise KeyboardInterrupt
-        return run_of(*arguments)
+        return exploration_result(*arguments)
 
-    monkeypatch.setattr("conclave.checking.state_verdicts.run_of", interrupted_once)
+    monkeypatch.setattr("conclave.checking.verdicts.states.exploration_result", interrupted_once)
     assert main(["run", "chang-roberts", "n=3"]) == 1
     out = capsys.readouterr().out
     assert calls == 2
@@ -241,10 +241,10 @@ def test_an_interrupt_in_the_body_of_a_class_is_one(
     def defective(*_: object) -> None:
         raise RuntimeError("something else")
 
-    monkeypatch.setattr("conclave.runs.request.choose", importing)
+    monkeypatch.setattr("conclave.runs.request.select_properties", importing)
     assert main(["run", "chang-roberts", "n=2"]) == 1
     assert capsys.readouterr().err.endswith("conclave: interrupted\n")
-    monkeypatch.setattr("conclave.runs.request.choose", defective)
+    monkeypatch.setattr("conclave.runs.request.select_properties", defective)
     with pytest.raises(RuntimeError, match="something else"):
         main(["run", "chang-roberts", "n=2"])
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 
 MODEL = """
@@ -51,7 +51,7 @@ def file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def test_surviving_mutants(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     file.with_suffix(".toml").write_text(SUITE)
-    assert main(["mutate", "counter.py"]) == DIFFERENT
+    assert main(["mutate", "counter.py"]) == EXIT_FAILED
     out = capsys.readouterr().out
     assert "13 mutants, one at a time, checked with counter.toml" in out
     assert (
@@ -71,20 +71,20 @@ def test_surviving_mutants(file: Path, capsys: pytest.CaptureFixture[str]) -> No
 def test_all_is_noticed(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     suite = file.with_name("ends.toml")
     suite.write_text(f"{SUITE}terminal = 1\n")
-    assert main(["mutate", "counter.py", "--suite", "ends.toml"]) == EXPECTED
+    assert main(["mutate", "counter.py", "--suite", "ends.toml"]) == EXIT_OK
     assert "100 %: 8 of 8 mutants are caught" in capsys.readouterr().out
 
 
 def test_no_time(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["mutate", "counter.py", "most=2", "--seconds", "0"]) == DIFFERENT
+    assert main(["mutate", "counter.py", "most=2", "--seconds", "0"]) == EXIT_FAILED
     out = capsys.readouterr().out
     assert "checked with most=2" in out
     assert "not tried: out of time or interrupted: 13" in out
 
 
 def test_mistakes(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["mutate", "counter.py", "least=2"]) == MISTAKE
+    assert main(["mutate", "counter.py", "least=2"]) == EXIT_USAGE
     assert "Counter has no parameter least" in capsys.readouterr().err
     file.with_suffix(".toml").write_text(SUITE.replace("three", "five") + "parameters = { most = 5 }")
-    assert main(["mutate", "counter.py"]) == MISTAKE
+    assert main(["mutate", "counter.py"]) == EXIT_USAGE
     assert "counter.toml: to five: small: expected holds, found violated; fix this first" in capsys.readouterr().err

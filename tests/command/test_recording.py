@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.find_model import forget_edited
-from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
+from conclave.checking.loading.find_model import unload_edited
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 
 MODEL = """\
@@ -50,7 +50,7 @@ def _project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def check(*words: str) -> int:
-    forget_edited()
+    unload_edited()
     return main(["check", str(Path("first.toml").resolve()), "--processes", "1", *words])
 
 
@@ -64,25 +64,25 @@ def check(*words: str) -> int:
     ],
 )
 def test_a_lost_property_is_a_difference(old: str, new: str, lost: str, capsys: pytest.CaptureFixture[str]) -> None:
-    assert check("--record") == EXPECTED
+    assert check("--record") == EXIT_OK
     Path("first.py").write_text(MODEL.replace(old, new))
-    assert check() == DIFFERENT
+    assert check() == EXIT_FAILED
     assert f"differs: {lost}: expected to be checked, found that it is not: " in capsys.readouterr().out
-    assert check("--property", "agreement") == EXPECTED
-    assert check("--record") == EXPECTED
-    assert check() == EXPECTED
+    assert check("--property", "agreement") == EXIT_OK
+    assert check("--record") == EXIT_OK
+    assert check() == EXIT_OK
 
 
 def test_a_new_property_that_holds_is_none() -> None:
     Path("first.py").write_text(MODEL.replace("    @invariant\n", ""))
-    assert check("--record") == EXPECTED
+    assert check("--record") == EXIT_OK
     Path("first.py").write_text(MODEL)
-    assert check() == EXPECTED
+    assert check() == EXIT_OK
 
 
 def test_a_recorded_difference_is_not_a_failure(capsys: pytest.CaptureFixture[str]) -> None:
     Path("first.py").write_text(MODEL.replace("< 2", "< 1"))
-    assert check("--record") == EXPECTED
+    assert check("--record") == EXIT_OK
     out = capsys.readouterr().out
     assert "  new  two" in out and "expect few lead: holds -> violated" in out
     assert "FAIL" not in out and "as expected" not in out
@@ -91,8 +91,8 @@ def test_a_recorded_difference_is_not_a_failure(capsys: pytest.CaptureFixture[st
 def test_a_parameter_without_effect_is_accepted_once_it_is_recorded(capsys: pytest.CaptureFixture[str]) -> None:
     suite = Path("first.toml")
     suite.write_text(SUITE.replace("n = 2", "n = 2, losses = 1, duplicates = 1"))
-    assert check() == MISTAKE
+    assert check() == EXIT_USAGE
     suite.write_text(f'{suite.read_text()}states = 3\nvacuous = ["validity"]\n')
     capsys.readouterr()
-    assert check() == EXPECTED
+    assert check() == EXIT_OK
     assert "first.toml:3:1" in capsys.readouterr().out

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave.command.common import MISTAKE
+from conclave.command.common import EXIT_USAGE
 from conclave.command.main import main
 from tests.random_cases import large
 
@@ -73,7 +73,7 @@ def test_a_search_goes_on_after_each_kill(memory: str, tmp_path: Path) -> None:
     ],
 )
 def test_mistakes(words: list[str], message: str, capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["run", "chang-roberts", "n=4", *words]) == MISTAKE
+    assert main(["run", "chang-roberts", "n=4", *words]) == EXIT_USAGE
     assert message in capsys.readouterr().err
 
 

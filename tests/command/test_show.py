@@ -9,7 +9,7 @@ import pytest
 
 from conclave import Election, Range, Var, check, invariant, rule, when
 from conclave.command.main import main
-from conclave.command.show import length_in_words, show_run
+from conclave.command.show import format_length, show_run
 from conclave.language.steps import Step
 from conclave.runs.replay import replay
 from conclave.runs.verdict import Run
@@ -66,7 +66,7 @@ def test_everything_has_all_of_them_step_by_step(bully: Run, capsys: pytest.Capt
 def test_counterexamples_printed_during_the_search_are_not_repeated(
     bully: Run, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    show_run(bully, told=["uniqueness"])
+    show_run(bully, printed=["uniqueness"])
     out = capsys.readouterr().out
     assert "✗ uniqueness" in out
     assert "Why: " not in out
@@ -150,9 +150,9 @@ def test_bounds_as_json(capsys: pytest.CaptureFixture[str]) -> None:
 def test_format_of_lengths() -> None:
     model = Lazy()
     start = next(model.initial_states())
-    assert length_in_words(replay(model, start, [])) == "0 steps"
-    assert length_in_words(replay(model, start, [], 0)) == "0 steps"
-    assert length_in_words(replay(model, start, [Step("work", ())], 1)) == "1 step"
+    assert format_length(replay(model, start, [])) == "0 steps"
+    assert format_length(replay(model, start, [], 0)) == "0 steps"
+    assert format_length(replay(model, start, [Step("work", ())], 1)) == "1 step"
 
 
 def test_comparisons_are_part_of_a_check(capsys: pytest.CaptureFixture[str]) -> None:

@@ -8,7 +8,7 @@ from typing import Any
 
 from conclave.base.errors import ModelFault
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import Evaluation, evaluate
+from conclave.compiler.evaluate_expr import StepEvaluator, evaluate
 from conclave.compiler.system import CellState, TransitionSystem
 from conclave.language.model import Model, State
 from conclave.language.properties import Property
@@ -20,7 +20,7 @@ FAULT = "a fault of the model"
 
 def predicate_values(system: TransitionSystem, cells: CellState) -> list[bool | None]:
     """The value of each predicate in a state; None if evaluating it is a model error."""
-    results = (evaluate([predicate.fault, predicate.value], cells) for predicate in system.predicates)
+    results = (evaluate([predicate.error, predicate.value], cells) for predicate in system.predicates)
     return [None if fails else bool(value) for fails, value in results]
 
 
@@ -38,7 +38,7 @@ def system_differs(
 ) -> tuple[str, dict[str, int]]:
     """As ``difference``. Looked at are the ``most`` first states that a search of the interpreter reaches."""
     figures = {"states": 0, "steps": 0, "faults": 0, "predicates": 0, "predicate faults": 0}
-    evaluation = Evaluation(system)
+    evaluation = StepEvaluator(system)
     initial = list(islice(interpreter.initial_states(), most))
     if [system.decode(cells) for cells in islice(system.initial_states(), most)] != initial:
         return "different initial states", figures

@@ -25,8 +25,8 @@ from conclave import (
 )
 from conclave.base.errors import ModelMistake, Position, UsageError
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import Evaluation, evaluate, successors
-from conclave.compiler.expr import Kind
+from conclave.compiler.evaluate_expr import StepEvaluator, evaluate, successors
+from conclave.compiler.expr import Sort
 from conclave.compiler.system import TransitionSystem
 from conclave.language.properties import Property, Scope
 from tests.compiler.comparing import predicate_values
@@ -86,7 +86,7 @@ def test_instances_that_are_never_enabled_are_left_out() -> None:
 
 def test_cells_know_their_sort() -> None:
     kinds = {cell.name: cell.kind for cell in compile_model(Relay()).cells}
-    assert (kinds["free"], kinds["changing[0]"], kinds["net[0][1]"]) == (Kind.BOOL, Kind.INT, Kind.FIFO)
+    assert (kinds["free"], kinds["changing[0]"], kinds["net[0][1]"]) == (Sort.BOOL, Sort.INT, Sort.FIFO)
 
 
 def test_initial_states() -> None:
@@ -121,7 +121,7 @@ class Draws(Model):
 
 def test_labels_name_steps() -> None:
     system = compile_model(Draws())
-    evaluation = Evaluation(system)
+    evaluation = StepEvaluator(system)
     seen = set()
     waiting = list(system.initial_states())
     while waiting and len(seen) < 200:

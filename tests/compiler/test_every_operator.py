@@ -14,16 +14,16 @@ import z3
 
 import conclave
 from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.expr import Kind, Op, Terms, descend
-from conclave.compiler.rebuild import rebuilt
+from conclave.compiler.expr import Op, Sort, Terms, postorder
+from conclave.compiler.substitution import substitute
 from conclave.compiler.system import Cell, Instance
 from conclave.language.tables import Table
 from conclave.language.types import FifoLeaf, ScalarLeaf
 from conclave.native.compiled import compile_native
-from conclave.reports.standalone.javascript import Printer, as_script, cells_of
+from conclave.reports.standalone.javascript import JavaScriptPrinter, as_script, cell_encodings
 from conclave.search.symmetry.normal_terms import NormalTerms
 from conclave.smt import numbers, queue_slots
-from conclave.smt.batch import Batches
+from conclave.smt.batch import BatchEvaluator
 from conclave.smt.translate import Translator
 from tests.native.calling import native_words
 from tests.native.expressions import bare_system, undefined
@@ -34,7 +34,7 @@ CELLS = [Cell(k, f"cell{k}", "cells", leaf, k < 2) for k, leaf in enumerate([*LE
 TERMS = Terms()
 P, Q, X, Y, SMALL, MASK = (TERMS.cell(cell.number, cell.leaf.low, cell.leaf.high, cell.kind) for cell in CELLS[:-1])
 QUEUE = TERMS.fifo_cell(len(LEAVES), BITS, CAPACITY)
-COLUMN = Table(lambda key: [3 * key % 8], [3], is_total=True).places[0][0]
+COLUMN = Table(lambda key: [3 * key % 8], [3], is_total=True).field_offsets[0][0]
 
 OPERATORS = [member for member in vars(Op).values() if isinstance(member, Op)]
 SAMPLES = {
@@ -74,9 +74,9 @@ SAMPLES = {
 
 def as_number(expr):
     """A number that determines the value of an expression; for a queue, its length and its elements."""
-    if expr.kind is Kind.INT:
+    if expr.kind is Sort.INT:
         return expr
-    if expr.kind is Kind.BOOL:
+    if expr.kind is Sort.BOOL:
         return TERMS.number(TERMS.eq(expr, Q))  # ``number`` alone would simplify a negation away
     # A choice hides the queue from the simplifications of ``Terms``, which would remove an empty one.
     queue = TERMS.pop(TERMS.ite(P, expr, QUEUE)) if expr.op is Op.FIFO_EMPTY else expr
@@ -130,19 +130,19 @@ def smt(roots):
 
 
 def batch(roots):
-    batches = Batches(SYSTEM)
+    batches = BatchEvaluator(SYSTEM)
     return [np.broadcast_to(column, len(STATES)).tolist() for column in batches.evaluate(roots, batches.rows(STATES))]
 
 
 def bdd(roots):
     manager = pytest.importorskip("oxidd.bcdd").BCDDManager(1 << 12, 1 << 12, 1)
-    from conclave.bdd.bit_vectors import Arithmetic, Number
-    from conclave.bdd.queues import Lowering
-    from conclave.bdd.variables import Role, Variables
+    from conclave.bdd.bit_vectors import Arithmetic, BitVector
+    from conclave.bdd.queues import QueueFlattener
+    from conclave.bdd.variables import Role, VariableTable
 
     terms, true = Terms(), manager.true()
-    variables, arithmetic = Variables(SYSTEM, terms), Arithmetic(true)
-    lowered = [Lowering(terms, variables, {}).scalar(root) for root in roots]
+    variables, arithmetic = VariableTable(SYSTEM, terms), Arithmetic(true)
+    lowered = [QueueFlattener(terms, variables, {}).scalar(root) for root in roots]
 
     def constant(variable, state):
         value = state[variable.cell]
@@ -150,11 +150,11 @@ def bdd(roots):
             is_used = variable.index < len(value)
             value = is_used and (variable.role is Role.USED or value[variable.index])
         bits = tuple(true if value - variable.expr.low >> k & 1 else ~true for k in range(variable.width))
-        return bits[0] if variable.expr.kind is Kind.BOOL else Number(bits, variable.expr.low)
+        return bits[0] if variable.expr.kind is Sort.BOOL else BitVector(bits, variable.expr.low)
 
     def value(root, state):
         values = {variable.expr: constant(variable, state) for variable in variables.read_by([root])}
-        for expr in descend([root], values):
+        for expr in postorder([root], values):
             values[expr] = arithmetic.apply(expr, [values[arg] for arg in expr.args])
         return next(arithmetic.cases(values[root]))[0]
 
@@ -164,10 +164,10 @@ def bdd(roots):
 def javascript(roots):
     if shutil.which("node") is None:
         pytest.skip("node is not installed")
-    printer = Printer(SYSTEM)
+    printer = JavaScriptPrinter(SYSTEM)
     script = [
         (Path(conclave.__file__).parent / "reports/standalone/machine.js").read_text(),
-        f"const about={json.dumps({'cells': cells_of(SYSTEM)})};",
+        f"const about={json.dumps({'cells': cell_encodings(SYSTEM)})};",
         as_script(printer, {"VALUES": [printer.value(root) for root in roots]}),
         f"console.log(JSON.stringify(VALUES.map(value=>{json.dumps(STATES)}.map(encode).map(value))));",
     ]
@@ -178,7 +178,7 @@ def rebuilding(roots, terms_class=Terms):
     terms = terms_class()
     cells = {cell.number: terms.cell(cell.number, cell.leaf.low, cell.leaf.high, cell.kind) for cell in CELLS[:-1]}
     cells[len(LEAVES)] = terms.fifo_cell(len(LEAVES), BITS, CAPACITY)
-    copies = [rebuilt(terms, root, cells, {}) for root in roots]
+    copies = [substitute(terms, root, cells, {}) for root in roots]
     return [[evaluate([copy], state)[0] for state in STATES] for copy in copies]
 
 
@@ -198,7 +198,7 @@ def test_every_operator_has_a_sample():
 def test_a_sample_uses_its_operator(op):
     assert SAMPLES[op].op is op
     root = as_number(SAMPLES[op])
-    assert SAMPLES[op] in descend([root])
+    assert SAMPLES[op] in postorder([root])
     assert sum(not undefined(root, state) for state in STATES) >= 10
 
 

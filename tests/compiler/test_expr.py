@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.expr import Expr, Kind, Op, Terms, TooLarge, descend, show
+from conclave.compiler.expr import Expr, Op, Sort, Terms, TooLarge, postorder, show
 from tests.generation.chooser import Chooser, Seeded
 
 Cells = list[Any]
@@ -46,7 +46,7 @@ class Builder:
                 k = choose.number(-3, 9)
                 return Meaning(t.int(k), lambda cells: k)
             at = choose.number(0, len(NUMBERS) - 1)
-            return Meaning(t.cell(at, *NUMBERS[at], Kind.INT), lambda cells: cells[at])
+            return Meaning(t.cell(at, *NUMBERS[at], Sort.INT), lambda cells: cells[at])
         kind = choose.pick(
             ["add", "sub", "mul", "div", "mod", "ite", "pick", "narrow", "number", "mask", "bit", "pack", "queue"]
         )
@@ -193,7 +193,7 @@ class Builder:
                 known = choose.chance(50)
                 return Meaning(t.bool(known), lambda c: known)
             at = len(NUMBERS) + choose.number(0, 1)
-            return Meaning(t.cell(at, 0, 1, Kind.BOOL), lambda c: bool(c[at]))
+            return Meaning(t.cell(at, 0, 1, Sort.BOOL), lambda c: bool(c[at]))
         kind = choose.pick(["and", "or", "not", "eq", "lt", "le", "same", "ite", "truth"])
         if kind in ("and", "or"):
             parts = [self.truth(depth - 1) for _ in range(choose.number(0, 3))]
@@ -238,14 +238,14 @@ def test_simplified_expressions_mean_the_same(seed: int) -> None:
         for meaning, found in zip(made, evaluate([m.expr for m in made], cells), strict=True):
             wanted = meaning.value(cells)
             assert found == wanted, f"{show(meaning.expr)} in {cells}: {found}, not {wanted}"
-            if meaning.expr.kind is not Kind.FIFO:
+            if meaning.expr.kind is not Sort.FIFO:
                 assert meaning.expr.low <= found <= meaning.expr.high, show(meaning.expr)
 
 
 def test_equal_expressions_are_one_object() -> None:
     t = Terms()
-    x, y = t.cell(0, 0, 3, Kind.INT), t.cell(1, 0, 3, Kind.INT)
-    p = t.cell(2, 0, 1, Kind.BOOL)
+    x, y = t.cell(0, 0, 3, Sort.INT), t.cell(1, 0, 3, Sort.INT)
+    p = t.cell(2, 0, 1, Sort.BOOL)
     assert t.add(x, t.int(1)) is t.add(t.int(1), x)
     assert t.eq(x, y) is t.eq(y, x)
     assert t.not_(t.not_(p)) is p
@@ -255,8 +255,8 @@ def test_equal_expressions_are_one_object() -> None:
 
 def test_constant_folding() -> None:
     t = Terms()
-    x, y = t.cell(0, 0, 3, Kind.INT), t.cell(1, 4, 5, Kind.INT)
-    p, q = t.cell(2, 0, 1, Kind.BOOL), t.cell(3, 0, 1, Kind.BOOL)
+    x, y = t.cell(0, 0, 3, Sort.INT), t.cell(1, 4, 5, Sort.INT)
+    p, q = t.cell(2, 0, 1, Sort.BOOL), t.cell(3, 0, 1, Sort.BOOL)
     assert t.lt(x, y) is t.true
     assert t.eq(x, y) is t.false
     assert t.and_(p, t.not_(p)) is t.false
@@ -272,16 +272,16 @@ def test_constant_folding() -> None:
 
 def test_numbers_that_are_too_large() -> None:
     t = Terms()
-    x = t.cell(0, 0, 2**31, Kind.INT)
+    x = t.cell(0, 0, 2**31, Sort.INT)
     with pytest.raises(TooLarge):
         t.mul(x, t.mul(x, x))
 
 
 def test_arguments_come_first_and_once() -> None:
     t = Terms()
-    x = t.cell(0, 0, 3, Kind.INT)
+    x = t.cell(0, 0, 3, Sort.INT)
     twice = t.mul(t.add(x, t.int(1)), t.add(x, t.int(1)))
-    order = list(descend([twice, x]))
+    order = list(postorder([twice, x]))
     assert len(order) == len(set(order)) == 4
     assert all(order.index(arg) < order.index(expr) for expr in order for arg in expr.args)
     assert [expr.op for expr in order if expr.op is Op.CELL] == [Op.CELL]

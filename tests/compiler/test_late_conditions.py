@@ -144,7 +144,7 @@ def test_a_variant_redeclares_a_counter_for_all_its_variables() -> None:
 
     wide, bounded = Wide(), Bounded()
     assert str(wide.variables["term"]) == "Map(Range(0, 2), Term)"
-    assert wide.variables["term"].of == wide.variables["high"]  # type: ignore[attr-defined]
+    assert wide.variables["term"].element_type == wide.variables["high"]  # type: ignore[attr-defined]
     assert str(bounded.variables["term"]) == "Map(Range(0, 2), Range(0, 3))"
     assert difference(wide, [], most=100)[1]["states"] == 7
     assert difference(bounded, [], most=100)[1]["faults"] == 2

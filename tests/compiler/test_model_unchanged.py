@@ -7,9 +7,9 @@ from copy import copy
 import pytest
 
 from conclave import Counter, Election, Map, Range, Var, check, invariant, rule, when
-from conclave.checking.find_model import find_model, shipped
+from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.compiler.compile import compile_model
-from conclave.language.counters import lowest_form
+from conclave.language.counters import normal_form
 from conclave.runs.interpreter import Interpreter
 
 QUICK = ("paxos", "raft", "raft-log", "lease", "bully")
@@ -21,7 +21,7 @@ def attributes(model):
 
 
 @pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=() if name in QUICK else pytest.mark.full) for name in shipped()]
+    "name", [pytest.param(name, marks=() if name in QUICK else pytest.mark.full) for name in shipped_models()]
 )
 def test_compiling_changes_no_attribute(name):
     cls = find_model(name)
@@ -40,7 +40,7 @@ def test_only_the_model_of_the_system_ignores_the_terms_of_crashed_nodes():
     for holder in (model, system.model):
         holder.term[0] = 1
         holder.alive[1] = False
-        terms.append(lowest_form(holder)[place])
+        terms.append(normal_form(holder)[place])
     assert terms == [(1, 0), (0, 0)]
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from conclave import Crashes, Map, Model, Range, Var, invariant, rule, when
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 
 
@@ -102,7 +102,7 @@ class Undying(SecondDecides, FirstLives):
     ids=lambda case: type(case).__name__ if isinstance(case, Model) else "",
 )
 def test_as_python_has_it(model: Model, states: int, transitions: int, low: int | None) -> None:
-    run = ask(Request(model, memory=1 << 28, threads=1, options={"exhaustive": True}))
+    run = run_engine(Request(model, memory=1 << 28, threads=1, options={"exhaustive": True}))
     assert run.figures is not None
     assert (run.figures.states, run.figures.transitions) == (states, transitions)
     assert [len(v.trace.steps) for v in run.verdicts if v.trace is not None] == ([] if low is None else [low])

@@ -9,7 +9,7 @@ import pytest
 from conclave import ANY
 from conclave.compiler import iteration
 from conclave.compiler.compile import compile_model
-from conclave.compiler.expr import Expr, Op, descend
+from conclave.compiler.expr import Expr, Op, postorder
 from conclave.compiler.system import TransitionSystem
 from conclave.language.model import Model
 from conclave.models.bully import Bully
@@ -18,7 +18,7 @@ from conclave.models.lamport import Lamport
 from conclave.models.raft import Raft
 from conclave.models.ring import Ring
 from conclave.models.zookeeper import Zookeeper
-from conclave.runs.choose import choose
+from conclave.runs.property_selection import select_properties
 from tests.random_cases import cases, large
 from tests.random_models import model_of
 
@@ -31,7 +31,7 @@ class Numbers:
 
     def of(self, *roots: Expr) -> list[int]:
         found: dict[Expr, int] = {}
-        for one in descend(roots):
+        for one in postorder(roots):
             args = tuple(found[arg] for arg in one.args)
             if one.op in (Op.EQ, Op.MUL):  # in either order
                 args = tuple(sorted(args))
@@ -41,21 +41,21 @@ class Numbers:
     def all_in(self, system: TransitionSystem) -> list[Any]:
         """All that a system says."""
         steps = [
-            (one.rule, one.label, one.arguments, list(one.updates), self.of(one.guard, one.fault, one.sends))
+            (one.rule, one.label, one.arguments, list(one.updates), self.of(one.guard, one.error, one.sends))
             for one in system.instances
         ]
         updates = [self.of(*one.updates.values()) for one in system.instances]
-        asked = [(one.name, len(one.checks), self.of(one.value, one.fault)) for one in system.predicates]
+        asked = [(one.name, len(one.checks), self.of(one.value, one.error)) for one in system.predicates]
         return [system.constants, steps, updates, asked]
 
 
 def both(model: Model, monkeypatch: pytest.MonkeyPatch) -> tuple[list[Any], list[Any]]:
-    properties = list(choose(model, ()).states) if type(model).__module__.startswith("conclave.") else None
+    properties = list(select_properties(model, ()).states) if type(model).__module__.startswith("conclave.") else None
     numbers = Numbers()
     with monkeypatch.context() as patched:
-        patched.setattr(iteration, "FEW", 1)
+        patched.setattr(iteration, "MIN_GENERIC_SCAN", 1)
         at_once = numbers.all_in(compile_model(model, properties))
-        patched.setattr(iteration, "FEW", 1 << 30)
+        patched.setattr(iteration, "MIN_GENERIC_SCAN", 1 << 30)
         return at_once, numbers.all_in(compile_model(model, properties))
 
 

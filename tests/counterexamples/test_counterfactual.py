@@ -7,8 +7,8 @@ import pytest
 from conclave import Bool, Counter, Election, Map, Model, Network, Range, Var, check, fault, receive, rule, when
 from conclave.counterexamples.counterfactual import Counterfactual, Intervention
 from conclave.language.properties import Property, Scope
-from conclave.reports.flow import flow_of
-from conclave.runs.arrows import Fate
+from conclave.reports.flow import message_flow
+from conclave.runs.arrows import MessageOutcome
 from tests.reports.examples import run
 
 
@@ -95,15 +95,15 @@ class Lights(Model):
 def test_inevitable_violation_is_not_blamed_on_a_step() -> None:
     dark = Property("dark", Scope.ALWAYS, lambda m: not (m.on[0] or m.on[1]))
     otherwise = Counterfactual(run(Lights(), "press(i=0)", "press(i=1)"), dark)
-    assert not otherwise.avoided_by(Intervention(without=frozenset({1})))
-    assert otherwise.avoided_by(Intervention(without=frozenset({1, 2})))
-    assert otherwise.is_shown_without(frozenset({1})) and not otherwise.is_shown_without(frozenset({1, 2}))
+    assert not otherwise.is_prevented_by(Intervention(without=frozenset({1})))
+    assert otherwise.is_prevented_by(Intervention(without=frozenset({1, 2})))
+    assert otherwise.is_violated_without(frozenset({1})) and not otherwise.is_violated_without(frozenset({1, 2}))
 
 
 def test_step_that_recurs_anyway_is_not_blamed() -> None:
     dark = Property("dark in the end", Scope.QUIESCENT, lambda m: not m.on[0])
     otherwise = Counterfactual(run(Lights(), "press(i=0)", "press(i=1)"), dark)
-    assert not otherwise.avoided_by(Intervention(without=frozenset({1})))
+    assert not otherwise.is_prevented_by(Intervention(without=frozenset({1})))
 
 
 class Numbered(Model):
@@ -129,5 +129,5 @@ class Numbered(Model):
 
 def test_a_message_that_is_renumbered_is_not_dropped() -> None:
     trace = run(Numbered(), "grow(i=0)", "tell", "grow(i=1)", "hear")
-    (arrow,) = flow_of(trace).arrows
-    assert (arrow.fate, arrow.sent, arrow.end) == (Fate.RECEIVED, 2, 4)
+    (arrow,) = message_flow(trace).arrows
+    assert (arrow.outcome, arrow.sent, arrow.end) == (MessageOutcome.RECEIVED, 2, 4)

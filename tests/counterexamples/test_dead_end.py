@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from conclave import AG, EF, EX, Bool, Model, Var, atom, implies, recoverable, rule, when
-from conclave.counterexamples.dead_end import confirm_dead_end, why_dead_end
-from conclave.language.properties import Telling
+from conclave.counterexamples.dead_end import confirm_dead_end, explain_dead_end
+from conclave.language.properties import ReportHints
 from conclave.language.steps import Step
-from conclave.liveness.resolve import resolved
+from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import Trace
 
@@ -42,9 +42,9 @@ def run(*steps: str) -> Trace:
 
 
 def test_a_dead_end_is_confirmed() -> None:
-    claim = resolved(Door(), recoverable("open now"))
+    claim = resolve_atoms(Door(), recoverable("open now"))
     confirm_dead_end(run("lock"), claim)
-    assert why_dead_end(run("lock"), claim, Telling()) == (
+    assert explain_dead_end(run("lock"), claim, ReportHints()) == (
         "after step 1 there is no way left to a state where 'open now' holds"
     )
     with pytest.raises(ReplayError, match="the interpreter reaches it"):
@@ -52,9 +52,9 @@ def test_a_dead_end_is_confirmed() -> None:
 
 
 def test_dead_end_must_satisfy_the_premise() -> None:
-    claim = resolved(Door(), AG(implies(~atom("free"), EF("open now"))))
+    claim = resolve_atoms(Door(), AG(implies(~atom("free"), EF("open now"))))
     confirm_dead_end(run("lock"), claim)
-    assert why_dead_end(run("lock"), claim, Telling()) == (
+    assert explain_dead_end(run("lock"), claim, ReportHints()) == (
         "after step 1 there is no way left to a state where 'open now' holds"
     )
     with pytest.raises(ReplayError, match="does not hold"):
@@ -62,20 +62,20 @@ def test_dead_end_must_satisfy_the_premise() -> None:
 
 
 def test_invariant_violation_is_confirmed() -> None:
-    claim = resolved(Door(), AG("free"))
+    claim = resolve_atoms(Door(), AG("free"))
     confirm_dead_end(run("lock"), claim)
-    assert why_dead_end(run("lock"), claim, Telling()) == "after step 1 'free' does not hold"
+    assert explain_dead_end(run("lock"), claim, ReportHints()) == "after step 1 'free' does not hold"
     with pytest.raises(ReplayError, match="holds"):
         confirm_dead_end(run(), claim)
 
 
 def test_property_has_its_own_wording() -> None:
-    claim = resolved(Door(), recoverable(atom("open now")))
-    telling = Telling(otherwise="nobody gets in", told_by=lambda m: "it is locked" if m.is_locked else "it is free")
-    assert why_dead_end(run("lock"), claim, telling) == "after step 1 nobody gets in: it is locked"
-    assert why_dead_end(run(), claim, telling) == "from the start nobody gets in: it is free"
+    claim = resolve_atoms(Door(), recoverable(atom("open now")))
+    telling = ReportHints(otherwise="nobody gets in", told_by=lambda m: "it is locked" if m.is_locked else "it is free")
+    assert explain_dead_end(run("lock"), claim, telling) == "after step 1 nobody gets in: it is locked"
+    assert explain_dead_end(run(), claim, telling) == "from the start nobody gets in: it is free"
 
 
 def test_other_formulas_fail_at_the_start() -> None:
-    claim = resolved(Door(), EX(EF("open now") & ~atom("free")))
-    assert "fails in the initial state" in why_dead_end(run(), claim, Telling())
+    claim = resolve_atoms(Door(), EX(EF("open now") & ~atom("free")))
+    assert "fails in the initial state" in explain_dead_end(run(), claim, ReportHints())

@@ -7,8 +7,8 @@ from itertools import permutations
 import pytest
 
 from conclave import UNLIMITED
-from conclave.counterexamples.reordering import REORDERED, actors_of, retell, switches
-from conclave.reports.evidence import player
+from conclave.counterexamples.reordering import REORDERED, actors_of, count_switches, reorder_trace
+from conclave.reports.evidence import trace_player
 from conclave.reports.markup import escape
 from conclave.reports.sequence.text import diagram_text
 from conclave.reports.text import trace_text
@@ -29,7 +29,7 @@ def ends_as(end: object) -> object:
 def least_switches(trace: Trace) -> int:
     """By trying every order of the steps that keeps each node's own order and leads to the same state."""
     interpreter = Interpreter(trace.model)
-    best = switches(actors_of(trace.steps))
+    best = count_switches(actors_of(trace.steps))
     for order in set(permutations(range(len(trace)))):
         if any(
             trace.steps[a].actor == trace.steps[b].actor and a > b for k, a in enumerate(order) for b in order[k + 1 :]
@@ -43,17 +43,17 @@ def least_switches(trace: Trace) -> int:
             state = outcome.state
         else:
             if state == trace.states[-1]:
-                best = min(best, switches([trace.steps[k].actor for k in order]))
+                best = min(best, count_switches([trace.steps[k].actor for k in order]))
     return best
 
 
 @pytest.mark.parametrize("seed", range(12))
 def test_no_order_has_fewer_switches(seed: int) -> None:
     trace = busy_run(3, seed, 6)
-    retold = retell(trace, ends_as(trace.states[-1]))  # type: ignore[arg-type]
+    retold = reorder_trace(trace, ends_as(trace.states[-1]))  # type: ignore[arg-type]
     assert retold.states[-1] == trace.states[-1]
     if len(retold) == len(trace):
-        assert switches(actors_of(retold.steps)) == least_switches(trace)
+        assert count_switches(actors_of(retold.steps)) == least_switches(trace)
 
 
 def entangled() -> Trace:
@@ -67,31 +67,31 @@ def two_lead(trace: Trace) -> bool:
 
 def test_steps_are_grouped_by_node_with_a_remark() -> None:
     trace = entangled()
-    retold = retell(trace, two_lead)
+    retold = reorder_trace(trace, two_lead)
     assert retold.names == ["ask(i=0)", "win(i=0)", "ask(i=2)", trace.names[2], "win(i=2)"]
     assert retold.remark == REORDERED
     assert two_lead(retold), "it ends where two lead, not later"
     assert trace.remark == ""
     assert trace_text(retold).endswith(REORDERED)
     assert " ".join(diagram_text(retold).split()).endswith(REORDERED)
-    assert escape(REORDERED) in player(retold, "data", "")
+    assert escape(REORDERED) in trace_player(retold, "data", "")
 
 
 def test_a_run_in_good_order_stays_as_it_is() -> None:
     trace = run(Hasty(n=3), "ask(i=0)", "win(i=0)", "ask(i=1)", "win(i=1)")
-    assert retell(trace, always) is trace
+    assert reorder_trace(trace, always) is trace
 
 
 def test_a_run_that_would_show_something_else_stays_as_it_is() -> None:
     trace = entangled()
-    assert retell(trace, lambda other: other.names == trace.names) is trace
+    assert reorder_trace(trace, lambda other: other.names == trace.names) is trace
 
 
 def test_the_loop_of_a_lasso_stays_a_loop() -> None:
     model = Hasty(n=3, crashes=UNLIMITED, restarts=UNLIMITED)
     loop = ("crash(i=1)", "crash(i=2)", "restart(i=1)", "restart(i=2)")
     trace = run(model, *("crash(i=0)", "restart(i=0)"), *loop, loop_start=2)
-    retold = retell(trace, always)
+    retold = reorder_trace(trace, always)
     assert retold.loop_start == 2
     assert retold.names == ["crash(i=0)", "restart(i=0)", "crash(i=1)", "restart(i=1)", "crash(i=2)", "restart(i=2)"]
 
@@ -101,7 +101,7 @@ def test_a_model_error_stays_the_last_step() -> None:
     names = ("ask(i=0)", "ask(i=2)", "duplicate(target=1", "win(i=2)", "duplicate(target=1, source=0", "win(i=0)")
     trace = run(model, *names)
     assert trace.fault is not None
-    retold = retell(trace, always)
+    retold = reorder_trace(trace, always)
     assert retold.fault is not None
     assert retold.names[-1] == trace.names[-1]
     assert len(retold) == len(trace)

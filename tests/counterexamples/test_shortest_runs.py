@@ -11,7 +11,7 @@ from typing import Any
 import numpy as np
 import pytest
 
-from conclave.counterexamples.shortest_runs import clearest_way
+from conclave.counterexamples.shortest_runs import simplest_path
 from tests.random_cases import cases
 
 LABELS, ACTORS = 8, 3
@@ -63,7 +63,7 @@ def costs_of(run: Sequence[tuple[int, int]], fault: Any, actor: Any) -> tuple[in
 @pytest.mark.parametrize("seed", range(cases(300)))
 def test_no_shortest_path_is_simpler(seed: int) -> None:
     graph, wanted, fault, actor = random_graph(seed)
-    way = clearest_way(graph, wanted, fault, actor)
+    way = simplest_path(graph, wanted, fault, actor)
     for length in range(13):
         costs = [
             costs_of(run, fault, actor) for start, run in runs(graph, length) if wanted[run[-1][1] if run else start]
@@ -91,7 +91,7 @@ def test_faults_outweigh_context_switches() -> None:
         np.array([0], np.int64),
     )
     wanted = np.array([False, False, False, True])
-    way = clearest_way(graph, wanted, np.array([True, False, False, False]), np.array([0, 0, 0, 1], np.int64))
+    way = simplest_path(graph, wanted, np.array([True, False, False, False]), np.array([0, 0, 0, 1], np.int64))
     assert way is not None
     assert way.steps == ((2, 2), (3, 3))
 
@@ -121,7 +121,7 @@ def test_numbers_of_states_make_no_difference(seed: int) -> None:
         )
         wanted = np.zeros(states, np.bool_)
         wanted[number[3 * width :]] = True
-        way = clearest_way(graph, wanted, np.zeros(LABELS, np.bool_), np.zeros(LABELS, np.int64))
+        way = simplest_path(graph, wanted, np.zeros(LABELS, np.bool_), np.zeros(LABELS, np.int64))
         assert way is not None
         told.append([label for label, _ in way.steps])
     assert told == [told[0]] * 5

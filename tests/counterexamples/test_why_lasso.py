@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from conclave import Bool, Election, Map, Network, Optional, Range, Timer, Var, receive, rule, when
-from conclave.checking.ask import ask
-from conclave.checking.simplify_counterexample import retold
+from conclave.checking.run_engine import run_engine
+from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.models.chang_roberts import ChangRoberts
@@ -19,7 +19,7 @@ def reason(model: Model, name: str = "termination") -> str:
 
 
 def verdict(model: Model, name: str = "termination") -> Verdict:
-    return retold(ask(Request(model, "model", [name], 256 << 20))).verdict(name)
+    return simplify_traces(run_engine(Request(model, "model", [name], 256 << 20))).verdict(name)
 
 
 class Waiting(Election):

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from conclave import Bool, Election, Map, Model, Network, Optional, Range, check, receive, rule, when
-from conclave.checking.find_model import find_model
-from conclave.counterexamples.why_violated import explained
+from conclave.checking.loading.find_model import find_model
+from conclave.counterexamples.why_violated import explain_violation
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope
 from conclave.runs.trace import Trace
@@ -22,7 +22,7 @@ def told(trace: Trace) -> tuple[str, frozenset[int]]:
         leaders = [i for i in trace.nodes if trace.view(state, "is_leader", i) and trace.view(state, "is_alive", i)]
         return len(leaders) > 1
 
-    words, marked = explained(trace, Property("one leader", Scope.ALWAYS, lambda m: not two_lead(m.dump())))
+    words, marked = explain_violation(trace, Property("one leader", Scope.ALWAYS, lambda m: not two_lead(m.dump())))
     return words, marked.aside
 
 
@@ -71,7 +71,7 @@ class Queue(Model):
 
 def test_blocking_steps_are_relevant() -> None:
     trace = run(Queue(), "speak", "hear", "hear")
-    words, marked = explained(trace, Property("not last", Scope.ALWAYS, lambda m: not m.heard_last()))
+    words, marked = explain_violation(trace, Property("not last", Scope.ALWAYS, lambda m: not m.heard_last()))
     assert marked.aside == frozenset(), "the second word cannot come before the first"
     assert words == "In step 3, heard[1] becomes 1, after the message 1 from node 0."
 
@@ -200,4 +200,4 @@ def test_inevitable_violation() -> None:
 def test_explanation_is_empty_without_a_confirmed_cause() -> None:
     never = Property("never", Scope.QUIESCENT, lambda m: False)
     for trace in (run(Hasty(n=2), "ask(i=0)"), run(Hasty(n=2))):
-        assert explained(trace, never) == ("", trace)
+        assert explain_violation(trace, never) == ("", trace)

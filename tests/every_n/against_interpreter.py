@@ -12,15 +12,15 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.records import Fields
-from conclave.every_n.translation.signature import NOBODY, Leaf, N, Term, as_term, has_quantifier
-from conclave.every_n.translation.steps import Step
+from conclave.every_n.translation.records import RecordValue
+from conclave.every_n.translation.signature import NIL, Leaf, N, Term, as_term, has_quantifier
+from conclave.every_n.translation.transitions import GuardedTransition
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.language import types
-from conclave.language.ever_sent import SaidType
-from conclave.language.model import Action, Model, State
+from conclave.language.ever_sent import SentSetType
+from conclave.language.model import Model, RuleAction, State
 from conclave.language.steps import Step as Taken
-from conclave.language.values import lift
+from conclave.language.values import to_view
 from conclave.runs.interpreter import Interpreter, StepOutcome
 
 FAR = -1000
@@ -36,7 +36,7 @@ class Instance:
     def __init__(self, model: Model, vocabulary: Vocabulary, leaves: Mapping[str, Leaf]) -> None:
         self.model, self.vocabulary = model, vocabulary
         self.leaves = {name: leaf for name, leaf in leaves.items() if leaf.variable in model.variables}
-        self._known = [(NOBODY, z3.IntVal(FAR)), *((kind.high, z3.IntVal(END)) for kind in vocabulary.endless)]
+        self._known = [(NIL, z3.IntVal(FAR)), *((kind.high, z3.IntVal(END)) for kind in vocabulary.unbounded)]
         if "n" in model.parameters:
             self._known.append((N, z3.IntVal(model.parameters["n"])))
         self._majorities = [
@@ -50,7 +50,7 @@ class Instance:
         numbers = [one for of in model.variables.values() for one in _numbers(of)]
         self._numbers = range(min([0, *numbers]) - 1, max([0, *numbers]) + 2)
 
-    def allows(self, step: Step, before: State, outcome: StepOutcome) -> bool:
+    def allows(self, step: GuardedTransition, before: State, outcome: StepOutcome) -> bool:
         """Whether the formula of a rule allows a step of the interpreter, with the state that it has led to.
 
         Constants that stand for what nobody knows may have any value.
@@ -60,7 +60,7 @@ class Instance:
         known = []
         for constant, argument in zip(step.arguments, outcome.step.arguments, strict=False):
             if not isinstance(constant, ModelMistake):
-                parts = constant.parts if isinstance(constant, Fields) else (constant,)
+                parts = constant.parts if isinstance(constant, RecordValue) else (constant,)
                 known += zip(parts, self._parts(argument.type, argument.value).values(), strict=True)
         same = [
             z3.substitute(after[leaf.name][1], *zip(after[leaf.name][0], keys, strict=True)) == value
@@ -76,11 +76,11 @@ class Instance:
         solver.add(told)
         return bool(solver.check() == z3.sat)
 
-    def begins(self, beginning: Step, state: State) -> bool:
+    def begins(self, beginning: GuardedTransition, state: State) -> bool:
         """Whether formulas allow an initial state."""
         return self.allows(beginning, state, StepOutcome(Taken("", ()), state, None))
 
-    def _told(self, step: Step) -> tuple[Term, dict[str, tuple[list[Term], Term]]]:
+    def _told(self, step: GuardedTransition) -> tuple[Term, dict[str, tuple[list[Term], Term]]]:
         """The guard of a step and what each variable holds after it, by keys, with all quantifiers written out."""
         if id(step) not in self._steps:
             after = {}
@@ -134,7 +134,7 @@ class Instance:
         for keys, value in self._held(leaf, state):
             places = [z3.Var(k, key.sort()) == key for k, key in enumerate(keys)]
             body = value if body is None else z3.If(z3.And(places), value, body)
-        return z3.substitute(as_term(leaf.value.first), *self._known) if body is None else body  # of empty queues
+        return z3.substitute(as_term(leaf.value.default), *self._known) if body is None else body  # of empty queues
 
     def _held(self, leaf: Leaf, state: State) -> Iterator[tuple[tuple[Term, ...], Term]]:
         """The keys of a variable, and what it holds there."""
@@ -150,21 +150,21 @@ class Instance:
         """What is at the places of queues, or how long they are."""
         if isinstance(of, types.MapType):
             for key, one in zip(of.keys, value, strict=True):
-                for keys, held in self._in_queues(of.of, one, part):
+                for keys, held in self._in_queues(of.element_type, one, part):
                     yield (self._term(of.domain, key), *keys), held
         elif part is None:
             yield (), z3.IntVal(len(value))
         else:
-            yield from (((z3.IntVal(k),), self._parts(of.of, one)[part]) for k, one in enumerate(value))
+            yield from (((z3.IntVal(k),), self._parts(of.element_type, one)[part]) for k, one in enumerate(value))
 
     def _inside(self, of: Any, value: Any, part: str) -> Iterator[tuple[tuple[Term, ...], Term]]:
-        if isinstance(of, types.SetType | types.FifoType | types.BagType | SaidType):
-            element_type = of.domain if isinstance(of, SaidType) else of.of
+        if isinstance(of, types.SetType | types.FifoType | types.BagType | SentSetType):
+            element_type = of.domain if isinstance(of, SentSetType) else of.element_type
             for element in _values(element_type):
                 yield tuple(self._parts(element_type, element).values()), z3.BoolVal(element in value)
         elif isinstance(of, types.MapType):
             for key, one in zip(of.keys, value, strict=True):
-                for keys, held in self._inside(of.of, one, part):
+                for keys, held in self._inside(of.element_type, one, part):
                     yield (self._term(of.domain, key), *keys), held
         else:
             yield (), self._parts(of, value)[part]
@@ -172,7 +172,7 @@ class Instance:
     def _parts(self, of: Any, value: Any) -> dict[str, Term]:
         """The simple values that a value consists of, by name."""
         if isinstance(of, types.OptionalType) and not of.is_scalar:
-            inner = self._parts(of.of, of.of.first if value is None else value)
+            inner = self._parts(of.element_type, of.element_type.first if value is None else value)
             return {"is_some": z3.BoolVal(value is not None), **inner}
         if isinstance(of, types.RecordType):
             found = [(name, self._parts(one, held)) for (name, one), held in zip(of.fields, value, strict=True)]
@@ -181,11 +181,11 @@ class Instance:
 
     def _term(self, of: Any, value: Any) -> Term:
         if isinstance(of, types.SetType):
-            found = z3.K(self._term(of.of, of.of.first).sort(), z3.BoolVal(False))
-            for one in sorted(value, key=of.of.index):
-                found = z3.Store(found, self._term(of.of, one), z3.BoolVal(True))
+            found = z3.K(self._term(of.element_type, of.element_type.first).sort(), z3.BoolVal(False))
+            for one in sorted(value, key=of.element_type.index):
+                found = z3.Store(found, self._term(of.element_type, one), z3.BoolVal(True))
             return found
-        return z3.substitute(as_term(None if value is None else lift(of, value)), *self._known)
+        return z3.substitute(as_term(None if value is None else to_view(of, value)), *self._known)
 
 
 def _values(of: Any) -> Iterator[Any]:
@@ -194,7 +194,7 @@ def _values(of: Any) -> Iterator[Any]:
         yield from product(*map(_values, of.types))
     elif isinstance(of, types.OptionalType):
         yield None
-        yield from _values(of.of)
+        yield from _values(of.element_type)
     else:
         yield from islice(of.values(), END if isinstance(of, types.CounterType) else None)
 
@@ -203,13 +203,13 @@ def _numbers(of: Any) -> Iterator[int]:
     """The least and the largest numbers of a type."""
     if isinstance(of, types.IntType):
         yield from (of.least, of.most)
-    for inner in (getattr(of, "of", None), getattr(of, "domain", None)):
+    for inner in (getattr(of, "element_type", None), getattr(of, "domain", None)):
         if inner is not None:
             yield from _numbers(inner)
 
 
 def compare(
-    instance: Instance, steps: Mapping[str, Step], states: list[State], only_known: bool = False
+    instance: Instance, steps: Mapping[str, GuardedTransition], states: list[State], only_known: bool = False
 ) -> tuple[int, list[str], list[str]]:
     """Every step of the interpreter out of some states: how many, and those that are not allowed.
 
@@ -219,9 +219,9 @@ def compare(
     """
     interpreter, count, missing, extra = Interpreter(instance.model), 0, [], []
     doubling = [
-        rule.name for rule in instance.model.rules if rule.action is Action.DUPLICATE
+        rule.name for rule in instance.model.rules if rule.action is RuleAction.DUPLICATE
     ]  # of which no formula tells
-    steps = {**steps, **{name: Step(name, z3.BoolVal(True), {}, instance.leaves) for name in doubling}}
+    steps = {**steps, **{name: GuardedTransition(name, z3.BoolVal(True), {}, instance.leaves) for name in doubling}}
     for state in states:
         for one in interpreter.steps(state):
             step = steps.get(one.rule)

@@ -9,18 +9,18 @@ from pathlib import Path
 import pytest
 import z3
 
-from conclave.checking.verify_certificate import check_certificate
+from conclave.checking.certificates.verification import check_certificate
 from conclave.command.main import main
-from conclave.every_n.certificate import certificate
-from conclave.every_n.invariants.goals import goal_of
+from conclave.every_n.certificate import invariant_certificate
+from conclave.every_n.invariants.goals import translate_goal
 from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.prover import Prover
-from conclave.every_n.translation.steps import rules_of
+from conclave.every_n.prover import InvariantProver
+from conclave.every_n.translation.transitions import translate_rules
 from conclave.every_n.validation import sampled as validation
 from conclave.language.model import Model
 from conclave.models.itai_rodeh import ItaiRodeh
 from conclave.models.redlock import Redlock
-from conclave.smt.certificate import Origin
+from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits
 from conclave.smt.smtlib import NotSmtLib
 from conclave.specs.election import uniqueness
@@ -33,8 +33,8 @@ MODEL = f"{Path(__file__).parent / 'small_models.py'}:Promoted"
 @pytest.fixture(autouse=True)
 def few_states(monkeypatch: pytest.MonkeyPatch) -> None:
     """Whether the formulas are those of the model is tested in test_validation.py."""
-    monkeypatch.setattr(validation, "NODES", 2)
-    monkeypatch.setattr(validation, "STATES", 20)
+    monkeypatch.setattr(validation, "MAX_NODES", 2)
+    monkeypatch.setattr(validation, "SAMPLED_STATES", 20)
 
 
 @pytest.fixture(scope="module")
@@ -57,18 +57,22 @@ def test_lemmas_are_written_as_they_are_read(of: type[Model]) -> None:
 
     With lock servers, cvc5 needs to be told what suffices.
     """
-    prover = Prover(of())
+    prover = InvariantProver(of())
     proof = prover.prove(uniqueness)
     assert isinstance(proof, dict)
-    text = prover.certificate(proof, Origin("model", (), "uniqueness"))
+    text = prover.certificate(proof, CertificateSubject("model", (), "uniqueness"))
     assert prover.check(text, uniqueness, Limits()).accepted
 
 
 def test_havoc_values_are_in_no_certificate() -> None:
-    rules = rules_of(Chosen())
+    rules = translate_rules(Chosen())
     lemma = Lemma([], z3.Int("any!1") > 3)
     with pytest.raises(NotSmtLib, match="a number that formulas do not know exactly"):
-        certificate(rules, {goal_of(rules.vocabulary, uniqueness): {}, lemma: {}}, Origin("model", (), "uniqueness"))
+        invariant_certificate(
+            rules,
+            {translate_goal(rules.vocabulary, uniqueness): {}, lemma: {}},
+            CertificateSubject("model", (), "uniqueness"),
+        )
 
 
 def test_cvc5_cross_checks_the_certificate(proof: Path) -> None:
@@ -106,7 +110,7 @@ def proof_of_runs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     file, model = tmp_path_factory.mktemp("runs") / "proof.smt2", Path(__file__).parent / "endless_models.py"
     about = ["--property", "done in the end", "order=any"]
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(validation, "NODES", 1)
+        patch.setattr(validation, "MAX_NODES", 1)
         assert main(["run", f"{model}:TakesTurns", "--engine", "every-n", *about, "--certificate", str(file)]) == 0
         yield file
 

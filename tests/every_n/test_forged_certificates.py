@@ -8,10 +8,10 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from conclave import Bool, Election, Map, rule, when
-from conclave.every_n.certificate import PROPERTY, _read, _script, statement, verify
-from conclave.every_n.invariants import answers
-from conclave.every_n.invariants.goals import goal_of
-from conclave.every_n.translation.steps import rules_of
+from conclave.every_n.certificate import PROPERTY, _build_script, _parse_lemma, rename_bound_variables, verify
+from conclave.every_n.invariants import lemma_selection
+from conclave.every_n.invariants.goals import translate_goal
+from conclave.every_n.translation.transitions import translate_rules
 from conclave.smt.limits import Limits
 from conclave.smt.smtlib import NotSmtLib
 from conclave.specs.election import uniqueness
@@ -35,8 +35,8 @@ class Higher(Election):
         return i if self.leads[i] else None
 
 
-RULES = rules_of(Higher())
-GOAL = goal_of(RULES.vocabulary, uniqueness)
+RULES = translate_rules(Higher())
+GOAL = translate_goal(RULES.vocabulary, uniqueness)
 ARGUMENT = str(RULES.steps[0].arguments[0])
 
 names = st.sampled_from(["x", "y", "n", "nobody", "|uniqueness 1|", "|uniqueness 2|", "v0.1", "v1.1", f"|{ARGUMENT}|"])
@@ -65,16 +65,16 @@ changes = st.sampled_from(
 
 @pytest.fixture(autouse=True)
 def _soon(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(answers, "SEEDS", (0,))
-    monkeypatch.setattr(answers, "EFFORT", 100_000)
-    monkeypatch.setattr(answers, "PATIENCE", 100_000)
+    monkeypatch.setattr(lemma_selection, "SEEDS", (0,))
+    monkeypatch.setattr(lemma_selection, "SHORT_RLIMIT", 100_000)
+    monkeypatch.setattr(lemma_selection, "LONG_RLIMIT", 100_000)
 
 
 def forged(lemmas: list[str]) -> str:
     """The best certificate that there is for some lemmas: each question takes all of them for granted."""
-    said = {PROPERTY: statement(GOAL.everywhere, 0)}
-    said |= {f"lemma {k}": _read(RULES, one, k) for k, one in enumerate(lemmas, 1)}
-    return _script(RULES, said, [[*said]] * len(said) * (len(RULES.steps) + 1), ()).text()
+    said = {PROPERTY: rename_bound_variables(GOAL.closed, 0)}
+    said |= {f"lemma {k}": _parse_lemma(RULES, one, k) for k, one in enumerate(lemmas, 1)}
+    return _build_script(RULES, said, [[*said]] * len(said) * (len(RULES.steps) + 1), ()).text()
 
 
 @settings(max_examples=cases(60), deadline=None, derandomize=True, suppress_health_check=[*HealthCheck])
@@ -122,4 +122,4 @@ def test_a_lemma_is_assumed_as_it_is_shown(lemma: str) -> None:
 )
 def test_a_form_that_is_not_listed_is_refused_by_name(lemma: str, form: str) -> None:
     with pytest.raises(NotSmtLib, match=form):
-        _read(RULES, lemma, 1)
+        _parse_lemma(RULES, lemma, 1)

@@ -13,20 +13,20 @@ import z3
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError
-from conclave.checking.ask import ask
 from conclave.checking.comparing.mutants import mutants_of
-from conclave.checking.find_model import find_model
-from conclave.every_n.invariants.goals import goal_of
-from conclave.every_n.invariants.proof import Gap
-from conclave.every_n.prover import Prover
-from conclave.every_n.translation.steps import Step, rules_of
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.run_engine import run_engine
+from conclave.every_n.invariants.goals import translate_goal
+from conclave.every_n.invariants.proof import ProofGap
+from conclave.every_n.prover import InvariantProver
+from conclave.every_n.translation.transitions import GuardedTransition, translate_rules
 from conclave.language.model import Model
-from conclave.language.parameter_words import parse_parameters
+from conclave.language.parameter_text import parse_parameters
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.paxos import Paxos
+from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.interpreter import StepOutcome
-from conclave.runs.real_numbers import with_real_numbers
 from conclave.runs.request import Request
 from conclave.runs.trace import Trace
 from conclave.specs.election import uniqueness
@@ -38,13 +38,13 @@ from tests.random_cases import is_full, large
 def violated(model: Model) -> Trace | None:
     """A run that breaks uniqueness, where one is found soon."""
     with redirect_stdout(StringIO()):
-        run = ask(Request(model, properties=["uniqueness"], deadline=Deadline(10), threads=1))
+        run = run_engine(Request(model, properties=["uniqueness"], deadline=Deadline(10), threads=1))
     return run.verdict("uniqueness").trace
 
 
 def refusal(model: Model, trace: Trace) -> str | None:
     """Which part of a run the formulas for every n do not allow, if there is one."""
-    rules = rules_of(model)
+    rules = translate_rules(model)
     instance = Instance(model, rules.vocabulary, rules.leaves)
     steps = {step.name: step for step in rules.steps}
     if not instance.begins(rules.initially, trace.initial):
@@ -53,7 +53,7 @@ def refusal(model: Model, trace: Trace) -> str | None:
         step = steps.get(one.step.rule)
         if step is None or not instance.allows(step, one.before, StepOutcome(one.step, one.state, None)):
             return str(one.step)
-    wrong = Step("wrong", z3.Not(goal_of(rules.vocabulary, uniqueness).everywhere), {}, rules.leaves)
+    wrong = GuardedTransition("wrong", z3.Not(translate_goal(rules.vocabulary, uniqueness).closed), {}, rules.leaves)
     last = trace.states[-1]
     return None if instance.begins(wrong, last) else "that the last state is wrong"
 
@@ -81,7 +81,7 @@ def test_formulas_allow_runs_that_break_uniqueness(of: type[Model], one_in: int)
     ],
 )
 def test_mistakes_in_paxos_are_not_proved_right(of: type[Model]) -> None:
-    assert isinstance(Prover(of()).prove(Paxos.one_value), Gap)
+    assert isinstance(InvariantProver(of()).prove(Paxos.one_value), ProofGap)
 
 
 @pytest.mark.parametrize("name", [large("raft-vote-forgotten"), large("raft-old-votes-counted")])
@@ -89,5 +89,5 @@ def test_formulas_allow_what_mistakes_in_raft_lead_to(name: str) -> None:
     of = find_model(name)
     trace = violated(of(**parse_parameters(of, [])))
     assert trace is not None
-    trace = with_real_numbers(trace)
+    trace = with_absolute_counters(trace)
     assert refusal(trace.model, trace) is None

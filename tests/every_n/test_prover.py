@@ -10,9 +10,9 @@ import z3
 
 from conclave import Record, receive
 from conclave.base.errors import ModelMistake
-from conclave.every_n.invariants.proof import Gap
-from conclave.every_n.prover import Prover
-from conclave.every_n.translation.steps import rules_of
+from conclave.every_n.invariants.proof import ProofGap
+from conclave.every_n.prover import InvariantProver
+from conclave.every_n.translation.transitions import translate_rules
 from conclave.every_n.validation.sampled import SampledValidation
 from conclave.language.model import Model
 from conclave.language.network import ANY
@@ -38,14 +38,14 @@ from tests.random_cases import is_full, large
 
 def proved(model: Model) -> bool:
     """Whether uniqueness is proved for every n."""
-    return isinstance(Prover(model).prove(uniqueness), dict)
+    return isinstance(InvariantProver(model).prove(uniqueness), dict)
 
 
 def test_nobody_passes_a_larger_identity() -> None:
-    prover = Prover(ChangRoberts())
+    prover = InvariantProver(ChangRoberts())
     proof = prover.prove(uniqueness)
     assert isinstance(proof, dict)
-    assert "never identity[x] < identity[y] and status[x] is LEADER" in prover.told(proof)
+    assert "never identity[x] < identity[y] and status[x] is LEADER" in prover.describe_lemmas(proof)
 
 
 def test_two_majorities_have_a_node_in_common() -> None:
@@ -81,7 +81,7 @@ def test_a_property_that_fails_for_some_n_is_not_proved(of: type[Model], paramet
 @pytest.mark.parametrize("of", false_claims.ALL)
 def test_false_properties_are_not_proved(of: type[Model]) -> None:
     with suppress(ModelMistake):  # some cannot be translated
-        assert isinstance(Prover(of()).prove(of.right), Gap)
+        assert isinstance(InvariantProver(of()).prove(of.right), ProofGap)
 
 
 @pytest.mark.parametrize(
@@ -189,10 +189,10 @@ def test_mistakes_in_random_elections_are_not_proved_right(of: type[Model]) -> N
 @pytest.mark.full
 def test_paxos_chooses_one_value_whatever_happens() -> None:
     faults = dict.fromkeys(("crashes", "restarts", "losses", "duplicates", "wrong_suspicions"), UNLIMITED)
-    prover = Prover(Paxos(order=ANY, **faults))
+    prover = InvariantProver(Paxos(order=ANY, **faults))
     proof = prover.prove(Paxos.one_value)
     assert isinstance(proof, dict)
-    assert "What is chosen has the votes of a majority in some ballot." in prover.told(proof)
+    assert "What is chosen has the votes of a majority in some ballot." in prover.describe_lemmas(proof)
 
 
 class Untold(Raft):
@@ -213,36 +213,36 @@ def test_lemmas_over_history_variables_are_inferred() -> None:
 
 @pytest.mark.full
 def test_leaders_of_raft_have_all_that_is_committed() -> None:
-    proof = Prover(Raft(logs=3, prevote=True, check_quorum=True, lease=True)).prove(Raft.leader_completeness)
+    proof = InvariantProver(Raft(logs=3, prevote=True, check_quorum=True, lease=True)).prove(Raft.leader_completeness)
     assert isinstance(proof, dict)
 
 
 def test_a_proof_uses_the_stated_lemmas() -> None:
-    prover = Prover(small.Promoted())
+    prover = InvariantProver(small.Promoted())
     proof = prover.prove(uniqueness)
     assert isinstance(proof, dict)
-    assert "Only the first node ever had a rank." in prover.told(proof)
+    assert "Only the first node ever had a rank." in prover.describe_lemmas(proof)
 
 
 def test_a_lemma_that_is_false_proves_nothing() -> None:
-    found = Prover(small.Succeeded()).prove(uniqueness)
-    assert isinstance(found, Gap)
-    assert (found.step, found.lemma.said) == ("succeed", "Only the first node ever had a rank.")
+    found = InvariantProver(small.Succeeded()).prove(uniqueness)
+    assert isinstance(found, ProofGap)
+    assert (found.step, found.lemma.description) == ("succeed", "Only the first node ever had a rank.")
 
 
 def test_a_lemma_of_one_property_may_be_rejected_for_the_next() -> None:
-    prover = Prover(small.OneVote())
+    prover = InvariantProver(small.OneVote())
     prover.prove(uniqueness)
     guesses = prover._as_declared
     assert guesses.trusted
     for lemma in guesses.trusted:
-        guesses.refuse(lemma)
+        guesses.reject(lemma)
     assert not guesses.trusted
 
 
 def test_variables_may_be_called_like_functions_of_solvers() -> None:
     written, read = z3.Solver(), z3.Solver()
-    written.add(*rules_of(small.Logged()).facts)
+    written.add(*translate_rules(small.Logged()).facts)
     read.from_string(written.to_smt2())
     assert "log" in str(read)
     assert "ToReal" not in str(read)  # Z3 knows the logarithm of real numbers
@@ -250,7 +250,7 @@ def test_variables_may_be_called_like_functions_of_solvers() -> None:
 
 def test_no_lemmas_are_inferred_for_existential_properties() -> None:
     with pytest.raises(ModelMistake, match="somebody_met_several demands that something exists"):
-        Prover(small.Guests()).prove(small.Guests.somebody_met_several)
+        InvariantProver(small.Guests()).prove(small.Guests.somebody_met_several)
 
 
 def test_a_map_is_no_set() -> None:
@@ -269,6 +269,6 @@ def test_dependent_loop_iterations_are_refused() -> None:
 
 
 def test_the_write_of_the_last_iteration_remains() -> None:
-    rules = rules_of(small.LastOneWins())
+    rules = translate_rules(small.LastOneWins())
     SampledValidation(small.LastOneWins(), rules).check_rules()
-    assert isinstance(Prover(small.LastOneWins()).prove(small.LastOneWins.is_first), Gap)
+    assert isinstance(InvariantProver(small.LastOneWins()).prove(small.LastOneWins.is_first), ProofGap)

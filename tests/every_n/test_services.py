@@ -9,8 +9,8 @@ import pytest
 
 from conclave import Param, Record, when
 from conclave.base.errors import ModelMistake
-from conclave.every_n.invariants.proof import Gap
-from conclave.every_n.prover import Prover
+from conclave.every_n.invariants.proof import ProofGap
+from conclave.every_n.prover import InvariantProver
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.models.latch import Latch
@@ -74,7 +74,7 @@ class Generous(Sentinel):
     ],
 )
 def test_it_holds_for_every_n(of: type[Model], parameters: dict[str, Any], claim: Callable[[Any], bool]) -> None:
-    assert isinstance(Prover(of(**parameters)).prove(claim), dict)
+    assert isinstance(InvariantProver(of(**parameters)).prove(claim), dict)
 
 
 @pytest.mark.parametrize(
@@ -102,16 +102,16 @@ def test_it_holds_for_every_n(of: type[Model], parameters: dict[str, Any], claim
 def test_false_properties_are_not_proved(
     of: type[Model], parameters: dict[str, Any], claim: Callable[[Any], bool]
 ) -> None:
-    assert isinstance(Prover(of(**parameters)).prove(claim), Gap)
+    assert isinstance(InvariantProver(of(**parameters)).prove(claim), ProofGap)
 
 
 def test_a_state_that_lemmas_have_to_exclude_names_parties() -> None:
-    prover = Prover(ClockJumps())
+    prover = InvariantProver(ClockJumps())
     gap = prover.prove(uniqueness)
-    assert isinstance(gap, Gap)
-    assert "holder[store " in prover.obstacle(uniqueness, gap)
+    assert isinstance(gap, ProofGap)
+    assert "holder[store " in prover.describe_cti(uniqueness, gap)
 
 
 def test_no_lemmas_are_guessed_for_queues() -> None:
     with pytest.raises(ModelMistake, match="WaitingLines has queues: no lemmas are guessed"):
-        Prover(WaitingLines()).prove(uniqueness)
+        InvariantProver(WaitingLines()).prove(uniqueness)

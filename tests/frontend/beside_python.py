@@ -14,7 +14,7 @@ from typing import Any
 
 from conclave.base.errors import Disabled
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import Evaluation
+from conclave.compiler.evaluate_expr import StepEvaluator
 from conclave.language.steps import Step
 from conclave.language.warnings import warnings_of
 from conclave.runs.interpreter import Interpreter
@@ -203,7 +203,7 @@ def compare(body: str, states: int, seed: int = 0, is_plain: bool = True, defini
     scope, chance = load(body, definitions), random.Random(seed)
     model = scope["M"]()
     system = compile_model(model, [])
-    interpreter, evaluation, steps = Interpreter(model), Evaluation(system), 0
+    interpreter, evaluation, steps = Interpreter(model), StepEvaluator(system), 0
     for _ in range(states):
         plain = _any_state(scope, chance)
         state, where = _as_state(plain), f"\n{textwrap.dedent(body)}\nin {vars(plain)}"

@@ -174,8 +174,8 @@ class Writer:
             return self.member(of, depth)
         if isinstance(of, types.OptionalType):
             if careful:
-                return self.value(of.of, depth, careful)
-            return choose.weighted((1, "None"), (2, "")) or self.value(of.of, depth)
+                return self.value(of.element_type, depth, careful)
+            return choose.weighted((1, "None"), (2, "")) or self.value(of.element_type, depth)
         if isinstance(of, types.RecordType):
             given = [(name, part) for name, part in of.fields if choose.chance(80) or _holds_queue(part)]
             given = [(name, part) for name, part in given if not isinstance(part, types.MapType) or depth > 0]
@@ -184,10 +184,10 @@ class Writer:
         if isinstance(of, types.SetType):
             return self.set(of, depth)
         if isinstance(of, types.MapType):
-            return f"({', '.join(self.value(of.of, depth - 1) for _ in of.keys)},)"
+            return f"({', '.join(self.value(of.element_type, depth - 1) for _ in of.keys)},)"
         assert isinstance(of, types.BagType | types.FifoType)
         most = of.most if isinstance(of, types.BagType) else of.capacity
-        elements = [self.value(of.of, depth - 1) for _ in range(choose.number(0, most))]
+        elements = [self.value(of.element_type, depth - 1) for _ in range(choose.number(0, most))]
         return f"({', '.join(elements)},)" if elements else "()"
 
     def member(self, of: types.EnumType, depth: int) -> str:
@@ -203,7 +203,7 @@ class Writer:
         if kind == "empty":
             return "set()"
         if kind == "display":
-            elements = [self.value(of.of, depth - 1) for _ in range(self.choose.number(1, 2))]
+            elements = [self.value(of.element_type, depth - 1) for _ in range(self.choose.number(1, 2))]
             return "{" + ", ".join(elements) + "}"
         left = self.place(lambda t: t == of, depth - 1)
         if left is None:
@@ -302,7 +302,7 @@ class Writer:
         return f"({self.number(depth - 1)} if {self.truth(depth - 1)} else {self.number(depth - 1)})"
 
     def _number_optional(self, depth: int) -> str | None:
-        place = self.place(lambda t: isinstance(t, types.OptionalType) and is_int(t.of), depth - 1)
+        place = self.place(lambda t: isinstance(t, types.OptionalType) and is_int(t.element_type), depth - 1)
         if place is None:
             return None
         return f"({place} + 1)" if self.choose.chance(30) else f"({place} if {place} is not None else 0)"
@@ -322,7 +322,7 @@ class Writer:
         return f"({self.number(depth - 1)}, {self.number(depth - 1)})[{self.number(depth - 1)} % 2]"
 
     def _number_queue(self, depth: int) -> str | None:
-        place = self.place(lambda t: isinstance(t, types.FifoType) and is_int(t.of), depth - 1)
+        place = self.place(lambda t: isinstance(t, types.FifoType) and is_int(t.element_type), depth - 1)
         return None if place is None else f"({place}[{self.choose.pick([0, 0, 1])}] if len({place}) > 1 else 0)"
 
     def _number_count(self, depth: int) -> str | None:
@@ -330,7 +330,7 @@ class Writer:
         if not found:
             return None
         path = self.choose.pick(found)
-        return f"{self.path(path, depth - 1)}.count({self.value(path.type.of, depth - 1)})"  # type: ignore[attr-defined]
+        return f"{self.path(path, depth - 1)}.count({self.value(path.type.element_type, depth - 1)})"  # type: ignore[attr-defined]
 
     def _number_network(self, depth: int) -> str | None:
         if not self.world.told:
@@ -376,7 +376,7 @@ class Writer:
         ]
         if collections:
             path = choose.pick(collections)
-            options.append((5, (self.path(path, depth - 1), path.type.of)))  # type: ignore[attr-defined]
+            options.append((5, (self.path(path, depth - 1), path.type.element_type)))  # type: ignore[attr-defined]
         for name, carries in self.world.told.items():
             between = f"self.{name}.between({self.value(node, 0, True)}, {self.value(node, 0, True)})"
             options.append((1, (between, carries)))
@@ -474,7 +474,7 @@ class Writer:
         if not found:
             return None
         path = self.choose.pick(found)
-        element = self.value(path.type.of, depth - 1)  # type: ignore[attr-defined]
+        element = self.value(path.type.element_type, depth - 1)  # type: ignore[attr-defined]
         return f"({element} {self.choose.pick(['in', 'not in'])} {self.path(path, depth - 1)})"
 
     def _truth_quantifier(self, depth: int) -> str:
@@ -542,13 +542,13 @@ def _holds_queue(of: Type) -> bool:
 
 def _is_map(of: Type) -> bool:
     """Whether a type is a map, or perhaps one."""
-    return isinstance(of.of if isinstance(of, types.OptionalType) else of, types.MapType)
+    return isinstance(of.element_type if isinstance(of, types.OptionalType) else of, types.MapType)
 
 
 def plain_text(of: Type, value: Plain, names: dict[Type, str]) -> str:
     """A value as it is written in ``initial=``."""
     if isinstance(of, types.OptionalType):
-        return "None" if value is None else plain_text(of.of, value, names)
+        return "None" if value is None else plain_text(of.element_type, value, names)
     if isinstance(of, types.EnumType):
         return f"{of}.{value.name}"
     if isinstance(of, types.RecordType):
@@ -557,14 +557,16 @@ def plain_text(of: Type, value: Plain, names: dict[Type, str]) -> str:
         return f"{names[of]}({fields})"
     if isinstance(of, types.MapType):
         pairs = zip(of.keys, value, strict=True)
-        keys = (f"{plain_text(of.domain, k, names)}: {plain_text(of.of, v, names)}" for k, v in pairs)
+        keys = (f"{plain_text(of.domain, k, names)}: {plain_text(of.element_type, v, names)}" for k, v in pairs)
         return "{" + ", ".join(keys) + "}"
     if isinstance(of, types.SetType):
         return (
-            "{" + ", ".join(plain_text(of.of, v, names) for v in sorted(value, key=of.of.index)) + "}"
+            "{"
+            + ", ".join(plain_text(of.element_type, v, names) for v in sorted(value, key=of.element_type.index))
+            + "}"
             if value
             else "set()"
         )
     if isinstance(of, types.BagType | types.FifoType):
-        return "[" + ", ".join(plain_text(of.of, v, names) for v in value) + "]"
+        return "[" + ", ".join(plain_text(of.element_type, v, names) for v in value) + "]"
     return repr(value)

@@ -185,7 +185,7 @@ class ModelWriter:
     def _leave_out(self, name: str, of: Type) -> None:
         """Note a condition on a variable that starts with any value of its type."""
         if isinstance(of, types.MapType):
-            name, of = f"{name}[{plain_text(of.domain, of.keys[0], self.shapes.names)}]", of.of
+            name, of = f"{name}[{plain_text(of.domain, of.keys[0], self.shapes.names)}]", of.element_type
         if of.is_scalar and of.size > 1:
             value = plain_text(of, self.choose.pick(list(islice(of.values(), 40))), self.shapes.names)
             self.left_out.append(f"self.{name} != {value}")
@@ -201,7 +201,11 @@ class ModelWriter:
         if kind == "anything":
             return "Anything" if of.size <= 12 else ""
         if kind == "permutations":
-            fits = isinstance(of, types.MapType) and of.of.size >= len(of.keys) and of.of.size ** len(of.keys) < 100
+            fits = (
+                isinstance(of, types.MapType)
+                and of.element_type.size >= len(of.keys)
+                and of.element_type.size ** len(of.keys) < 100
+            )
             return "Permutations" if fits else ""
         if kind == "among":
             listed = [plain_text(of, choose.pick(values), self.shapes.names) for _ in range(2)]

@@ -55,17 +55,17 @@ class Shapes:
         if isinstance(of, types.BoolType | types.EnumType):
             return str(of)
         if isinstance(of, types.OptionalType):
-            return f"Optional({self.text(of.of)})"
+            return f"Optional({self.text(of.element_type)})"
         if isinstance(of, types.RecordType):
             return "Record(" + ", ".join(f"{name}={self.text(part)}" for name, part in of.fields) + ")"
         if isinstance(of, types.MapType):
-            return f"Map({self.text(of.domain)}, {self.text(of.of)})"
+            return f"Map({self.text(of.domain)}, {self.text(of.element_type)})"
         if isinstance(of, types.SetType):
-            return f"Set({self.text(of.of)})"
+            return f"Set({self.text(of.element_type)})"
         if isinstance(of, types.BagType):
-            return f"Bag({self.text(of.of)}, most={of.most})"
+            return f"Bag({self.text(of.element_type)}, most={of.most})"
         assert isinstance(of, types.FifoType)
-        return f"Fifo({self.text(of.of)}, capacity={of.capacity})"
+        return f"Fifo({self.text(of.element_type)}, capacity={of.capacity})"
 
 
 def scalar(choose: Chooser, shapes: Shapes, optional: bool = True) -> Type:
@@ -185,10 +185,10 @@ def paths(variable: str, of: Type, steps: tuple[Type | str, ...] = (), optional:
     """All parts of a variable."""
     yield Path(variable, steps, of, optional)
     if isinstance(of, types.OptionalType) and not of.is_scalar:
-        of, optional = of.of, True
+        of, optional = of.element_type, True
         yield Path(variable, steps, of, optional)
     if isinstance(of, types.MapType):
-        yield from paths(variable, of.of, (*steps, of.domain), optional)
+        yield from paths(variable, of.element_type, (*steps, of.domain), optional)
     if isinstance(of, types.RecordType):
         for name, part in of.fields:
             yield from paths(variable, part, (*steps, name), optional)

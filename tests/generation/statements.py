@@ -115,20 +115,20 @@ class Body(Writer):
             return f"{place}.clear()"
         of = path.type
         if isinstance(of, types.SetType):
-            return f"{place}.{self.choose.pick(['add', 'discard'])}({self.value(of.of, depth - 1)})"
+            return f"{place}.{self.choose.pick(['add', 'discard'])}({self.value(of.element_type, depth - 1)})"
         if isinstance(of, types.BagType):
-            return f"{place}.{self.choose.pick(['add', 'add', 'remove'])}({self.value(of.of, depth - 1)})"
+            return f"{place}.{self.choose.pick(['add', 'add', 'remove'])}({self.value(of.element_type, depth - 1)})"
         assert isinstance(of, types.FifoType)
         if self.choose.chance(60):
-            return f"{place}.append({self.value(of.of, depth - 1)})"
+            return f"{place}.append({self.value(of.element_type, depth - 1)})"
         if self.choose.chance(40):
-            return f"{place}.remove({self.value(of.of, depth - 1)})"
+            return f"{place}.remove({self.value(of.element_type, depth - 1)})"
         if self.choose.chance(40):
             return f"del {place}[{self.number(depth - 1)}]"
         if self.choose.chance(50):
             return f"{place}.popleft()"
         name = self.new_name()
-        self.local[name] = of.of
+        self.local[name] = of.element_type
         return f"{name} = {place}.popleft()"
 
     def _pair(self, size: int, depth: int) -> str | None:

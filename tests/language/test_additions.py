@@ -13,9 +13,9 @@ import conclave
 import conclave.models
 from conclave import Coordination, Election, Model
 from conclave.errors import UsageError
-from conclave.language.names_read import names_reached
+from conclave.language.referenced_names import reachable_names
 from conclave.language.warnings import warnings_of
-from conclave.runs.environment import scope_in_words
+from conclave.runs.scope_text import describe_scope
 from tests.language.own_names import NEUTRAL, ROLES, compiled_size, define, derive, meaning
 
 LINES = (Path(__file__).parent / "first_names.txt").read_text().splitlines()[1:]
@@ -58,7 +58,7 @@ def bound(cls: type[Model]) -> Model:
 @cache
 def neutral(base: type[Model], role: str, depth: int):
     model = bound(derive(base, ROLES[role]))
-    return meaning(model, depth=depth), scope_in_words(model), compiled_size(model)
+    return meaning(model, depth=depth), describe_scope(model), compiled_size(model)
 
 
 def test_the_inspection_finds_known_additions():
@@ -70,7 +70,7 @@ def test_the_inspection_finds_known_additions():
 def test_a_gained_name_of_the_environment_is_free(base, name):
     for role, body in ROLES.items():
         model = bound(derive(base, body, name))
-        found = meaning(model, name), scope_in_words(model).replace(name, NEUTRAL), compiled_size(model)
+        found = meaning(model, name), describe_scope(model).replace(name, NEUTRAL), compiled_size(model)
         steps, scope, size = neutral(base, role, 99)
         assert (found[0], found[2]) == (steps, size), role
         assert found[1] == scope.replace(name, NEUTRAL), role
@@ -79,11 +79,11 @@ def test_a_gained_name_of_the_environment_is_free(base, name):
 @pytest.mark.parametrize("is_thorough", [False, pytest.param(True, marks=pytest.mark.full)])
 def test_a_gained_name_of_a_shipped_model_is_free(is_thorough):
     for base, name in OF_SHIPPED:
-        is_for_proofs = name not in names_reached(base, [*base.rule_names, *base.invariant_names, *FIRST["Election"]])
+        is_for_proofs = name not in reachable_names(base, [*base.rule_names, *base.invariant_names, *FIRST["Election"]])
         for role in ROLES if is_thorough and not is_for_proofs else ("scalar", "rule")[: 1 + is_thorough]:
             cls = derive(base, ROLES[role], name)
             if is_for_proofs:  # nothing that is left of the proofs speaks of the name
-                assert name not in names_reached(
+                assert name not in reachable_names(
                     base, [*cls.lemma_names, *cls.__conclave_marked__["__conclave_measure__"]]
                 )
                 assert name in (*cls.declared_variables, *cls.rule_names)
@@ -131,7 +131,7 @@ def test_a_model_that_opts_in_keeps_the_addition(body):
 def test_a_given_parameter_bounds_a_custom_fault(hangs, states):
     model = derive(Election, OWN_HANG)(n=2, hangs=hangs)
     assert len(meaning(model)) == states  # pairs of levels below 3 whose sum is at most the bound, if there is one
-    assert ("at most" in scope_in_words(model)) == (hangs != 0)
+    assert ("at most" in describe_scope(model)) == (hangs != 0)
 
 
 def test_a_parameter_of_a_withdrawn_addition_is_refused():

@@ -30,8 +30,8 @@ from conclave.language.properties import invariants_of
 from conclave.language.types import FifoType
 from conclave.runs.interpreter import Interpreter
 from conclave.search.symmetry.quotient_search import QuotientSearch
-from conclave.smt.queue_slots import Queue
-from conclave.smt.state_conditions import typed
+from conclave.smt.queue_slots import SlotQueue
+from conclave.smt.state_conditions import type_constraints
 from tests.breadth_first import search
 from tests.compiler.comparing import system_differs
 from tests.language.snippets import body, expect
@@ -130,9 +130,11 @@ def test_the_values_of_a_union_are_numbered_and_packed() -> None:
 def test_solvers_take_exactly_the_values_of_a_union_for_well_typed() -> None:
     of = Asking(n=3).networks["net"].carries
     packed = z3.BitVec("packed", of.bits)
-    queue = Queue(of.bits, (z3.BoolVal(True),), (packed,))
+    queue = SlotQueue(of.bits, (z3.BoolVal(True),), (packed,))
     solver = z3.Solver()
-    solver.add(z3.And(typed(FifoType(of, 1), [queue])) != z3.Or([packed == of.pack(one) for one in of.values()]))
+    solver.add(
+        z3.And(type_constraints(FifoType(of, 1), [queue])) != z3.Or([packed == of.pack(one) for one in of.values()])
+    )
     assert solver.check() == z3.unsat
 
 

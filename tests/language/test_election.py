@@ -317,4 +317,4 @@ def test_a_custom_node_type() -> None:
         def act(self, i: int) -> None:
             when(True)
 
-    assert {rule.name: rule.acts for rule in Renamed().rules} == {"crash": False, "restart": False, "act": True}
+    assert {rule.name: rule.is_node_step for rule in Renamed().rules} == {"crash": False, "restart": False, "act": True}

@@ -39,9 +39,9 @@ from conclave import (
     when,
 )
 from conclave.base.errors import ModelMistake
-from conclave.language.ever_sent import SaidType
+from conclave.language.ever_sent import SentSetType
 from conclave.language.model import State
-from conclave.language.properties import Scope, is_asked_beside
+from conclave.language.properties import Scope, is_checked_if_enabled
 from conclave.language.types import BoolType, IntType
 from conclave.runs.interpreter import Interpreter
 from tests.examples.raft import Raft, RaftBySets
@@ -177,7 +177,7 @@ def seen(model: Machine) -> dict[Scope, set[Any]]:
         model.load(state)
         told = (*model.told, *(model.is_alive(i) for i in model.Node), model.crashes_left, model.restarts_left)
         for scope in Scope:
-            if all(is_asked_beside(rules[outcome.step.rule], scope) for outcome in outcomes):
+            if all(is_checked_if_enabled(rules[outcome.step.rule], scope) for outcome in outcomes):
                 found[scope].add(told)
         fresh = {outcome.state for outcome in outcomes if outcome.state is not None} - known
         known |= fresh
@@ -296,7 +296,7 @@ class Endless(Crashes):
 
 
 def test_messages_with_unbounded_counters_are_not_kept() -> None:
-    assert not Endless().networks["net"].forgets_nothing
+    assert not Endless().networks["net"].is_monotonic
 
 
 @pytest.mark.parametrize(
@@ -321,9 +321,9 @@ def test_the_interpreter_rejects_link_queries_too() -> None:
 
 
 def test_values_of_a_link() -> None:
-    of = SaidType(IntType(0, 2), BoolType())
+    of = SentSetType(IntType(0, 2), BoolType())
     assert of.size == len(set(of.values())) == 8
     assert all(of.join(of.split(value)) == value and value in of for value in of.values())
     assert (2, 1) not in of
-    assert of.with_((2,), 1) == (1, 2)
+    assert of.with_message((2,), 1) == (1, 2)
     assert of.show((1, 2)) == "{1, 2}"

@@ -8,7 +8,7 @@ import pytest
 
 from conclave import UNLIMITED, Election, Map, Model, Param, Range, Var, fault, rule, when
 from conclave.checking.engines.explorer import ExplorerEngine
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
 from conclave.compiler.compile import compile_model
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.runs.interpreter import Interpreter
@@ -75,7 +75,7 @@ def test_a_parameter_bounds_a_fault(kind: type[Model], slips: int) -> None:
         new = {one.state for one in interpreter.outcomes(state) if one.state is not None} - seen
         seen |= new
         waiting += new
-    figures = ExplorerEngine().answer(Request(model, "slippery", threads=1)).figures
+    figures = ExplorerEngine().check(Request(model, "slippery", threads=1)).figures
     assert figures is not None
     assert figures.states == len(seen) == reachable(slips)
 

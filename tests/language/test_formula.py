@@ -13,11 +13,11 @@ from conclave.language.formula import (
     Atom,
     always,
     always_eventually,
+    as_formula,
     atom,
     atoms_of,
     eventually,
     eventually_always,
-    formula,
     implies,
     leads_to,
     next_,
@@ -27,11 +27,11 @@ from conclave.language.formula import (
     until,
     weak_until,
 )
-from conclave.language.negation_normal_form import normal
-from conclave.liveness.automaton import automaton_of
+from conclave.language.negation_normal_form import to_nnf
 from conclave.liveness.decide import check
-from conclave.liveness.fairness import WEAK, Fairness
-from conclave.liveness.graph import Graph
+from conclave.liveness.graph.csr import Graph
+from conclave.liveness.graph.fairness import WEAK, FairnessGroups
+from conclave.liveness.ltl.buchi import to_buchi
 
 ONE = Graph.from_arrays([0, 1], [0], [0], [0])
 TRUE = {"p": np.array([True])}
@@ -73,16 +73,16 @@ def test_atoms_are_hashable_and_found() -> None:
     [
         (lambda: atom("p") and atom("q"), "write & for 'and'"),
         (lambda: atom(lambda m: True), "no name for reports"),
-        (lambda: formula(3), "3 is no formula"),
+        (lambda: as_formula(3), "3 is no formula"),
         (lambda: check(ONE, eventually("q"), TRUE), "there is no predicate 'q' here; known are: p"),
         (lambda: check(ONE, eventually("pp"), TRUE), "did you mean 'p'"),
         (lambda: check(ONE, eventually(step("go")), TRUE), "there is no step 'go' here"),
         (lambda: check(ONE, eventually("p"), {"p": np.ones(2, bool)}), "2 values for 1 states"),
         (lambda: check(ONE, eventually(step("s")), {}, {"s": np.ones(0, bool)}), "0 values for 1 labels"),
-        (lambda: check(ONE, eventually("p"), TRUE, fairness=Fairness.of([], [])), "given for 0 labels"),
+        (lambda: check(ONE, eventually("p"), TRUE, fairness=FairnessGroups.from_array([], [])), "given for 0 labels"),
         (lambda: check(ONE, eventually("p") & EF("p"), TRUE), "mixes linear and branching time"),
         (lambda: check(ONE, atom(has_leader, "p") & eventually(atom("p")), TRUE), "two different predicates"),
-        (lambda: Fairness.of([1], [WEAK]), "kinds are given for 1 groups"),
+        (lambda: FairnessGroups.from_array([1], [WEAK]), "kinds are given for 1 groups"),
         (lambda: Graph.from_arrays([0, 1], [1], [0], [0]), "leads to state 1"),
         (lambda: Graph.from_arrays([0, 1], [0], [], [0]), "as many labels as targets"),
         (lambda: Graph.from_arrays([0, 2, 1], [0], [0], [0]), "offsets"),
@@ -107,7 +107,7 @@ def test_mistakes_are_explained(build, message: str) -> None:
     ],
 )
 def test_automata_stay_small(claim, states: int) -> None:
-    assert automaton_of(claim).states == states
+    assert to_buchi(claim).states == states
 
 
 @pytest.mark.parametrize(
@@ -127,13 +127,13 @@ def test_automata_stay_small(claim, states: int) -> None:
         (atom("p") | (atom("p") & "q"), atom("p")),
         (weak_until("p", "q"), release("q", atom("p") | "q")),
         (leads_to("p", "q"), always(implies("p", eventually("q")))),
-        (eventually(atom("p") | ~atom("p")), formula(True)),
-        (always(atom("p") & ~atom("p")), formula(False)),
+        (eventually(atom("p") | ~atom("p")), as_formula(True)),
+        (always(atom("p") & ~atom("p")), as_formula(False)),
     ],
 )
 def test_formulas_are_simplified(claim, same) -> None:
-    assert normal(claim) == normal(same)
-    assert normal(~claim) == normal(~same)
+    assert to_nnf(claim) == to_nnf(same)
+    assert to_nnf(~claim) == to_nnf(~same)
 
 
 @pytest.mark.parametrize(
@@ -146,12 +146,12 @@ def test_formulas_are_simplified(claim, same) -> None:
     ],
 )
 def test_simplification_is_not_too_aggressive(claim, other) -> None:
-    assert normal(claim) != normal(other)
+    assert to_nnf(claim) != to_nnf(other)
 
 
 def test_a_formula_that_is_too_large_is_refused() -> None:
-    wide = formula(True)
+    wide = as_formula(True)
     for k in range(14):
         wide = wide & eventually(atom(f"p{k}") & next_(f"q{k}"))
     with pytest.raises(UsageError, match="split it into parts"):
-        automaton_of(wide)
+        to_buchi(wide)

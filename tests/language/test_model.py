@@ -132,14 +132,19 @@ def test_the_first_parameter_that_is_a_node_takes_the_step() -> None:
 
 def test_rules_know_their_parameters() -> None:
     stand, draw, on_pair, stop = Plain(n=2).rules
-    assert (stand.kind, stand.fairness, stand.acts, stand.doc) == (RuleKind.RULE, Fairness.WEAK, True, "A node stands.")
-    assert [(p.name, str(p.type), p.drawn) for p in draw.parameters] == [
+    assert (stand.kind, stand.fairness, stand.is_node_step, stand.doc) == (
+        RuleKind.RULE,
+        Fairness.WEAK,
+        True,
+        "A node stands.",
+    )
+    assert [(p.name, str(p.type), p.is_random) for p in draw.parameters] == [
         ("x", "Range(0, 2)", True),
         ("i", "Range(0, 2)", False),
     ]
     assert (draw.fairness, draw.actor) == (Fairness.STRONG, 1)
     assert (on_pair.kind, on_pair.network, on_pair.message_names) == (RuleKind.RECEIVE, "net", ("i", "sender", "pair"))
-    assert (on_pair.fairness, on_pair.acts, on_pair.parameters) == (Fairness.NONE, True, ())
+    assert (on_pair.fairness, on_pair.is_node_step, on_pair.parameters) == (Fairness.NONE, True, ())
     assert (stop.kind, stop.fairness) == (RuleKind.FAULT, Fairness.NONE)
     assert stand.position is not None
     assert stand.position.file == __file__

@@ -13,13 +13,13 @@ import conclave
 import conclave.models
 from conclave import Coordination, Election, Model
 from conclave.errors import ModelMistake
-from conclave.language.additions import is_own
-from conclave.language.overriding import is_marked, lost_steps, overriding_warnings
-from conclave.language.own_code import returns_nothing
+from conclave.language.additions import is_shadowed
+from conclave.language.bytecode import returns_nothing
+from conclave.language.overriding import is_explicit_override, overriding_warnings, suppressed_steps
 from conclave.language.warnings import warnings_of
 from conclave.models.bully import Bully
 from conclave.models.patroni import Patroni
-from conclave.runs.environment import scope_in_words
+from conclave.runs.scope_text import describe_scope
 from tests.language.own_names import ROLES, derive, meaning
 
 BASES = [one for name in dir(conclave) if isinstance(one := getattr(conclave, name), type) and issubclass(one, Model)]
@@ -84,7 +84,7 @@ def test_a_method_as_an_own_step_changes_nothing_or_is_reported(role):
             assert base is not Coordination and (hasattr(Model, name) or name == "cut_link")
             continue
         if not any(one.problem.startswith(f"{name} ") and one.position.line > 5 for one in warnings_of(model)):
-            assert name not in base.rule_names or is_own(type(model), name), name
+            assert name not in base.rule_names or is_shadowed(type(model), name), name
             assert shape(model, name) == renamed(base, ROLES[role]), name
 
 
@@ -130,7 +130,7 @@ def test_variants_of_algorithms_and_shipped_models_get_no_warning():
     for module in pkgutil.walk_packages(conclave.models.__path__, "conclave.models."):
         for cls in vars(importlib.import_module(module.name)).values():
             if isinstance(cls, type) and issubclass(cls, Model):  # marked, so that a copy has no warning either
-                assert all(is_marked(one.owner, one.name) for one in lost_steps(cls))
+                assert all(is_explicit_override(one.owner, one.name) for one in suppressed_steps(cls))
 
 
 @pytest.mark.parametrize(
@@ -149,11 +149,11 @@ def test_variants_of_algorithms_and_shipped_models_get_no_warning():
 )
 def test_the_scope_names_the_steps_that_are_there(body, words):
     model = derive(Election, body, "restart")(n=2, crashes=1, restarts=1)
-    assert scope_in_words(model) == f"all interleavings, n=2, {words}"
+    assert describe_scope(model) == f"all interleavings, n=2, {words}"
 
 
 @pytest.mark.parametrize("most", [1, conclave.UNLIMITED])
 def test_the_scope_names_each_fault_of_a_shipped_model(most):
     for name in ("crashes", "restarts", "partitions", "broken_links", "cut_links", "losses", "duplicates"):
-        scope = scope_in_words(Bully(**{name: most}))
+        scope = describe_scope(Bully(**{name: most}))
         assert ("at most 1" if most == 1 else "any number of") in scope and f"{name}=" not in scope

@@ -30,11 +30,11 @@ from conclave import (
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
 from conclave.language.properties import invariants_of
-from conclave.runs.environment import scope_in_words
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.parties import parties
+from conclave.runs.scope_text import describe_scope
+from conclave.runs.trace_text import node_name
 from conclave.runs.verdict import Outcome
-from conclave.runs.words import node_name
 from tests import breadth_first
 from tests.compiler.comparing import difference
 from tests.generation.parties import with_party
@@ -232,7 +232,7 @@ def test_every_party_has_a_name() -> None:
     assert [node_name(model, party) for party in parties(model)] == ["node 1", "node 2", "store 0", "store 1", "log"]
     names = {str(outcome.step) for state in model.initial_states() for outcome in Interpreter(model).outcomes(state)}
     assert "crash_store(party=store 1)" in names
-    assert scope_in_words(model) == "all interleavings, at most 1 crash of store, at most 1 restart of store"
+    assert describe_scope(model) == "all interleavings, at most 1 crash of store, at most 1 restart of store"
 
 
 def test_a_store_that_forgets_gives_the_lock_away_twice() -> None:

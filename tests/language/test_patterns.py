@@ -9,10 +9,10 @@ from random import Random
 import pytest
 
 from conclave.language import formula as f
-from conclave.language.negation_normal_form import normal
+from conclave.language.negation_normal_form import to_nnf
 from conclave.language.patterns import Pattern, patterns_of
-from conclave.liveness.lasso import Lasso
-from conclave.liveness.shapes import FormulaShape, _all, shape_of
+from conclave.liveness.graph.lasso import Lasso
+from conclave.liveness.ltl.shapes import FormulaShape, _conjunction, shape_of
 from tests.liveness.generate import ATOMS, STEPS, common_formula, random_formula
 from tests.liveness.oracle import Case, satisfies
 from tests.random_cases import cases
@@ -37,11 +37,11 @@ def meaning(first, trigger, hold, later) -> f.Formula:
 
 
 def of_pattern(pattern: Pattern) -> f.Formula:
-    later = [f.eventually_always(_all(pattern.lasting))]
-    later += [f.always_eventually(_all([part])) for part in pattern.recurring]
-    later += [f.eventually_always(~f.step(name)) for name in pattern.ceasing]
-    trigger = _all(pattern.trigger) if pattern.trigger else None
-    return meaning(_all(pattern.first), trigger, _all(pattern.within), later)
+    later = [f.eventually_always(_conjunction(pattern.persistent))]
+    later += [f.always_eventually(_conjunction([part])) for part in pattern.recurring]
+    later += [f.eventually_always(~f.step(name)) for name in pattern.finite_steps]
+    trigger = _conjunction(pattern.trigger) if pattern.trigger else None
+    return meaning(_conjunction(pattern.first), trigger, _conjunction(pattern.invariant), later)
 
 
 def of_shape(shape: FormulaShape) -> f.Formula:
@@ -54,7 +54,7 @@ def test_patterns_cover_all_violations_and_shapes_are_exactly_these() -> None:
     for seed in range(cases(800)):
         rng = Random(seed)
         claim = random_formula(rng, rng.randint(1, 4)) if seed % 3 else common_formula(rng) | common_formula(rng)
-        patterns, shape = patterns_of(normal(claim, positive=False)), shape_of(claim)
+        patterns, shape = patterns_of(to_nnf(claim, positive=False)), shape_of(claim)
         for _ in range(8):
             is_true = random_run(rng)
             is_violated, matches = not is_true(claim), any(is_true(of_pattern(pattern)) for pattern in patterns)

@@ -62,7 +62,7 @@ def test_models_declare_properties() -> None:
     assert [one.name for one in temporal_of(Lamp())] == ["lights", "stays"]
     lights = temporal_of(Lamp())[0]
     assert lights.doc == "It lights up."
-    assert lights.telling.otherwise == "it stays dark"
+    assert lights.hints.otherwise == "it stays dark"
     assert str(lights.formula(Lamp())) == "eventually(is lit)"
     assert str(temporal_of(Lamp())[1].formula(Lamp())) == "true"
 
@@ -70,7 +70,7 @@ def test_models_declare_properties() -> None:
 def test_subclasses_override_and_remove_properties() -> None:
     lights, never = temporal_of(Broken())
     assert str(lights.formula(Broken())) == "always(~is lit)"
-    assert lights.telling.otherwise == "it stays dark"
+    assert lights.hints.otherwise == "it stays dark"
     assert never.formula(Broken()) == LeftOut("it is broken")
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from conclave import Bool, Election, Map, Model, Param, Range, Timer, invariant, rule, when
 from conclave.errors import ModelMistake, UsageError
-from conclave.language.parameter_words import parse_parameters, title_of
+from conclave.language.parameter_text import parse_parameters, title_of
 from conclave.language.properties import invariants_of
 from conclave.runs.interpreter import Interpreter
 from tests.compiler.comparing import difference

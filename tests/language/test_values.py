@@ -20,7 +20,7 @@ from conclave.language.types import (
     SetType,
     Type,
 )
-from conclave.language.values import RecordLiteral, RecordMaker, Slot, TypeView, lift, lower, show
+from conclave.language.values import RecordLiteral, RecordMaker, Slot, TypeView, show, to_plain, to_view
 
 SMALL = IntType(0, 3)
 PAIR = RecordType((("a", SMALL), ("b", OptionalType(SMALL))))
@@ -29,12 +29,12 @@ PAIR = RecordType((("a", SMALL), ("b", OptionalType(SMALL))))
 def variable(of: Type, plain: Plain) -> tuple[Any, dict[str, Plain]]:
     """A view of a variable, and the state that it is in."""
     state = {"x": plain}
-    return lift(of, plain, Slot(state, "x")), state
+    return to_view(of, plain, Slot(state, "x")), state
 
 
 def test_scalars_are_plain() -> None:
-    assert lift(SMALL, 2) == 2
-    assert lift(OptionalType(SMALL), None) is None
+    assert to_view(SMALL, 2) == 2
+    assert to_view(OptionalType(SMALL), None) is None
 
 
 def test_maps_write_through() -> None:
@@ -115,7 +115,7 @@ def test_bags() -> None:
     assert state["x"] == (3, 2)
     with pytest.raises(ModelFault, match="0 is not in the bag"):
         view.remove(0)
-    now = lift(BagType(SMALL, 3), state["x"])
+    now = to_view(BagType(SMALL, 3), state["x"])
     assert (now.count(2), now.count(7), 3 in now, len(now)) == (1, 0, True, 2)
     assert now == (2, 3)
     assert now == [3, 2]
@@ -128,14 +128,14 @@ def test_queues() -> None:
         view.append(RecordMaker(PAIR)(a=3))
     assert view.popleft().a == 1
     assert state["x"] == ((2, None),)
-    assert lift(FifoType(PAIR, 2), state["x"])[0].a == 2
+    assert to_view(FifoType(PAIR, 2), state["x"])[0].a == 2
     view.append(RecordMaker(PAIR)(a=3))
     view.remove(RecordMaker(PAIR)(a=2))
     assert state["x"] == ((3, None),)
     with pytest.raises(ModelFault, match="is not in the queue"):
         view.remove(RecordMaker(PAIR)(a=2))
     view.append(RecordMaker(PAIR)(a=1))
-    queue = lift(FifoType(PAIR, 2), state["x"], Slot(state, "x"))
+    queue = to_view(FifoType(PAIR, 2), state["x"], Slot(state, "x"))
     assert (queue[-1].a, len(queue[:1]), queue[1:] == (queue[1],)) == (1, 1, True)
     del queue[1]
     assert state["x"] == ((3, None),)
@@ -160,19 +160,23 @@ def test_views_of_optional_values() -> None:
         (SMALL, 3, 3),
         (OptionalType(SMALL), None, None),
         (OptionalType(PAIR), RecordLiteral({"a": 1}), (1, None)),
-        (PAIR, lift(RecordType((("a", IntType(0, 9)), ("b", SMALL))), (2, 1)), (2, 1)),
+        (PAIR, to_view(RecordType((("a", IntType(0, 9)), ("b", SMALL))), (2, 1)), (2, 1)),
         (SetType(SMALL), {1, 2}, frozenset({1, 2})),
-        (SetType(SMALL), lift(SetType(IntType(0, 9)), frozenset({1})), frozenset({1})),
+        (SetType(SMALL), to_view(SetType(IntType(0, 9)), frozenset({1})), frozenset({1})),
         (BagType(SMALL, 2), [0, 3], (3, 0)),
         (FifoType(SMALL, 2), (0, 3), (0, 3)),
         (MapType(BoolType(), SMALL), {True: 1, False: 0}, (0, 1)),
         (MapType(BoolType(), SMALL), [2, 3], (2, 3)),
-        (OptionalType(MapType(BoolType(), PAIR)), lift(MapType(BoolType(), PAIR), ((0, None),) * 2), ((0, None),) * 2),
+        (
+            OptionalType(MapType(BoolType(), PAIR)),
+            to_view(MapType(BoolType(), PAIR), ((0, None),) * 2),
+            ((0, None),) * 2,
+        ),
     ],
     ids=itertools.count(),
 )
 def test_values_convert_to_plain(of: Type, value: Any, plain: Plain) -> None:
-    assert lower(of, value) == plain
+    assert to_plain(of, value) == plain
 
 
 @pytest.mark.parametrize(
@@ -182,7 +186,7 @@ def test_values_convert_to_plain(of: Type, value: Any, plain: Plain) -> None:
         (SMALL, True),
         (BoolType(), 1),
         (PAIR, (1, None)),
-        (PAIR, lift(RecordType((("a", IntType(0, 9)),)), (9,))),
+        (PAIR, to_view(RecordType((("a", IntType(0, 9)),)), (9,))),
         (SetType(SMALL), {1, 7}),
         (SetType(SMALL), [1]),
         (BagType(SMALL, 1), (1, 1)),
@@ -194,7 +198,7 @@ def test_values_convert_to_plain(of: Type, value: Any, plain: Plain) -> None:
 )
 def test_values_of_another_type(of: Type, value: Any) -> None:
     with pytest.raises(ModelFault):
-        lower(of, value)
+        to_plain(of, value)
 
 
 def test_loops_over_types_yield_values_as_models_see_them() -> None:
@@ -205,5 +209,5 @@ def test_loops_over_types_yield_values_as_models_see_them() -> None:
 
 
 def test_values_as_text() -> None:
-    assert show(lift(SetType(SMALL), frozenset({2, 1}))) == "{1, 2}"
+    assert show(to_view(SetType(SMALL), frozenset({2, 1}))) == "{1, 2}"
     assert show("x") == "'x'"

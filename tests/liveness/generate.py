@@ -7,8 +7,8 @@ from random import Random
 import numpy as np
 
 from conclave.language import formula as f
-from conclave.liveness.fairness import STRONG, WEAK, Fairness
-from conclave.liveness.graph import Graph
+from conclave.liveness.graph.csr import Graph
+from conclave.liveness.graph.fairness import STRONG, WEAK, FairnessGroups
 
 from .oracle import Case
 
@@ -119,9 +119,9 @@ def graph_of(case: Case) -> Graph:
     )
 
 
-def fairness_of(case: Case) -> Fairness:
+def fairness_of(case: Case) -> FairnessGroups:
     """The fairness of a case."""
-    return Fairness.of(case.group, [STRONG if strong else WEAK for strong in case.strong])
+    return FairnessGroups.from_array(case.group, [STRONG if strong else WEAK for strong in case.strong])
 
 
 def arrays(values: dict[str, list[bool]]) -> dict[str, np.ndarray]:

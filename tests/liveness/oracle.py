@@ -214,7 +214,7 @@ def is_fair_run(case: Case, lasso) -> bool:
         if (label, target) not in case.moves(state):
             return False
         state = target
-    if state != lasso.knot:
+    if state != lasso.loop_state:
         return False
     states = lasso.states[len(lasso.prefix) :]
     taken = {case.group_of(label) for label, _ in lasso.loop}
@@ -254,7 +254,7 @@ def branching(case: Case, claim: f.Formula) -> set[int]:
             return parts[0] | parts[1]
         case f.Implies():
             return (every - parts[0]) | parts[1]
-        case f.Branching(path, operator):
+        case f.CtlFormula(path, operator):
             pre = some if path == "E" else all_
             match operator:
                 case "X":

@@ -8,10 +8,11 @@ import networkx
 import numpy as np
 import pytest
 
-from conclave.liveness import decide, loops, run_graph
-from conclave.liveness.fairness import Kind
-from conclave.liveness.graph import Graph
-from conclave.liveness.valuation import Valuation
+from conclave.liveness import decide, run_graph
+from conclave.liveness.graph.csr import Graph
+from conclave.liveness.graph.fairness import FairnessKind
+from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.ltl import fair_loops
 from tests.random_cases import cases
 
 from . import oracle
@@ -55,20 +56,22 @@ def test_ltl(kind: str, chunk: int) -> None:
 
 def test_loops_of_large_components(monkeypatch: pytest.MonkeyPatch) -> None:
     # in large components loops are found step by step, not by exhaustive search
-    monkeypatch.setattr(loops, "SMALL", 0)
+    monkeypatch.setattr(fair_loops, "MAX_EXACT_VERTICES", 0)
     for seed in range(EXAMPLES // 2):
         compare_linear(seed, "common")
 
 
 def test_a_random_run_refutes_only_what_is_false(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(decide, "WORTH_A_GUESS", 0)
+    monkeypatch.setattr(decide, "MIN_TRANSITIONS_TO_SAMPLE", 0)
     refuted = 0
     for seed in range(EXAMPLES):
         rng = Random(seed)
         case = random_case(rng)
         claim = KINDS["common" if seed % 2 else "any"](rng)
-        problem = decide.Problem(graph_of(case), Valuation(arrays(case.atoms), arrays(case.steps)), fairness_of(case))
-        if problem.is_refuted_by_chance(claim):
+        problem = decide.TemporalChecker(
+            graph_of(case), Valuation(arrays(case.atoms), arrays(case.steps)), fairness_of(case)
+        )
+        if problem.is_refuted_by_sample(claim):
             assert not oracle.holds(case, claim), f"seed {seed}: {claim}"
             refuted += 1
     assert refuted > EXAMPLES // 10
@@ -77,7 +80,7 @@ def test_a_random_run_refutes_only_what_is_false(monkeypatch: pytest.MonkeyPatch
 @pytest.mark.parametrize("near", [2, 1000])
 def test_cycles_against_networkx(monkeypatch: pytest.MonkeyPatch, near: int) -> None:
     """Label 1 is that of the steps that lead nowhere; some graphs have more edges to a state than a byte counts."""
-    monkeypatch.setattr(run_graph, "_NEAR", near)
+    monkeypatch.setattr(run_graph, "_CYCLE_PROBE_STATES", near)
     answers = set()
     for seed in range(200):
         rng, count = Random(seed), 20
@@ -94,4 +97,4 @@ def test_cycles_against_networkx(monkeypatch: pytest.MonkeyPatch, near: int) -> 
 
 def test_fairness_kinds_agree_with_the_oracle() -> None:
     case = random_case(Random(7))
-    assert [kind is Kind.STRONG for kind in fairness_of(case).kinds] == case.strong
+    assert [kind is FairnessKind.STRONG for kind in fairness_of(case).kinds] == case.strong

@@ -6,10 +6,10 @@ import numpy as np
 import pytest
 
 from conclave.language.formula import eventually, leads_to
-from conclave.liveness.bounds import bounds
+from conclave.liveness.costs.bounds import cost_bounds
 from conclave.liveness.decide import check
-from conclave.liveness.fairness import WEAK, Fairness
-from conclave.liveness.graph import Graph
+from conclave.liveness.graph.csr import Graph
+from conclave.liveness.graph.fairness import WEAK, FairnessGroups
 
 STATES, TRANSITIONS, LAYERS, GROUPS = 1_500_000, 14_000_000, 60, 28
 
@@ -32,7 +32,7 @@ def layered() -> tuple[Graph, dict[str, np.ndarray]]:
     return Graph(offsets, targets, labels, np.arange(10)), {"start": layer == 3, "end": layer == LAYERS - 1}
 
 
-FAIR = Fairness.of(np.arange(GROUPS), [WEAK] * GROUPS)
+FAIR = FairnessGroups.from_array(np.arange(GROUPS), [WEAK] * GROUPS)
 
 
 @pytest.mark.parametrize("claim", [eventually("end"), leads_to("start", "end")], ids=str)
@@ -43,5 +43,5 @@ def test_a_large_graph_is_decided(layered, claim) -> None:
 
 def test_bounds_of_a_large_graph(layered) -> None:
     graph, atoms = layered
-    found = bounds(graph, atoms["end"])
+    found = cost_bounds(graph, atoms["end"])
     assert (found.fewest_to_goal.value, found.most_to_goal.value) == (LAYERS - 1, LAYERS - 1)

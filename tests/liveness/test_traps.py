@@ -16,9 +16,9 @@ from conclave.language.formula import (
     next_,
     step,
 )
-from conclave.liveness.decide import Result, check
-from conclave.liveness.fairness import STRONG, WEAK, Fairness, Kind
-from conclave.liveness.graph import STUTTER, Graph
+from conclave.liveness.decide import TemporalResult, check
+from conclave.liveness.graph.csr import STUTTER, Graph
+from conclave.liveness.graph.fairness import STRONG, WEAK, FairnessGroups, FairnessKind
 
 
 def decide(
@@ -28,7 +28,7 @@ def decide(
     weak: str = "",
     strong: str = "",
     states: int = 0,
-) -> Result:
+) -> TemporalResult:
     """Check a graph given as (source, letter, target), from state 0; each letter is a step and a label.
 
     weak, strong: the letters that are fair, each a group of its own.
@@ -44,13 +44,13 @@ def decide(
         [0],
     )
     groups = weak + strong
-    kinds: list[Kind] = [WEAK] * len(weak) + [STRONG] * len(strong)
+    kinds: list[FairnessKind] = [WEAK] * len(weak) + [STRONG] * len(strong)
     return check(
         graph,
         claim,
         {name: np.isin(np.arange(states), list(where)) for name, where in atoms.items()},
         {letter: np.array([other == letter for other in letters]) for letter in letters},
-        Fairness.of([groups.find(letter) for letter in letters], kinds),
+        FairnessGroups.from_array([groups.find(letter) for letter in letters], kinds),
     )
 
 
@@ -175,8 +175,8 @@ def test_random_values_share_a_group() -> None:
     # one instance draws 1 or 2; fairness asks for the instance, not for each value
     graph = Graph.from_arrays([0, 2, 2], [0, 1], [0, 1], [0])
     atoms = {"done": np.array([False, True])}
-    assert not check(graph, eventually("done"), atoms, fairness=Fairness.of([0, 0], [STRONG])).holds
-    assert check(graph, eventually("done"), atoms, fairness=Fairness.of([0, 1], [WEAK, WEAK])).holds
+    assert not check(graph, eventually("done"), atoms, fairness=FairnessGroups.from_array([0, 0], [STRONG])).holds
+    assert check(graph, eventually("done"), atoms, fairness=FairnessGroups.from_array([0, 1], [WEAK, WEAK])).holds
 
 
 def test_unreachable_states_do_not_count() -> None:

@@ -15,8 +15,8 @@ from conclave.language.formula import (
     step,
 )
 from conclave.liveness.decide import check
-from conclave.liveness.fairness import WEAK, Fairness
-from conclave.liveness.graph import Graph
+from conclave.liveness.graph.csr import Graph
+from conclave.liveness.graph.fairness import WEAK, FairnessGroups
 
 # 0 -> 1, 1 -> 1, and 2, which is not reached
 GRAPH = Graph.from_arrays([0, 1, 2, 3], [1, 1, 1], [0, 1, 2], [0])
@@ -26,7 +26,7 @@ ATOMS = {
     "lost": np.array([0, 0, 1], bool),
 }
 STEPS = {"go": np.array([1, 0, 0], bool), "crash": np.array([0, 0, 1], bool)}
-FAIR = Fairness.of([0, 1, 2], [WEAK] * 3)
+FAIR = FairnessGroups.from_array([0, 1, 2], [WEAK] * 3)
 
 
 def vacuous(claim, finds_vacuity=True) -> str | None:

@@ -8,7 +8,7 @@ from typing import Any
 
 from conclave.checking.suites.suite import Configuration, find_suite, read_suite
 from conclave.language.election import Election
-from conclave.language.parameter_words import parameters_of_table
+from conclave.language.parameter_text import parameters_from_table
 from tests.models import mutants_bully as bully
 from tests.models import mutants_chang_roberts as chang_roberts
 from tests.models import mutants_echo as echo
@@ -51,7 +51,7 @@ class Catch:
         """The mutant with these parameters."""
         if not self.suite:
             return self.mutant(**self.given)
-        return self.mutant(**parameters_of_table(self.mutant, self.configured().parameters))
+        return self.mutant(**parameters_from_table(self.mutant, self.configured().parameters))
 
 
 def in_suite(suite: str, mutant: type[Election], configuration: str, prop: str) -> Catch:

@@ -3,7 +3,7 @@
 import pytest
 
 from conclave import UNLIMITED, check
-from conclave.checking.find_model import find_model, shipped
+from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.errors import UsageError
 from conclave.runs.verdict import Outcome
 
@@ -42,7 +42,7 @@ def test_where_messages_pile_up(name, parameters):
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("name", [name for name in shipped() if find_model(name)().networks])
+@pytest.mark.parametrize("name", [name for name in shipped_models() if find_model(name)().networks])
 def test_each_fault_once(name):
     for parameters in FAULTS:
         try:

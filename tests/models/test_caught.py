@@ -13,10 +13,10 @@ from typing import Any
 
 import pytest
 
-from conclave.checking.ask import ask
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.run_engine import run_engine
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.choose import state_properties
+from conclave.runs.property_selection import state_properties
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
 from conclave.search.memory import memory_search
@@ -58,7 +58,9 @@ def explored(catch: Catch, memory: int, threads: int, **options: Any) -> Run:
     model = catch.model()
     names = dict.fromkeys([*(one.name for one in state_properties(model)), catch.violates])
     asked = [name for name in names if name != NO_MODEL_ERROR.name]
-    return ask(Request(model, catch.name, asked, memory, threads=threads, options={"exhaustive": True, **options}))
+    return run_engine(
+        Request(model, catch.name, asked, memory, threads=threads, options={"exhaustive": True, **options})
+    )
 
 
 def found(run: Run) -> dict[str, tuple[Outcome, int | None]]:
@@ -95,7 +97,7 @@ def demand_caught(run: Run, catch: Catch) -> None:
 @pytest.mark.parametrize("catch", [catch for catch in ALL if catch not in IN_EVERY_WAY], ids=title)
 def test_caught(catch: Catch) -> None:
     asked = [] if catch.violates == NO_MODEL_ERROR.name else [catch.violates]
-    demand_caught(ask(Request(catch.model(), catch.name, asked, MEMORY, threads=1)), catch)
+    demand_caught(run_engine(Request(catch.model(), catch.name, asked, MEMORY, threads=1)), catch)
 
 
 @pytest.mark.parametrize("catch", IN_EVERY_WAY, ids=title)
@@ -111,8 +113,8 @@ def test_caught_in_every_way(catch: Catch, tmp_path: Path, monkeypatch: pytest.M
             assert "what runs do is decided in memory only" in verdict.reason
         else:
             assert found(on_disk)[verdict.property] == expected[verdict.property]
-    monkeypatch.setattr(memory_search, "FOR_ALL_THREADS", 0)
-    monkeypatch.setattr(memory_search, "QUEUE", 64)
+    monkeypatch.setattr(memory_search, "PARALLEL_FROM", 0)
+    monkeypatch.setattr(memory_search, "MIN_QUEUE", 64)
     together = explored(catch, MEMORY, 2)
     assert found(together) == expected
     assert sizes(together) == sizes(alone)

@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 
-from conclave.checking.find_model import find_model, mistakes, shipped
+from conclave.checking.loading.find_model import find_model, shipped_mistakes, shipped_models
 from conclave.language.model import Model
-from conclave.language.parameter_words import parameters_of_call
+from conclave.language.parameter_text import parameters_from_keywords
 from conclave.runs.verdict import Outcome
 from tests.models.verdicts import length_of_refutation, run_of
 from tests.random_cases import large
@@ -26,19 +26,21 @@ LARGEST = {"raft-members-two-at-once", "raft-members-joint-too-short"}
 
 def right(mistake: Any) -> type[Model]:
     """The shipped model that a mistake was made in."""
-    return next(base for base in mistake.__mro__ if base in shipped().values())
+    return next(base for base in mistake.__mro__ if base in shipped_models().values())
 
 
-@pytest.mark.parametrize("name", [large(name) if name in ON_PAGE or name in LARGEST else name for name in mistakes()])
+@pytest.mark.parametrize(
+    "name", [large(name) if name in ON_PAGE or name in LARGEST else name for name in shipped_mistakes()]
+)
 def test_a_mistake_shows(name: str) -> None:
     mistake: Any = find_model(name)
-    assert length_of_refutation(mistake(**parameters_of_call(mistake, mistake.where)), mistake.shows) > 0
+    assert length_of_refutation(mistake(**parameters_from_keywords(mistake, mistake.where)), mistake.shows) > 0
 
 
 def right_models() -> Iterator[Any]:
     """Mistakes that ask their right model something new. By default, each model is asked once, but for the largest."""
-    asked, models = set(), {one for one in shipped().values() if one.__module__.endswith("raft_members")}
-    for name, mistake in mistakes().items():
+    asked, models = set(), {one for one in shipped_models().values() if one.__module__.endswith("raft_members")}
+    for name, mistake in shipped_mistakes().items():
         model, question = right(mistake), (right(mistake), str(mistake.where), mistake.shows)
         if question not in asked:
             yield pytest.param(mistake, id=name, marks=[pytest.mark.full] if model in models else [])
@@ -48,12 +50,12 @@ def right_models() -> Iterator[Any]:
 
 @pytest.mark.parametrize("mistake", list(right_models()))
 def test_the_right_model_holds(mistake: Any) -> None:
-    model = right(mistake)(**parameters_of_call(mistake, mistake.where))
+    model = right(mistake)(**parameters_from_keywords(mistake, mistake.where))
     assert run_of(model, mistake.shows).verdict(mistake.shows).outcome is Outcome.HOLDS
 
 
-@pytest.mark.parametrize("name", mistakes())
+@pytest.mark.parametrize("name", shipped_mistakes())
 def test_a_mistake_documents_the_bug_and_its_source(name: str) -> None:
-    summary, _, source = (inspect.getdoc(mistakes()[name]) or "").partition("\n\n")
+    summary, _, source = (inspect.getdoc(shipped_mistakes()[name]) or "").partition("\n\n")
     assert summary.endswith(".") and "\n" not in summary
     assert source

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from conclave import Set
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.models.raft_log import RaftLog
 from conclave.runs.request import Request
 from tests.models.raft_log_messages import RaftLogMessages
@@ -56,7 +56,7 @@ SAFETY = ("uniqueness", "leader completeness", "state machine safety")
 
 def violated(base: type[RaftLog], mistake: type, properties: Sequence[str]) -> set[str]:
     model = type(mistake.__name__, (mistake, base), {"__module__": __name__})
-    return set(ask(Request(model(n=3, entries=1, terms=1), properties=properties)).violated)
+    return set(run_engine(Request(model(n=3, entries=1, terms=1), properties=properties)).violated)
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.language.model import Model
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
@@ -12,7 +12,7 @@ MEMORY = 2 << 30
 
 def run_of(model: Model, *properties: str) -> Run:
     """The model checked for the properties named, or for all."""
-    return ask(Request(model, type(model).__name__, properties, MEMORY))
+    return run_engine(Request(model, type(model).__name__, properties, MEMORY))
 
 
 def refuted(model: Model, *properties: str) -> set[str]:

@@ -12,7 +12,7 @@ from random import Random
 from typing import Any, cast
 
 from conclave.compiler.evaluate_expr import evaluate, value_of
-from conclave.compiler.expr import Expr, Kind, Op, Terms, TooLarge, descend
+from conclave.compiler.expr import Expr, Op, Sort, Terms, TooLarge, postorder
 from conclave.compiler.system import Cell, Instance, Predicate, TransitionSystem
 from conclave.language.types import FifoLeaf, ScalarLeaf
 
@@ -27,7 +27,7 @@ CODES = 1 << 26
 def undefined(root: Expr, cells: Sequence[Any]) -> bool:
     """Whether the value of an expression is left open: it lies below a check that fails here."""
     values: dict[Expr, Any] = {}
-    for expr in descend([root]):
+    for expr in postorder([root]):
         args = [values[arg] for arg in expr.args]
         values[expr] = _OPEN if _is_open(expr, args) else value_of(expr, _lazily(expr, args), cells)
     return values[root] is _OPEN
@@ -125,13 +125,13 @@ class _Maker:
             value: Any = tuple(random.choice([0, most, random.randint(0, most)]) for _ in range(length))
             self._put(FifoLeaf(bits, capacity), False, value, self.terms.fifo_cell(number, bits, capacity))
         elif kind == "bool":
-            expr = self.terms.cell(number, 0, 1, Kind.BOOL)
+            expr = self.terms.cell(number, 0, 1, Sort.BOOL)
             self._put(ScalarLeaf(0, 1), True, random.randint(0, 1), expr)
         else:
             low = random.choice([-(2**61), -(2**40), -100, -5, -1, 0, 0, 0, 1, 7])
             high = low + random.choice([0, 1, 2, 3, 9, 63, 200, 2**20, 2**41, 2**61])
             value = random.choice([low, high, random.randint(low, high)])
-            self._put(ScalarLeaf(low, high), False, value, self.terms.cell(number, low, high, Kind.INT))
+            self._put(ScalarLeaf(low, high), False, value, self.terms.cell(number, low, high, Sort.INT))
 
     def _put(self, leaf: Any, is_bool: bool, value: Any, expr: Expr | None = None) -> None:
         number = len(self.cells)
@@ -142,34 +142,34 @@ class _Maker:
 
     # Expressions.
 
-    def some(self, kind: Kind, suits: Any = lambda expr: True) -> Expr:
+    def some(self, kind: Sort, suits: Any = lambda expr: True) -> Expr:
         """An expression of a kind, the latest ones rather."""
         found = [expr for expr in self.pool if expr.kind is kind and suits(expr)]
         if not found:
-            return self.terms.false if kind is Kind.BOOL else self.terms.int(self.random.randint(0, 3))
+            return self.terms.false if kind is Sort.BOOL else self.terms.int(self.random.randint(0, 3))
         return found[-1 - min(self.random.randint(0, 12), len(found) - 1)]
 
     def queue(self) -> Expr:
         """A queue, of a shape that the pool has if possible."""
-        found = [expr for expr in self.pool if expr.kind is Kind.FIFO]
+        found = [expr for expr in self.pool if expr.kind is Sort.FIFO]
         if not found or self.random.randint(0, 5) == 0:
             return self.terms.fifo_empty(*self.random.choice(SHAPES))
         return self.random.choice(found)
 
     def mask(self) -> Expr:
         """A number that is not negative."""
-        return self.some(Kind.INT, lambda expr: expr.low >= 0)
+        return self.some(Sort.INT, lambda expr: expr.low >= 0)
 
     def fitting(self, bits: int) -> Expr:
         """A number of so many bits."""
-        fits = self.some(Kind.INT, lambda expr: expr.low >= 0 and expr.high < 1 << bits)
+        fits = self.some(Sort.INT, lambda expr: expr.low >= 0 and expr.high < 1 << bits)
         return fits if fits.high < 1 << bits else self.terms.int(0)
 
     def grow(self) -> None:
         """One more expression, of any operator."""
         random, terms = self.random, self.terms
         name = random.choice(_GROW)
-        number, truth = lambda: self.some(Kind.INT), lambda: self.some(Kind.BOOL)
+        number, truth = lambda: self.some(Sort.INT), lambda: self.some(Sort.BOOL)
         made: Expr
         if name in ("eq", "lt", "le", "add", "sub", "mul", "floordiv", "mod"):
             made = getattr(terms, name)(number(), number())
@@ -183,15 +183,15 @@ class _Maker:
             parts = [truth() for _ in range(random.randint(2, 4))]
             made = terms.and_(*parts) if name == "and" else terms.or_(*parts)
         elif name == "ite":
-            kind = random.choice([Kind.BOOL, Kind.INT])
+            kind = random.choice([Sort.BOOL, Sort.INT])
             made = terms.ite(truth(), self.some(kind), self.some(kind))
         elif name == "ite_queue":
             first = self.queue()
             shape = Terms.shape(first)
-            other = [q for q in self.pool if q.kind is Kind.FIFO and Terms.shape(q) == shape]
+            other = [q for q in self.pool if q.kind is Sort.FIFO and Terms.shape(q) == shape]
             made = terms.ite(truth(), first, random.choice([*other, terms.fifo_empty(*shape)]))
         elif name == "pick":
-            items = [self.some(random.choice([Kind.BOOL, Kind.INT]))]
+            items = [self.some(random.choice([Sort.BOOL, Sort.INT]))]
             items += [self.some(items[0].kind) for _ in range(random.randint(1, 8))]
             made = self._pick(items)
         elif name == "pick_literals":
@@ -203,7 +203,7 @@ class _Maker:
             low = random.randint(of.low, of.high)
             made = terms.narrow(of, low, random.randint(low, of.high))
         elif name == "bit":
-            made = terms.bit(self.some(Kind.INT, lambda expr: 0 <= expr.low <= 61 and expr.high <= 300))
+            made = terms.bit(self.some(Sort.INT, lambda expr: 0 <= expr.low <= 61 and expr.high <= 300))
         elif name == "popcount":
             made = terms.popcount(self.mask())
         elif name == "extract":
@@ -238,7 +238,7 @@ class _Maker:
         shift = random.randint(0, bits)
         width = random.choice([bits, bits - shift, random.randint(0, bits - shift), 5])
         offset = random.choice([0, 0, 1, -3])
-        wanted = random.choice([self.some(Kind.INT), terms.int(random.randint(0, (1 << bits) - 1) + offset)])
+        wanted = random.choice([self.some(Sort.INT), terms.int(random.randint(0, (1 << bits) - 1) + offset)])
         differs = random.random() < 0.5
         places = list(range(capacity))
         if random.random() < 0.3:
@@ -251,10 +251,10 @@ class _Maker:
             test = terms.eq(terms.add(field, terms.int(offset)), wanted)
             test = terms.not_(test) if differs else test
             parts.append(terms.and_(terms.lt(terms.int(place), terms.length(queue)), test))
-        return terms.or_(*parts, *random.choice([[], [self.some(Kind.BOOL)]]))
+        return terms.or_(*parts, *random.choice([[], [self.some(Sort.BOOL)]]))
 
     def _pick(self, items: list[Expr]) -> Expr:
-        index = self.some(Kind.INT)
+        index = self.some(Sort.INT)
         if index.is_const and not 0 <= index.data < len(items):
             index = self.terms.int(0)
         return self.terms.pick(index, items)
@@ -266,18 +266,18 @@ class _Maker:
         random, terms = self.random, self.terms
         results, instances, predicates = [], [], []
         settled = [expr for expr in self.pool if not undefined(expr, self.state)]
-        truths = [expr for expr in settled if expr.kind is Kind.BOOL]
-        codes = [expr for expr in settled if expr.kind is Kind.INT and expr.low >= 0 and expr.high < CODES]
+        truths = [expr for expr in settled if expr.kind is Sort.BOOL]
+        codes = [expr for expr in settled if expr.kind is Sort.INT and expr.low >= 0 and expr.high < CODES]
         failing = random.random() < 0.1
         failures = truths if failing else [expr for expr in truths if not evaluate([expr], self.state)[0]]
         for number, root in enumerate(roots):
             results.append(len(self.cells))
-            if root.kind is Kind.FIFO:
+            if root.kind is Sort.FIFO:
                 leaf: Any = FifoLeaf(*Terms.shape(root))
                 self._put(leaf, False, ())
             else:
                 leaf = ScalarLeaf(root.low, root.high)
-                self._put(leaf, root.kind is Kind.BOOL, random.choice([root.low, root.high]))
+                self._put(leaf, root.kind is Sort.BOOL, random.choice([root.low, root.high]))
             parts = [random.choice([terms.true, *truths[-3:]]) for _ in range(random.randint(0, 3))]
             fault = terms.false
             if failures and random.random() < 0.3:
@@ -288,7 +288,7 @@ class _Maker:
             code = random.choice([None, None, *codes])
             guard = terms.and_(*parts)
             instances.append(Instance(0, number * CODES, (), guard, (), fault, updates, terms.int(0), code))
-            if root.kind is Kind.BOOL:
+            if root.kind is Sort.BOOL:
                 wrong = random.choice([terms.false, *failures[-2:]])
                 predicates.append(Predicate(f"p{number}", root, (), wrong))
         system = bare_system(self.cells, instances, predicates)

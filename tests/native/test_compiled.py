@@ -19,15 +19,15 @@ from conclave.liveness.run_graph import RunGraph, weigh_transitions
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.lamport import Lamport
-from conclave.native.compiled import Native, compile_native
-from conclave.runs.choose import state_properties
+from conclave.native.compiled import NativeSystem, compile_native
 from conclave.runs.interpreter import Interpreter
+from conclave.runs.property_selection import state_properties
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.state_graph import evaluate as evaluate_states
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 from tests.examples.coin import Greedy
 from tests.examples.runs import Overtaking, Resend
 from tests.native.calling import labels_and_words, mask_of_words, native_mask, native_steps, native_words
@@ -98,7 +98,7 @@ def test_steps_and_checks_are_those_of_slow_evaluation(of: type[Model], bindings
                 assert native_steps(native, state) == slow
             violated, holding, hard = 0, 0, 0
             for bit, predicate in enumerate(system.predicates):
-                value, fault = evaluate([predicate.value, predicate.fault], state)
+                value, fault = evaluate([predicate.value, predicate.error], state)
                 hard |= bool(fault) << 62
                 violated |= bool(fault or not value) << bit
                 holding |= bool(value and not fault) << bit
@@ -140,7 +140,7 @@ def test_a_check_depends_on_nothing_but_the_relevant_bits(of: type[Model], bindi
     states = some_states(system, 100)
     random = np.random.default_rng(2)
     for wanted in (0, *(1 << k for k in range(len(system.predicates))), (1 << len(system.predicates)) - 1):
-        relevant = np.array(native.relevant(wanted), np.uint64)
+        relevant = np.array(native.relevant_bits(wanted), np.uint64)
         for state in states:
             words = native.layout.pack(state)
             other = native.layout.pack(states[random.integers(len(states))])
@@ -157,11 +157,11 @@ def test_uniqueness_depends_only_on_the_node_states() -> None:
     for cell in system.cells:
         if cell.variable == "status":
             (field,) = native.layout.places[cell.number].fields
-            bits[field.word] |= field.in_place
-    assert native.relevant(1) == bits
+            bits[field.word] |= field.shifted_mask
+    assert native.relevant_bits(1) == bits
 
 
-def search_of(native: Native) -> MemorySearch:
+def search_of(native: NativeSystem) -> MemorySearch:
     """A finished search of all states."""
     system = native.system
     search = MemorySearch(
@@ -179,9 +179,9 @@ def search_of(native: Native) -> MemorySearch:
         ),
         1 << 30,
     )
-    while search.advance(1.0) is Status.RUNNING:
+    while search.advance(1.0) is SearchStatus.RUNNING:
         pass
-    assert search.status is Status.DONE
+    assert search.status is SearchStatus.DONE
     return search
 
 
@@ -217,12 +217,12 @@ def test_predicates_over_a_search() -> None:
 def test_optimized_code_replaces_unoptimized_code() -> None:
     native = compile_native(compile_model(Lamport(n=2)), optimized=False)
     quick = (native.step, native.check)
-    assert native.optimizing_takes > 0
-    better = native.compile_well()
+    assert native.optimization_seconds > 0
+    better = native.compile_optimized()
     better.wait()
     assert better.is_ready
-    native.go_over_to(better)
-    assert native.optimizing_takes == 0
+    native.switch_to(better)
+    assert native.optimization_seconds == 0
     assert quick[0] != native.step and quick[1] != native.check
 
 
@@ -232,7 +232,7 @@ def test_any_number_of_predicates() -> None:
     holds = native.predicates_address(system.predicates * 130)
     answers = set()
     for state in some_states(system, 300):
-        value, fault = evaluate([system.predicates[0].value, system.predicates[0].fault], state)
+        value, fault = evaluate([system.predicates[0].value, system.predicates[0].error], state)
         assert not fault
         parts = [mask_of_words(holds, native.layout.pack(state), part) for part in range(3)]
         assert parts == [value * ((1 << count) - 1) for count in (62, 62, 6)]

@@ -6,8 +6,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.expr import Op, descend
-from conclave.native.compiled import Native, compile_native
+from conclave.compiler.expr import Op, postorder
+from conclave.native.compiled import NativeSystem, compile_native
 from tests.native.calling import native_mask, native_words, unpacked
 from tests.native.expressions import Case, random_case, undefined
 from tests.random_cases import cases
@@ -22,11 +22,11 @@ def test_random_expressions(seed: int) -> None:
     compare_predicates(case, native)
 
 
-def compare_steps(case: Case, native: Native) -> None:
+def compare_steps(case: Case, native: NativeSystem) -> None:
     """Each step writes the value of its expression, and nothing else."""
     found = native_words(native, case.state)
     instances = case.system.instances
-    if any(evaluate([instance.fault for instance in instances], case.state)):
+    if any(evaluate([instance.error for instance in instances], case.state)):
         assert found is None
         return
     assert found is not None
@@ -48,11 +48,11 @@ def compare_steps(case: Case, native: Native) -> None:
     assert list(targets) == labels
 
 
-def compare_predicates(case: Case, native: Native) -> None:
+def compare_predicates(case: Case, native: NativeSystem) -> None:
     """Each truth value has its bit, in both ways to ask for it."""
     violated = native_mask(native, native.check, case.state)
     holds = native_mask(native, native.predicates_address(case.system.predicates), case.state)
-    faults = evaluate([predicate.fault for predicate in case.system.predicates], case.state)
+    faults = evaluate([predicate.error for predicate in case.system.predicates], case.state)
     assert violated >> 62 == holds >> 62 == any(faults)
     for bit, (predicate, fault) in enumerate(zip(case.system.predicates, faults, strict=True)):
         if not undefined(predicate.value, case.state):
@@ -67,5 +67,5 @@ def test_the_random_expressions_have_every_operator() -> None:
         case = random_case(seed)
         for root in case.roots:
             if not undefined(root, case.state):
-                seen.update(dict.fromkeys(expr.op for expr in descend([root])))
+                seen.update(dict.fromkeys(expr.op for expr in postorder([root])))
     assert set(seen) == {op for op in vars(Op).values() if isinstance(op, Op)} - {Op.ENTRY}  # see test_tables.py

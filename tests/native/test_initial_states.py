@@ -28,7 +28,7 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.compiler.compile import compile_model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.native.compiled import compile_native
-from conclave.native.initial_states import permutations_of
+from conclave.native.initial_states import permutation_table
 from tests.native.sample_models import Choices, Color, Faulty
 from tests.smt.sample_models import Handing
 
@@ -95,4 +95,4 @@ def test_too_many_initial_states() -> None:
 
 @pytest.mark.parametrize(("values", "places"), [(0, 0), (1, 1), (4, 0), (4, 2), (5, 5)])
 def test_permutations(values: int, places: int) -> None:
-    assert [tuple(row) for row in permutations_of(values, places)] == list(permutations(range(values), places))
+    assert [tuple(row) for row in permutation_table(values, places)] == list(permutations(range(values), places))

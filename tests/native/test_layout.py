@@ -14,7 +14,7 @@ from conclave.compiler.expr import Terms
 from conclave.compiler.system import Cell, Instance, TransitionSystem
 from conclave.language.types import FifoLeaf, Leaf, ScalarLeaf
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.native.layout import Layout
+from conclave.native.layout import StateLayout
 from tests.random_cases import cases
 
 scalars = st.builds(
@@ -64,29 +64,29 @@ def test_states_survive(cells: list[Leaf], data: st.DataObject, random: Random) 
     changes = data.draw(st.lists(st.sets(st.integers(0, max(0, len(cells) - 1))) if cells else st.just(set())))
     constants = {number: value_of(cells[number], random) for number in range(0, len(cells), 7)}
     system = system_of(cells, changes, constants)
-    layout = Layout(system)
+    layout = StateLayout(system)
     for _ in range(5):
         state = tuple(constants.get(number, value_of(leaf, random)) for number, leaf in enumerate(cells))
         words = layout.pack(state)
         assert words.shape == (layout.words,)
         assert layout.unpack(words) == state
-        assert all(int(word) & ~layout.used(k) == 0 for k, word in enumerate(words) if layout.places)
+        assert all(int(word) & ~layout.used_mask(k) == 0 for k, word in enumerate(words) if layout.places)
 
 
 @settings(max_examples=cases(100))
 @given(leaves, st.data())
 def test_fields_do_not_overlap(cells: list[Leaf], data: st.DataObject) -> None:
     changes = data.draw(st.lists(st.sets(st.integers(0, max(0, len(cells) - 1))) if cells else st.just(set())))
-    layout = Layout(system_of(cells, changes))
+    layout = StateLayout(system_of(cells, changes))
     taken = [0] * layout.words
     bits = 0
     for place in layout.places.values():
         for field in place.fields:
             assert field.shift >= 0 and field.shift + field.width <= 64
-            assert taken[field.word] & field.in_place == 0
-            taken[field.word] |= field.in_place
+            assert taken[field.word] & field.shifted_mask == 0
+            taken[field.word] |= field.shifted_mask
             bits += field.width
-    assert [layout.used(word) for word in range(layout.words)] == taken
+    assert [layout.used_mask(word) for word in range(layout.words)] == taken
     for place in layout.places.values():
         for field in place.fields:
             assert not field.is_top or taken[field.word] >> field.shift + field.width == 0
@@ -97,32 +97,32 @@ def test_fields_do_not_overlap(cells: list[Leaf], data: st.DataObject) -> None:
 
 
 def test_constants_take_no_bits() -> None:
-    layout = Layout(system_of([ScalarLeaf(0, 2**40), ScalarLeaf(5, 6)], [{1}], {0: 17}))
+    layout = StateLayout(system_of([ScalarLeaf(0, 2**40), ScalarLeaf(5, 6)], [{1}], {0: 17}))
     assert list(layout.places) == [1]
     assert layout.pack((17, 6)).tolist() == [1]
 
 
 def test_no_cells_take_one_word() -> None:
-    layout = Layout(system_of([], []))
+    layout = StateLayout(system_of([], []))
     assert layout.pack(()).tolist() == [0]
     assert layout.unpack(layout.pack(())) == ()
 
 
 def test_a_short_queue_has_a_marker_above_its_tail() -> None:
-    layout = Layout(system_of([FifoLeaf(4, 15)], []))
+    layout = StateLayout(system_of([FifoLeaf(4, 15)], []))
     assert layout.pack(((),)).tolist() == [1]
     assert layout.pack(((7, 0, 2),)).tolist() == [0x1207]
 
 
 def test_a_long_queue_is_its_length_and_its_elements() -> None:
-    layout = Layout(system_of([FifoLeaf(4, 16)], []))
+    layout = StateLayout(system_of([FifoLeaf(4, 16)], []))
     assert sorted(layout.pack(((7, 0, 2),)).tolist()) == [3, 0x207]
     assert sorted(layout.pack(((),)).tolist()) == [0, 0]
 
 
 def test_cells_that_change_together_share_a_word() -> None:
     cells: list[Leaf] = [ScalarLeaf(0, 2**30 - 1)] * 8
-    layout = Layout(system_of(cells, [{k, k + 4} for k in range(4)]))
+    layout = StateLayout(system_of(cells, [{k, k + 4} for k in range(4)]))
     assert layout.words == 4
     for k in range(4):
         assert layout.places[k].fields[0].word == layout.places[k + 4].fields[0].word
@@ -131,7 +131,7 @@ def test_cells_that_change_together_share_a_word() -> None:
 @pytest.mark.parametrize("n", [5, 14])
 def test_the_link_of_a_ring_lies_with_the_status_of_its_sender(n: int) -> None:
     system = compile_model(ChangRoberts(n=n, identities=tuple(range(1, n + 1))))
-    layout = Layout(system)
+    layout = StateLayout(system)
     assert layout.words == (14 if n == 14 else 2)
     word_of = {system.cells[number].name: place.fields[0].word for number, place in layout.places.items()}
     for i in range(n):

@@ -7,14 +7,14 @@ import numpy as np
 import pytest
 
 from conclave import ANY, Bool, Counter, Map, Model, Network, Optional, Range, Record, Var, receive, rule, when
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
 from conclave.compiler.compile import compile_model
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.expr import Terms
 from conclave.native import step
-from conclave.native.compiled import Native
+from conclave.native.compiled import NativeSystem
 from conclave.native.successors import successors
-from conclave.search.memory.label_kinds import Kinds
+from conclave.search.memory.label_kinds import LabelKinds
 
 MODELS = [
     ("lamport", {"n": 2, "crashes": 1, "spread": 3, "idle_ticks": 4}),
@@ -59,13 +59,16 @@ class TwoKinds(Model):
 
 @pytest.mark.parametrize(("name", "parameters"), MODELS)
 def test_on_random_runs(name, parameters, monkeypatch):
-    monkeypatch.setattr(step, "HUGE", 0)  # and every disjunction is evaluated lazily
+    monkeypatch.setattr(step, "MAX_EAGER_DISJUNCTION", 0)  # and every disjunction is evaluated lazily
     system = compile_model(TwoKinds() if name == "two kinds" else find_model(name)(**parameters))
-    shared = Native(system, optimized=False)
-    raises = [one.raises or Terms().int(0) for one in system.instances]
+    shared = NativeSystem(system, optimized=False)
+    raises = [one.advances or Terms().int(0) for one in system.instances]
     monkeypatch.undo()
-    written_out = replace(system, instances=tuple(replace(one, unlowered=None) for one in system.instances))
-    plain, kinds = Native(written_out, optimized=False), Kinds(np.array(system.rule_start, np.uint32)).of
+    written_out = replace(system, instances=tuple(replace(one, raw_updates=None) for one in system.instances))
+    plain, kinds = (
+        NativeSystem(written_out, optimized=False),
+        LabelKinds(np.array(system.rule_start, np.uint32)).by_label,
+    )
     assert "@lower" in shared.assembly and "@lower" not in plain.assembly
     rng, raised = random.Random(name), 0
     for _ in range(10):

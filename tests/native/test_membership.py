@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from conclave.compiler.expr import Expr, Kind, Terms
+from conclave.compiler.expr import Expr, Sort, Terms
 from conclave.compiler.system import Cell, Predicate
 from conclave.language.types import FifoLeaf, ScalarLeaf
 from conclave.native.compiled import compile_native
-from conclave.native.membership import questions
+from conclave.native.membership import split_membership_queries
 from tests.native.calling import native_mask
 from tests.native.expressions import bare_system
 
@@ -48,7 +48,7 @@ def test_every_query(bits: int, capacity: int, shortest: int) -> None:
     leaf = FifoLeaf(bits, capacity)
     queue = terms.fifo_cell(0, bits, capacity)
     most = (1 << bits) - 1
-    value = terms.cell(1, -1, most + 1, Kind.INT)
+    value = terms.cell(1, -1, most + 1, Sort.INT)
     values = sorted({0, 1, most // 2, most})
     fields = [(0, bits)] if bits == 1 else [(0, bits), (0, 1), (1, bits - 1)]
     asked: list[tuple[tuple[int, int], int | None, bool, list[int]]] = []
@@ -60,7 +60,7 @@ def test_every_query(bits: int, capacity: int, shortest: int) -> None:
     for field, wanted, equal, places in asked:
         expr = any_element(terms, queue, field, value if wanted is None else terms.int(wanted), equal, places)
         predicates.append(Predicate("", expr, (), terms.false))
-    assert capacity < 2 or questions(predicates[0].value)[0]
+    assert capacity < 2 or split_membership_queries(predicates[0].value)[0]
     native = compile_native(
         bare_system(
             [Cell(0, "queue", "queue", leaf, False), Cell(1, "value", "value", ScalarLeaf(-1, most + 1), False)],
@@ -89,7 +89,7 @@ def queues(values: list[int], shortest: int, capacity: int) -> Any:
 def test_disjunctions_that_are_not_queries() -> None:
     terms = Terms()
     queue, other = terms.fifo_cell(0, 2, 4), terms.fifo_cell(1, 2, 4)
-    flag = terms.cell(2, 0, 1, Kind.BOOL)
+    flag = terms.cell(2, 0, 1, Sort.BOOL)
 
     def part(place: int, at: Expr, of: Expr) -> Expr:
         return terms.and_(terms.lt(terms.int(place), terms.length(of)), terms.eq(terms.item(queue, at), terms.int(1)))
@@ -105,6 +105,6 @@ def test_disjunctions_that_are_not_queries() -> None:
         part(3, terms.int(3), queue),  # a single place
         *(beyond(place) for place in range(4)),  # a field that reaches beyond the element
     )
-    asked, rest = questions(several)
+    asked, rest = split_membership_queries(several)
     assert not asked
     assert len(rest) == len(several.args)

@@ -15,8 +15,8 @@ from conclave import Bool, Election, Model, Param, Range, Timer, Uniform, Var, W
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.probability import distribution, values
 from conclave.probability.umb import reward_names
-from conclave.runs.chances import Value, percent, rounded
-from tests.checking.test_chances import chances
+from conclave.runs.probabilistic_results import Value, format_percent, format_rounded
+from tests.checking.quantitative.test_probabilities import chances
 from tests.random_cases import cases, large
 
 
@@ -57,7 +57,7 @@ def test_the_quantile_is_the_least_number_that_suffices(seed: int) -> None:
     found = chances(Beats, "elects", k=k, loss=loss).distribution
     assert found.quantile == steps
     assert all(abs(worst - done[at]) < 1e-15 for at, worst, _ in found.marks)
-    with patch.object(distribution, "SMALL", 0):
+    with patch.object(distribution, "MAX_EXACT_SIZE", 0):
         assert chances(Beats, "elects", k=k, loss=loss).distribution.quantile in (steps, None)
 
 
@@ -73,14 +73,14 @@ def test_exactly_99_of_100_suffice() -> None:
 
 
 def test_a_large_mdp_is_solved_exactly_if_iteration_is_slow() -> None:
-    with patch.object(values, "SMALL", 0):
+    with patch.object(values, "MAX_EXACT_STATES", 0):
         assert chances(Beats, "elects", k=5).averages[0].most == Value.exactly(10101010100)
 
 
 @pytest.mark.parametrize("seed", range(cases(40)))
 def test_against_storm(seed: int) -> None:
     pytest.importorskip("stormpy", "2")
-    storm.compared(storm.random_process(seed))
+    storm.compare(storm.random_mdp(seed))
 
 
 @pytest.mark.filterwarnings("ignore:the model has only one state")
@@ -149,7 +149,9 @@ def test_storm_can_query_any_counter(tmp_path) -> None:
     model = type("Odd", (Beats,), {"counted": dict.fromkeys(names, "beat")})
     check(model, k=1, loss=0.25, options={"chances": True, "until": "elects", "umb": file})
     questions = [f'R{{"{name}"}}max' for name in reward_names(names).values()]
-    assert storm.by_storm(stormpy.build_model_from_umb(str(file)), questions) == pytest.approx([4] * len(names), 1e-4)
+    assert storm.storm_values(stormpy.build_model_from_umb(str(file)), questions) == pytest.approx(
+        [4] * len(names), 1e-4
+    )
 
 
 class Lane(Model):
@@ -212,15 +214,15 @@ def test_time_is_counted_truly(other: int, drift: int) -> None:
 
 
 def test_nothing_is_rounded_to_0_or_1_that_is_neither() -> None:
-    assert [rounded(Fraction(text)) for text in ("1e-8", "0.999999", "8/3")] == ["1.0e-08", "0.999999", "2.667"]
+    assert [format_rounded(Fraction(text)) for text in ("1e-8", "0.999999", "8/3")] == ["1.0e-08", "0.999999", "2.667"]
     for power in range(1, 400, 7):
         for number in (Fraction(1, 10**power), 1 - Fraction(1, 10**power)):
-            assert rounded(number) not in ("0", "1") and percent(number) not in ("0.00", "100.00")
+            assert format_rounded(number) not in ("0", "1") and format_percent(number) not in ("0.00", "100.00")
 
 
 def test_a_timeout_reports_the_progress() -> None:
     from conclave.base.deadline import GaveUp
 
-    with patch.object(values, "SMALL", 0), patch.object(values, "exact_values", side_effect=GaveUp):
+    with patch.object(values, "MAX_EXACT_STATES", 0), patch.object(values, "exact_values", side_effect=GaveUp):
         run = check(Beats, k=9, options={"chances": True, "until": "elects"})
     assert run.chances is None and "known so far: probability 1, steps at least " in run.notes[-1]

@@ -9,9 +9,9 @@ import tarfile
 import numpy as np
 
 from conclave.probability.umb import umb_archive
+from tests.probability.test_queries import prospect_of
 
 from .naive import Choice
-from .test_chances import prospect_of
 
 
 def test_branches_with_the_same_target_are_merged() -> None:

@@ -9,7 +9,7 @@ import numpy as np
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conclave.probability.values import common_denominator, simplest
+from conclave.probability.values import common_denominator, simplest_fraction
 
 small = st.fractions(0, 9, max_denominator=40)
 
@@ -17,7 +17,7 @@ small = st.fractions(0, 9, max_denominator=40)
 @given(small, small)
 def test_no_fraction_between_is_simpler(one: Fraction, other: Fraction) -> None:
     low, high = sorted([one, other])
-    found = simplest(low, high)
+    found = simplest_fraction(low, high)
     assert low <= found <= high
     assert not any(Fraction(ceil(low * below), below) <= high for below in range(1, found.denominator))
 

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.published.figures import Published
@@ -34,7 +34,7 @@ def name_of(one: Published) -> str:
 
 def scope_of_check(one: Published, memory: int, **options: Any) -> str:
     """Compare the figures, and return how far the verdicts go."""
-    run = ask(Request(one.model, name_of(one), (), memory, options=options))
+    run = run_engine(Request(one.model, name_of(one), (), memory, options=options))
     assert {verdict.property for verdict in run.verdicts if verdict.outcome is not Outcome.HOLDS} == set()
     assert run.figures is not None
     assert run.figures.states == one.distinct

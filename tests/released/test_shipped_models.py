@@ -1,6 +1,6 @@
 """Shipped models are an interface: what a release recorded of them, and of classes derived from them, stays true.
 
-The exceptions are those in ``checking/corrections.py``, of which ``conclave check`` tells.
+The exceptions are those in ``checking/loading/corrections.py``, of which ``conclave check`` tells.
 """
 
 from __future__ import annotations
@@ -12,11 +12,11 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.corrections import CORRECTIONS, corrections_of
-from conclave.checking.find_model import find_model
-from conclave.checking.suites.check_suites import Plan, check_one
+from conclave.checking.loading.corrections import CORRECTIONS, corrections_of
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.suites.check_suites import SuiteOptions, check_one
 from conclave.checking.suites.suite import read_suite, suite_files
-from conclave.command.common import DIFFERENT, EXPECTED
+from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.main import main
 from tests.released.subclasses import result_of
 
@@ -48,7 +48,7 @@ def test_a_subclass_gives_what_it_gave(
 
 
 def test_a_subclass_of_kubernetes_keeps_its_own_deadline() -> None:
-    assert main(["run", str(HERE / "2360ba6" / "durations.py"), "--property", "uniqueness"]) == EXPECTED
+    assert main(["run", str(HERE / "2360ba6" / "durations.py"), "--property", "uniqueness"]) == EXIT_OK
 
 
 @pytest.mark.parametrize("release", RELEASES)
@@ -62,27 +62,27 @@ def test_what_a_release_recorded_is_still_recorded(release: str) -> None:
             continue
         same = [one for one in present if (one.model, one.parameters) == (old.model, old.parameters) and one.sizes]
         if not same:
-            assert old.large or check_one(old, Plan(1 << 30)).differences == (), old
+            assert old.large or check_one(old, SuiteOptions(1 << 30)).differences == (), old
             continue
         new = next((one for one in same if one.suite.name == old.suite.name and one.name == old.name), same[0])
         kept = {what: getattr(old, what) for what in ("expect", "sizes", "counterexamples", "bounds", "chances")}
         assert replace(new, **kept) == new, old
 
 
-@pytest.mark.parametrize(("release", "status"), [("2360ba6", DIFFERENT), ("8c74324", EXPECTED)])
+@pytest.mark.parametrize(("release", "status"), [("2360ba6", EXIT_FAILED), ("8c74324", EXIT_OK)])
 def test_a_correction_is_told(release: str, status: int, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     suite = shutil.copy(HERE / release / "shipped" / "kubernetes.toml", tmp_path)
     words = ["check", suite, "--only", "two nodes"]
     assert main(words) == status
     out = " ".join(capsys.readouterr().out.split())
     assert ("Kubernetes was corrected after release 2360ba6" in out) == (f"{suite} --record" in out) == bool(status)
-    assert main([*words, "--record"]) == main(words) == EXPECTED
+    assert main([*words, "--record"]) == main(words) == EXIT_OK
 
 
 def test_a_suite_with_a_fault_that_has_no_effect() -> None:
-    assert main(["check", str(HERE / "2360ba6" / "led.toml"), "--processes", "1"]) == EXPECTED
+    assert main(["check", str(HERE / "2360ba6" / "led.toml"), "--processes", "1"]) == EXIT_OK
 
 
 def test_the_docs_name_each_correction() -> None:
     page = (HERE.parents[1] / "docs" / "compatibility.md").read_text()
-    assert [one for one in CORRECTIONS if f"| `{one.model}` | {one.after} | {one.what} |" not in page] == []
+    assert [one for one in CORRECTIONS if f"| `{one.model}` | {one.after} | {one.description} |" not in page] == []

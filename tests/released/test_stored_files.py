@@ -16,9 +16,9 @@ from pathlib import Path
 
 import pytest
 
-from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
-from conclave.search import adoption
+from conclave.search import checkpoint_upgrade
 
 HERE = Path(__file__).parent
 CERTIFICATES = sorted(str(path.relative_to(HERE)) for path in HERE.glob("*/*.smt2"))
@@ -40,7 +40,7 @@ def test_a_suite_is_as_expected_and_recording_only_adds_the_properties(
     kept: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     before = (kept / "greeting.toml").read_text()
-    assert main(["check", "greeting.toml", "--record"]) == EXPECTED
+    assert main(["check", "greeting.toml", "--record"]) == EXIT_OK
     assert "\nall as expected\n" in capsys.readouterr().out
     assert re.sub(r"(?m)^properties = .*\n", "", (kept / "greeting.toml").read_text()) == before
 
@@ -57,7 +57,7 @@ def test_a_certificate_is_accepted(certificate: str) -> None:
     path = HERE / certificate
     command = [sys.executable, "-m", "conclave", "verify-certificate", path.name]
     done = subprocess.run(command, cwd=path.parent, capture_output=True, text=True, timeout=200)
-    assert done.returncode == EXPECTED, done.stdout + done.stderr
+    assert done.returncode == EXIT_OK, done.stdout + done.stderr
 
 
 CHECKPOINTS = {
@@ -74,7 +74,7 @@ def resume(kind: str) -> int:
 
 def as_if_large_and_begun(seconds: float, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Give a checkpoint the times of a search that began so many seconds from now."""
-    monkeypatch.setattr(adoption, "FEW", 0)
+    monkeypatch.setattr(checkpoint_upgrade, "MAX_REPEATED_TRANSITIONS", 0)
     files = [*folder.glob("*-lock"), *sorted(folder.glob("*-states")), folder / "manifest.json"]
     for k, path in enumerate(files):
         os.utime(path, (time.time() + seconds + k,) * 2)
@@ -88,7 +88,7 @@ def test_a_checkpoint_is_resumed(
     """A large one without searching again: so this fails if states are laid out in another way than they were."""
     if is_large:
         as_if_large_and_begun(10, kept / kind, monkeypatch)
-    assert resume(kind) == (EXPECTED if kind == "memory" else DIFFERENT)  # a restart makes two leaders
+    assert resume(kind) == (EXIT_OK if kind == "memory" else EXIT_FAILED)  # a restart makes two leaders
     found, states = json.loads(capsys.readouterr().out), CHECKPOINTS[kind][1]
     assert (found["states"], found["complete"]) == (states, True)
     assert 0 < found["resumed_at"] < states
@@ -104,6 +104,6 @@ def test_a_checkpoint_of_a_changed_model_is_refused(
     model = kept / "greeting.py"
     model.write_text(model.read_text().replace("when(i not in", "when(i > 0 and i not in"))
     as_if_large_and_begun(begun, kept / kind, monkeypatch)
-    assert resume(kind) == MISTAKE
+    assert resume(kind) == EXIT_USAGE
     assert "give another directory, or remove this one to begin anew" in capsys.readouterr().err
     assert (kept / kind / "manifest.json").exists()

@@ -11,9 +11,9 @@ from dataclasses import dataclass, replace
 from itertools import combinations, pairwise
 from xml.etree import ElementTree
 
-from conclave.reports.flow import flow_of, idle_steps
-from conclave.reports.sequence.layout import NARROW, WIDE
-from conclave.reports.sequence.svg import draw
+from conclave.reports.flow import idle_steps, message_flow
+from conclave.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH
+from conclave.reports.sequence.svg import draw_sequence
 from conclave.runs.trace import Trace
 
 _MONO, _SANS = 0.602, 0.62
@@ -53,9 +53,9 @@ class Text:
 
 def drawn(trace: Trace, folded: bool = False, ending: str = "✗ uniqueness violated here") -> list[str]:
     """A run as reports show it on a desk and on a phone."""
-    flow = flow_of(trace)
+    flow = message_flow(trace)
     idle = idle_steps(flow) | trace.aside if folded else frozenset[int]()
-    return [draw(flow, ending, True, idle, room).body for room in (WIDE, NARROW)]
+    return [draw_sequence(flow, ending, True, idle, room).body for room in (DESKTOP_WIDTH, PHONE_WIDTH)]
 
 
 def troubles(svg: str) -> list[str]:

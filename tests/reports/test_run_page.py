@@ -10,7 +10,7 @@ import pytest
 
 from conclave import UNLIMITED
 from conclave.command.main import main
-from conclave.reports.flow import flow_of, idle_steps
+from conclave.reports.flow import idle_steps, message_flow
 from conclave.reports.run_page import run_report
 from conclave.runs.verdict import Outcome
 from tests.random_cases import large
@@ -77,7 +77,7 @@ def test_a_long_run_stays_small() -> None:
 def test_every_message_and_step_is_drawn() -> None:
     trace = busy_run(4, 3, 30)
     page = run_report(made_run(trace)).partition('<div class="whole phone"')[0]
-    flow = flow_of(trace)
+    flow = message_flow(trace)
     drawn = [int(k) for group in re.findall(r'data-arrows="([\d ]+)"', page) for k in group.split()]
     assert sorted(drawn) == list(range(len(flow.arrows)))
     rows = re.findall(r'<g class="row" data-step="(\d+)"', page)
@@ -160,7 +160,7 @@ def test_the_state_beside_the_diagram(chromium: Browser, tmp_path: Path) -> None
 def test_idle_steps_can_be_folded(chromium: Browser, tmp_path: Path) -> None:
     names = ("ask(i=0)", "win(i=0)", "on_message(i=1", "on_message(i=1", "on_message(i=2", "on_message(i=2")
     trace = run(Hasty(n=3), *names, "ask(i=2)", "win(i=2)")
-    assert idle_steps(flow_of(trace)) == {4, 6}, "they hear of a smaller leader"
+    assert idle_steps(message_flow(trace)) == {4, 6}, "they hear of a smaller leader"
     opened(chromium, run_report(made_run(trace)), tmp_path)
 
     def height() -> float:

@@ -6,7 +6,7 @@ from enum import Enum
 
 from conclave import Bool, Map, Model, Optional, Range, Record, rule
 from conclave.reports.state_table import StateTable
-from conclave.runs.words import variable_words
+from conclave.runs.trace_text import format_variable
 
 
 class Word(Enum):
@@ -34,7 +34,7 @@ class Notes(Model):
 
 def told(model: Model) -> dict[str, str]:
     table = StateTable(model)
-    return dict(zip(table.places(), table.cells(model.dump()), strict=True))
+    return dict(zip(table.paths(), table.cells(model.dump()), strict=True))
 
 
 def test_every_cell_has_a_path() -> None:
@@ -49,10 +49,10 @@ def test_every_cell_has_a_path() -> None:
 
 def test_nested_maps_get_their_own_table() -> None:
     rows = {row.name: row for row in StateTable(Notes()).rows}
-    assert rows["heard[0][1]"].heads == ("word", "round") and rows["heard[0][1]"].apart
-    assert rows["seen[1]"].heads == ("0", "1") and rows["seen[1]"].apart
-    assert rows["own.word"].heads == rows["trusts"].heads == ("0", "1")
-    assert not rows["own.word"].apart and not rows["trusts"].apart
+    assert rows["heard[0][1]"].headings == ("word", "round") and rows["heard[0][1]"].is_nested
+    assert rows["seen[1]"].headings == ("0", "1") and rows["seen[1]"].is_nested
+    assert rows["own.word"].headings == rows["trusts"].headings == ("0", "1")
+    assert not rows["own.word"].is_nested and not rows["trusts"].is_nested
 
 
 def test_constant_rows_are_omitted() -> None:
@@ -66,4 +66,4 @@ def test_constant_rows_are_omitted() -> None:
 
 
 def test_maps_of_maps_as_text() -> None:
-    assert variable_words(Notes().variables["seen"], ((0, 1), (0, 0))) == "0: (0: 0, 1: 1), 1: all 0"
+    assert format_variable(Notes().variables["seen"], ((0, 1), (0, 0))) == "0: (0: 0, 1: 1), 1: all 0"

@@ -18,7 +18,7 @@ def test_switches_that_are_turned_on_in_any_order(switches: int) -> None:
     for level, following, found in zip(levels, levels[1:], accumulate(levels), strict=False):
         for part in range(4):
             new = following * part // 4
-            forecast.note(Progress("", found + new, 0, 0, level - level * part // 4 + new, 0, 0, 0, 0))
+            forecast.record(Progress("", found + new, 0, 0, level - level * part // 4 + new, 0, 0, 0, 0))
         if found > 2**switches // 300:
             break
     assert 2**switches / 30 < forecast.states < 2**switches * 3

@@ -21,7 +21,7 @@ from conclave import (
 )
 from conclave import within as bound
 from conclave.base.errors import ModelMistake
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
 from tests.compiler.comparing import difference
@@ -81,8 +81,8 @@ def outcomes(run: Run) -> set[Outcome]:
 
 
 def test_nothing_is_refuted_by_the_bound() -> None:
-    assert outcomes(ask(Request(RunsOut(n=2)))) == {Outcome.VIOLATED}
-    run = ask(Request(Outbidding(n=2)))
+    assert outcomes(run_engine(Request(RunsOut(n=2)))) == {Outcome.VIOLATED}
+    run = run_engine(Request(Outbidding(n=2)))
     assert outcomes(run) == {Outcome.HOLDS, Outcome.UNKNOWN}
     # with n=2, one of two nodes made the last bid, and the other would go on
     assert run.verdict("ends").horizon == "highest < 3, reached in 2 states"
@@ -95,16 +95,16 @@ def test_nothing_is_refuted_by_the_bound() -> None:
 @pytest.mark.parametrize("engine", ["pdr", "induction"])
 def test_z3_agrees(engine: str) -> None:
     asked = ("agreement", "no stuck state")
-    run = ask(Request(Outbidding(n=2), properties=asked), engine)
+    run = run_engine(Request(Outbidding(n=2), properties=asked), engine)
     assert {verdict.outcome for verdict in run.verdicts} == {Outcome.HOLDS}
     assert run.verdicts[0].horizon == "highest < 3"
-    run = ask(Request(RunsOut(n=2), properties=asked), engine)
+    run = run_engine(Request(RunsOut(n=2), properties=asked), engine)
     assert {verdict.outcome for verdict in run.verdicts} == {Outcome.VIOLATED}
 
 
 def test_lassos_by_z3() -> None:
     for model, expected in ((Outbidding(n=2), Outcome.UNKNOWN), (RunsOut(n=2), Outcome.VIOLATED)):
-        run = ask(Request(model, properties=("ends",)), "bmc")
+        run = run_engine(Request(model, properties=("ends",)), "bmc")
         assert run.verdict("ends").outcome is expected
 
 
@@ -117,7 +117,7 @@ def test_a_bound_that_is_never_reached_is_no_horizon() -> None:
             self.highest += 1
             self.leader = i
 
-    run = ask(Request(Once(n=2)))
+    run = run_engine(Request(Once(n=2)))
     assert run.verdict("ends").horizon == ""
 
 
@@ -128,7 +128,7 @@ def test_properties_have_no_bounds() -> None:
             return False
 
     with pytest.raises(ModelMistake, match="within in a property"):
-        ask(Request(Odd(n=2)))
+        run_engine(Request(Odd(n=2)))
 
 
 class Dividing(Model):

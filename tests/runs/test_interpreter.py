@@ -30,7 +30,7 @@ from conclave import (
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.model import State
 from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter, Message, StepOutcome, fault_of
+from conclave.runs.interpreter import Interpreter, Message, StepOutcome, as_model_error
 
 
 class Mail(Crashes):
@@ -212,7 +212,7 @@ def test_predicates() -> None:
 
 def test_an_invalid_model_is_not_a_model_error() -> None:
     with pytest.raises(ModelMistake):
-        fault_of(ModelMistake("wrong", "write it right"))
+        as_model_error(ModelMistake("wrong", "write it right"))
 
 
 def test_infinite_recursion_is_a_model_error() -> None:
@@ -242,7 +242,7 @@ def test_a_failed_assertion_is_a_model_error_with_its_message() -> None:
     fault = outcomes(Sure(), (0,))["go()"].fault
     assert fault is not None
     assert fault.problem == "an assertion fails: x is 1"
-    assert fault_of(AssertionError()).problem == "an assertion fails"
+    assert as_model_error(AssertionError()).problem == "an assertion fails"
 
 
 class Kind(Enum):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from conclave import Bool, Election, Map, Model, Network, Party, Range, Timer, Var, check, rule, when
-from conclave.runs.words import initial_lines
+from conclave.runs.trace_text import initial_lines
 from tests.reports.examples import Hasty, run
 
 

@@ -8,12 +8,12 @@ from conclave import Counter as Endless
 from conclave import Map, Range, rule, when
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, told_by
-from conclave.runs.choose import state_properties
 from conclave.runs.interpreter import Interpreter
-from conclave.runs.refutation import refuted, why_refuted
+from conclave.runs.property_selection import state_properties
+from conclave.runs.refutation import confirm_violation, describe_violation
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import Trace
-from conclave.runs.verdict import Judge, Outcome
+from conclave.runs.verdict import Outcome, VerdictBuilder
 from tests.examples.coin import Counter, Greedy
 
 
@@ -30,7 +30,7 @@ def run_of(model: Model, *names: str) -> Trace:
     return replay(model, initial, steps)
 
 
-JUDGE = Judge("engine", "scope")
+JUDGE = VerdictBuilder("engine", "scope")
 
 
 def named(model: Model, name: str) -> Property:
@@ -39,7 +39,7 @@ def named(model: Model, name: str) -> Property:
 
 def test_a_run_to_a_violation() -> None:
     model = Greedy(n=2)
-    verdict = refuted(JUDGE, named(model, "uniqueness"), run_of(model, "claim(i=0)", "claim(i=1)"))
+    verdict = confirm_violation(JUDGE, named(model, "uniqueness"), run_of(model, "claim(i=0)", "claim(i=1)"))
     assert verdict.outcome is Outcome.VIOLATED
     assert verdict.reason == "After 2 steps (a shortest counterexample): nodes 0 and 1 lead."
     assert verdict.position is not None and verdict.position.file.endswith("coin.py")
@@ -48,19 +48,19 @@ def test_a_run_to_a_violation() -> None:
 def test_a_run_to_a_state_in_which_the_property_holds() -> None:
     model = Greedy(n=2)
     with pytest.raises(ReplayError, match="a violation of uniqueness where the interpreter sees none"):
-        refuted(JUDGE, named(model, "uniqueness"), run_of(model, "claim(i=0)"))
+        confirm_violation(JUDGE, named(model, "uniqueness"), run_of(model, "claim(i=0)"))
 
 
 @pytest.mark.parametrize("name", ["agreement", "no stuck state"])
 def test_a_run_to_a_state_outside_the_scope(name: str) -> None:
     model = Greedy(n=2)
     with pytest.raises(ReplayError, match=f"{name} is not asked in a state where claim"):
-        refuted(JUDGE, named(model, name), run_of(model))
+        confirm_violation(JUDGE, named(model, name), run_of(model))
 
 
 def test_a_run_to_a_state_in_which_the_property_raises() -> None:
     model = Counter(most=3)
-    verdict = refuted(JUDGE, named(model, "divides"), run_of(model, "up()", "up()"))
+    verdict = confirm_violation(JUDGE, named(model, "divides"), run_of(model, "up()", "up()"))
     assert verdict.outcome is Outcome.MODEL_ERROR
     assert "division by zero" in verdict.reason
 
@@ -82,4 +82,4 @@ def test_a_state_is_described_with_absolute_counters() -> None:
     trace = run_of(Terms(), "grow(i=0)", "grow(i=1)", "grow(i=1)")
     level = told_by(lambda m: f"terms {m.term[0]} and {m.term[1]}")(lambda m: False)
     one = Property("level", Scope.ALWAYS, level)
-    assert why_refuted(one, trace, is_shortest=False) == "After 3 steps: terms 1 and 2."
+    assert describe_violation(one, trace, is_shortest=False) == "After 3 steps: terms 1 and 2."

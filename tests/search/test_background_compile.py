@@ -9,14 +9,14 @@ import numpy as np
 from conclave.compiler.compile import compile_model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.ring import Ring
-from conclave.native.compiled import Native, compile_native
+from conclave.native.compiled import NativeSystem, compile_native
 from conclave.search.background_compile import BackgroundCompile
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 
 
-def search_of(native: Native) -> MemorySearch:
+def search_of(native: NativeSystem) -> MemorySearch:
     system = native.system
     return MemorySearch(
         SearchProblem(
@@ -31,9 +31,9 @@ def search_of(native: Native) -> MemorySearch:
 
 def finish(better: BackgroundCompile) -> None:
     """Wait for the code that is being made, if any is, and have it used."""
-    if better._made is not None:
-        better._made.wait()
-        better.if_worthwhile(0.0)
+    if better._compilation is not None:
+        better._compilation.wait()
+        better.poll(0.0)
 
 
 def test_a_long_search_gets_better_code() -> None:
@@ -42,12 +42,12 @@ def test_a_long_search_gets_better_code() -> None:
     search = search_of(native)
     better = BackgroundCompile(native, search)
     search.advance(0.0001)
-    better.if_worthwhile(0.0)
-    assert better._made is None
-    better.if_worthwhile(10.0)
+    better.poll(0.0)
+    assert better._compilation is None
+    better.poll(10.0)
     finish(better)
     assert native.is_optimized and native.step != quick
-    while search.advance(1.0) is Status.RUNNING:
+    while search.advance(1.0) is SearchStatus.RUNNING:
         pass
     assert (search.states, search.transitions, search.depth) == (29_410, 93_880, 15)
 
@@ -55,8 +55,8 @@ def test_a_long_search_gets_better_code() -> None:
 def test_well_compiled_code_stays() -> None:
     native = compile_native(compile_model(ChangRoberts(n=3)), optimized=True)
     better = BackgroundCompile(native, search_of(native))
-    better.if_worthwhile(10.0)
-    assert better._made is None
+    better.poll(10.0)
+    assert better._compilation is None
 
 
 def test_optimization_starts_later_on_shared_cores() -> None:
@@ -64,13 +64,13 @@ def test_optimization_starts_later_on_shared_cores() -> None:
     native = compile_native(compile_model(ChangRoberts(n=3)), optimized=False)
     alone, in_company = (
         BackgroundCompile(native, search_of(native)),
-        BackgroundCompile(native, search_of(native), has_company=True),
+        BackgroundCompile(native, search_of(native), shares_cores=True),
     )
-    in_company.if_worthwhile(native.optimizing_takes)
-    assert in_company._made is None
-    in_company.if_worthwhile(10 * native.optimizing_takes)
-    alone.if_worthwhile(native.optimizing_takes)
-    assert in_company._made is not None and alone._made is not None
+    in_company.poll(native.optimization_seconds)
+    assert in_company._compilation is None
+    in_company.poll(10 * native.optimization_seconds)
+    alone.poll(native.optimization_seconds)
+    assert in_company._compilation is not None and alone._compilation is not None
     in_company.stop()
     alone.stop()
 
@@ -78,8 +78,8 @@ def test_optimization_starts_later_on_shared_cores() -> None:
 def test_a_search_that_is_over_waits_for_no_code() -> None:
     native = compile_native(compile_model(Ring(n=3, crashes=1)), optimized=False)
     better = BackgroundCompile(native, search_of(native))
-    better.if_worthwhile(10.0)
-    assert better._made is not None
+    better.poll(10.0)
+    assert better._compilation is not None
     better.stop()
-    assert better._made._process.returncode == -signal.SIGKILL
+    assert better._compilation._process.returncode == -signal.SIGKILL
     assert not native.is_optimized

@@ -8,26 +8,26 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.ask import ask
-from conclave.checking.find_model import find_model
-from conclave.checking.state_verdicts import run_of, why_stopped
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.run_engine import run_engine
+from conclave.checking.verdicts.states import exploration_result, stop_reason
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.choose import choose
 from conclave.runs.progress import Progress
+from conclave.runs.property_selection import select_properties
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
 from conclave.search.exploration import explore
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 from tests.examples.coin import Counter, Greedy
 
 MEMORY = 256 << 20
 
 
 def states_of(model: Model) -> Run:
-    return ask(Request(model, "model", [], MEMORY))
+    return run_engine(Request(model, "model", [], MEMORY))
 
 
 def test_rule_statistics_add_up() -> None:
@@ -82,8 +82,8 @@ def test_a_rule_that_never_fires_is_noted() -> None:
 def test_out_of_memory_is_unknown_with_a_remedy() -> None:
     identities = tuple(3 * i % 13 + 1 for i in range(13))
     model = ChangRoberts(n=13, identities=identities)
-    exploration = explore(Request(model, memory=8 << 20), choose(model).states)
-    run = run_of(exploration)
+    exploration = explore(Request(model, memory=8 << 20), select_properties(model).states)
+    run = exploration_result(exploration)
     verdict = run.verdict("uniqueness")
     assert verdict.outcome is Outcome.UNKNOWN
     assert "out of memory" in verdict.reason and "--memory" in verdict.reason
@@ -91,7 +91,7 @@ def test_out_of_memory_is_unknown_with_a_remedy() -> None:
 
 
 def test_too_little_memory_to_start_is_reported_with_a_remedy() -> None:
-    run = ask(Request(ChangRoberts(n=8), "model", [], 2 << 20))
+    run = run_engine(Request(ChangRoberts(n=8), "model", [], 2 << 20))
     for verdict in run.verdicts:
         assert verdict.outcome is Outcome.UNKNOWN
         assert "40320 states to begin with do not fit into 2 MB; give more with --memory" in verdict.reason
@@ -103,9 +103,9 @@ def test_more_states_than_numbers(monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setattr(f"conclave.search.memory.{module}.MOST_IN_A_SHARD", 700)
     exploration = explore(Request(ChangRoberts(n=5), memory=1 << 30), [])
     search = exploration.search.all_in_memory
-    assert search.status is Status.OUT_OF_MEMORY and max(shard.states for shard in search.shards) <= 700
+    assert search.status is SearchStatus.OUT_OF_MEMORY and max(shard.states for shard in search.shards) <= 700
     assert search.states > 2000
-    assert "more states than can be numbered after" in why_stopped(exploration)
+    assert "more states than can be numbered after" in stop_reason(exploration)
 
 
 def test_an_interrupt_is_unknown_and_reports_progress() -> None:
@@ -116,7 +116,9 @@ def test_an_interrupt_is_unknown_and_reports_progress() -> None:
         raise KeyboardInterrupt
 
     model = ChangRoberts(n=14, identities=identities)
-    run = run_of(explore(Request(model, memory=MEMORY, watcher=interrupt, threads=1), choose(model).states))
+    run = exploration_result(
+        explore(Request(model, memory=MEMORY, on_progress=interrupt, threads=1), select_properties(model).states)
+    )
     assert run.verdict("validity").outcome is Outcome.UNKNOWN
     assert run.verdict("validity").reason.startswith("interrupted after ")
     assert run.figures is not None and not run.figures.complete
@@ -124,10 +126,10 @@ def test_an_interrupt_is_unknown_and_reports_progress() -> None:
 
 def test_choosing_properties() -> None:
     model = ChangRoberts(n=3)
-    assert [one.name for one in choose(model, ["no-stuck_state"]).states] == ["no stuck state"]
+    assert [one.name for one in select_properties(model, ["no-stuck_state"]).states] == ["no stuck state"]
     with pytest.raises(UsageError, match="did you mean uniqueness"):
-        choose(model, ["uniquness"])
-    assert [one.name for one in choose(Counter()).states] == ["small", "divides"]
+        select_properties(model, ["uniquness"])
+    assert [one.name for one in select_properties(Counter()).states] == ["small", "divides"]
 
 
 def test_the_cost_of_many_properties(tmp_path: Path) -> None:
@@ -141,7 +143,7 @@ def test_the_cost_of_many_properties(tmp_path: Path) -> None:
         "    @rule\n    def turn(self): self.y = (self.y + 1) % 60\n" + "".join(invariants)
     )
     model = find_model(f"{tmp_path / 'many.py'}")()
-    properties = choose(model).states
+    properties = select_properties(model).states
     begun = time.process_time()
     exploration = explore(Request(model, memory=MEMORY), properties)
     assert time.process_time() - begun < 30

@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.ask import ask
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.run_engine import run_engine
 from conclave.checking.suites.suite import Configuration, read_suite, suite_files
 from conclave.language.model import Model
-from conclave.language.parameter_words import parameters_of_table
+from conclave.language.parameter_text import parameters_from_table
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.request import Request
@@ -37,7 +37,7 @@ def small() -> list[Configuration]:
 
 def from_disk(model: Model, directory: Path, *properties: str) -> Run:
     """The model checked from disk."""
-    run = ask(Request(model, "model", properties, TINY, options={"disk": directory}))
+    run = run_engine(Request(model, "model", properties, TINY, options={"disk": directory}))
     assert all("from disk" in verdict.scope for verdict in run.verdicts)
     return run
 
@@ -45,7 +45,7 @@ def from_disk(model: Model, directory: Path, *properties: str) -> Run:
 @pytest.mark.parametrize("one", small(), ids=lambda one: re.sub(r"\W+", "_", f"{one.suite.stem} {one.name}"))
 def test_suites(one: Configuration, tmp_path: Path) -> None:
     kind = find_model(one.model)
-    run = from_disk(kind(**parameters_of_table(kind, one.parameters)), tmp_path)
+    run = from_disk(kind(**parameters_from_table(kind, one.parameters)), tmp_path)
     assert run.figures is not None
     for what, size in one.sizes.items():
         assert getattr(run.figures, what) == size
@@ -79,14 +79,14 @@ def test_another_model_cannot_resume_a_checkpoint(tmp_path: Path) -> None:
     identities = tuple(3 * i % 13 + 1 for i in range(13))
     model = ChangRoberts(n=13, identities=identities)
     keep = {"checkpoint": tmp_path, "checkpoint_every": 0.0}
-    run = ask(Request(model, "chang-roberts", ["uniqueness"], 4 << 20, watcher=interrupt, options=keep))
+    run = run_engine(Request(model, "chang-roberts", ["uniqueness"], 4 << 20, on_progress=interrupt, options=keep))
     reason = run.verdict("uniqueness").reason
     assert f"the same command goes on from the checkpoint in {tmp_path}" in reason
     with pytest.raises(UsageError, match="not chang-roberts n=4"):
-        ask(Request(ChangRoberts(n=4), "chang-roberts", ["uniqueness"], 4 << 20, options=keep))
+        run_engine(Request(ChangRoberts(n=4), "chang-roberts", ["uniqueness"], 4 << 20, options=keep))
     with pytest.raises(UsageError, match="for the properties uniqueness, not validity"):
-        ask(Request(model, "chang-roberts", ["validity"], 4 << 20, options=keep))
-    run = ask(Request(model, "chang-roberts", ["uniqueness"], 16 << 20, options=keep))
+        run_engine(Request(model, "chang-roberts", ["validity"], 4 << 20, options=keep))
+    run = run_engine(Request(model, "chang-roberts", ["uniqueness"], 16 << 20, options=keep))
     assert run.holds
     assert run.figures is not None
     assert (run.figures.states, run.figures.transitions) == (574828, 5017868)

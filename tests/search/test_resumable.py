@@ -16,7 +16,7 @@ from conclave.search.disk.disk_search import DiskSearch
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.resumable import ResumableSearch
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 from tests.random_cases import cases
 from tests.search.memory.machines import chang_roberts, table_machine
 from tests.search.memory.naive import Naive, tables
@@ -61,7 +61,7 @@ def leads_to_leader(search: MemorySearch | DiskSearch) -> int:
 @cache
 def reference() -> MemorySearch:
     search = ten().search(1 << 28)
-    while search.advance(1) is Status.RUNNING:
+    while search.advance(1) is SearchStatus.RUNNING:
         pass
     return search
 
@@ -70,11 +70,11 @@ def reference() -> MemorySearch:
 def test_a_search_moves_to_disk_when_memory_runs_out(memory: int, tmp_path: Path) -> None:
     long = ResumableSearch(ten(), memory, tmp_path)
     began_in_memory = isinstance(long.current, MemorySearch)
-    while long.advance(0.05) is Status.RUNNING:
+    while long.advance(0.05) is SearchStatus.RUNNING:
         assert isinstance(long.current, MemorySearch) or long.current.memory <= max(memory, 1 << 20)
     assert began_in_memory == (memory > SMALL)
     assert isinstance(long.current, DiskSearch)
-    assert long.current.status is Status.DONE
+    assert long.current.status is SearchStatus.DONE
     assert sizes(long.current) == SIZES
     known = reference()
     assert counts(long.current) == counts(known)
@@ -89,9 +89,9 @@ def killed_again_and_again(directory: Path, memory: int, pause: float) -> tuple[
     last, again = -1, 0
     while True:
         long = ResumableSearch(ten(), memory, None, Checkpoint(directory, {"title": "ten"}), every=0)
-        while (status := long.advance(pause)) is Status.RUNNING and long.current.transitions <= last:
+        while (status := long.advance(pause)) is SearchStatus.RUNNING and long.current.transitions <= last:
             pass
-        if status is not Status.RUNNING:
+        if status is not SearchStatus.RUNNING:
             return long, again
         last = long.current.transitions
         long.close(is_done=False)
@@ -122,7 +122,7 @@ def test_an_in_memory_checkpoint_can_resume_on_disk(tmp_path: Path) -> None:
     long = ResumableSearch(ten(), SMALL, None, Checkpoint(tmp_path, {}), every=0)
     assert isinstance(long.current, DiskSearch)
     assert long.resumed
-    while long.advance(0.1) is Status.RUNNING:
+    while long.advance(0.1) is SearchStatus.RUNNING:
         pass
     assert counts(long.current) == counts(reference())
     assert leads_to_leader(long.current) == leads_to_leader(reference())
@@ -141,13 +141,13 @@ def test_random_tables_resumed_at_any_level(table: dict[str, Any], masks: tuple[
         for _ in range(12):
             long.close(is_done=False)
             long = ResumableSearch(subject, 1, None, Checkpoint(Path(directory), {}), every=0)
-            if long.advance(1e-9) is not Status.RUNNING:
+            if long.advance(1e-9) is not SearchStatus.RUNNING:
                 break
             long.advance(1e-9)
-        while long.advance(1) is Status.RUNNING:
+        while long.advance(1) is SearchStatus.RUNNING:
             pass
         search = long.current
-        assert search.status is (Status.DONE if naive.error_level < 0 else Status.MODEL_ERROR)
+        assert search.status is (SearchStatus.DONE if naive.error_level < 0 else SearchStatus.MODEL_ERROR)
         if naive.error_level < 0:
             assert sizes(search) == (len(naive.level), naive.transitions, max(naive.level.values()))
             assert (search.terminal_states, search.quiescent_states) == (naive.terminal, naive.quiescent)
@@ -163,21 +163,21 @@ def test_random_tables_resumed_at_any_level(table: dict[str, Any], masks: tuple[
 def test_a_full_disk_ends_the_search_and_breaks_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     from conclave.search.disk import files
 
-    def no_room(self: files.Writer, rows: files.Words) -> None:
+    def no_room(self: files.RowWriter, rows: files.Words) -> None:
         raise OSError(28, "No space left on device")
 
     long = ResumableSearch(ten(), SMALL, None, Checkpoint(tmp_path, {}), every=0)
     for _ in range(8):
         long.advance(0.005)
     with monkeypatch.context() as context:
-        context.setattr(files.Writer, "append", no_room)
-        while long.advance(0.1) is Status.RUNNING:
+        context.setattr(files.RowWriter, "append", no_room)
+        while long.advance(0.1) is SearchStatus.RUNNING:
             pass
-        assert "No space left" in long.problem
-    assert long.is_kept
+        assert "No space left" in long.disk_error
+    assert long.has_checkpoint
     long.close(is_done=False)
     long = ResumableSearch(ten(), SMALL, None, Checkpoint(tmp_path, {}), every=0)
-    while long.advance(0.1) is Status.RUNNING:
+    while long.advance(0.1) is SearchStatus.RUNNING:
         pass
     assert counts(long.current) == counts(reference())
     long.close(is_done=True)
@@ -188,14 +188,14 @@ def test_an_in_memory_search_continues_if_a_checkpoint_cannot_be_written(
 ) -> None:
     from conclave.search.disk import files
 
-    def no_room(self: files.Writer, rows: files.Words) -> None:
+    def no_room(self: files.RowWriter, rows: files.Words) -> None:
         raise OSError(28, "No space left on device")
 
-    monkeypatch.setattr(files.Writer, "append", no_room)
+    monkeypatch.setattr(files.RowWriter, "append", no_room)
     long = ResumableSearch(ten(), 1 << 28, None, Checkpoint(tmp_path, {}), every=0)
-    while long.advance(0.005) is Status.RUNNING:
+    while long.advance(0.005) is SearchStatus.RUNNING:
         pass
-    assert "No space left" in long.unsaved
-    assert not long.is_kept
+    assert "No space left" in long.save_error
+    assert not long.has_checkpoint
     assert sizes(long.current) == SIZES
     long.close(is_done=False)

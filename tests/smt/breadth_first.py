@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from conclave.compiler.evaluate_expr import evaluate, successors
-from conclave.compiler.expr import Expr, Kind, Terms
+from conclave.compiler.expr import Expr, Sort, Terms
 from conclave.compiler.system import CellState, Predicate, TransitionSystem
 from conclave.language.properties import Scope
 from conclave.language.rules import RuleKind
@@ -62,7 +62,7 @@ def verdict(
     """The outcome, and the number of steps of a shortest run to what is wrong (a fault counts as a step)."""
     found: list[tuple[int, int, Outcome]] = []
     for cells in reached.asked[scope]:
-        value, fault = evaluate([predicate.value, predicate.fault], cells)
+        value, fault = evaluate([predicate.value, predicate.error], cells)
         if fault:
             found.append((reached.distance[cells], 1, Outcome.MODEL_ERROR))
         elif not value:
@@ -86,9 +86,9 @@ def never_at(system: TransitionSystem, cells: CellState) -> Predicate:
             same.append(terms.eq(terms.length(queue), terms.int(len(value))))
             for k, element in enumerate(value):
                 same.append(terms.eq(terms.item(queue, terms.int(k)), terms.int(element)))
-        elif cell.kind is Kind.BOOL:
-            read = terms.cell(number, 0, 1, Kind.BOOL)
+        elif cell.kind is Sort.BOOL:
+            read = terms.cell(number, 0, 1, Sort.BOOL)
             same.append(read if value else terms.not_(read))
         else:
-            same.append(terms.eq(terms.cell(number, cell.leaf.low, cell.leaf.high, Kind.INT), terms.int(value)))
+            same.append(terms.eq(terms.cell(number, cell.leaf.low, cell.leaf.high, Sort.INT), terms.int(value)))
     return Predicate("never there", terms.not_(terms.and_(*same)), (), terms.false)

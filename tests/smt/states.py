@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from conclave.compiler.system import CellState, TransitionSystem
 from conclave.language import types
 from conclave.smt.numbers import Term
-from conclave.smt.variables import StateVector, flat, literal
+from conclave.smt.variables import StateVector, flatten, literal
 
 
 def values_of(of: types.Type) -> st.SearchStrategy[Any]:
@@ -17,13 +17,13 @@ def values_of(of: types.Type) -> st.SearchStrategy[Any]:
     if isinstance(of, types.RecordType):
         return st.tuples(*map(values_of, of.types))
     if isinstance(of, types.MapType):
-        return st.tuples(*[values_of(of.of)] * len(of.keys))
+        return st.tuples(*[values_of(of.element_type)] * len(of.keys))
     if isinstance(of, types.OptionalType) and not of.is_scalar:
-        return st.none() | values_of(of.of)
+        return st.none() | values_of(of.element_type)
     if isinstance(of, types.BagType):
-        return st.lists(values_of(of.of), max_size=of.most).map(of.canonical)
+        return st.lists(values_of(of.element_type), max_size=of.most).map(of.canonical)
     if isinstance(of, types.FifoType):
-        return st.lists(values_of(of.of), max_size=of.capacity).map(tuple)
+        return st.lists(values_of(of.element_type), max_size=of.capacity).map(tuple)
     if isinstance(of, types.SetType):
         return st.integers(0, of.size - 1).map(lambda mask: of.join((mask,)))
     return st.integers(0, of.size - 1).map(of.at)
@@ -55,5 +55,5 @@ def assignment(state: StateVector, cells: CellState) -> list[tuple[Term, Term]]:
     return [
         pair
         for number, terms in state.cell_terms.items()
-        for pair in zip(terms, flat(of[number], literal(of[number], cells[number])), strict=True)
+        for pair in zip(terms, flatten(of[number], literal(of[number], cells[number])), strict=True)
     ]

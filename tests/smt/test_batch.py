@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
 from conclave.compiler.evaluate_expr import evaluate, successors
-from conclave.compiler.expr import Kind
-from conclave.smt.batch import Batches
+from conclave.compiler.expr import Sort
+from conclave.smt.batch import BatchEvaluator
 from tests.random_cases import cases
 from tests.random_models import RandomModel, random_models
 from tests.smt.sample_models import SAMPLES, sample
@@ -26,7 +26,7 @@ RELAXED = settings(max_examples=cases(15), suppress_health_check=list(HealthChec
 def test_rows_are_states_and_back(name: str, data: st.DataObject) -> None:
     system = sample(name)
     states = data.draw(st.lists(states_of(system), max_size=4))
-    batches = Batches(system)
+    batches = BatchEvaluator(system)
     rows = batches.rows(states)
     assert rows.shape == (len(states), batches.width)
     assert [batches.cells(row) for row in rows] == states
@@ -38,15 +38,15 @@ def test_rows_are_states_and_back(name: str, data: st.DataObject) -> None:
 def test_values_are_those_of_direct_evaluation(name: str, data: st.DataObject) -> None:
     system = sample(name)
     states = data.draw(st.lists(states_of(system), min_size=1, max_size=6))
-    batches = Batches(system)
+    batches = BatchEvaluator(system)
     for instance in system.instances:
-        roots = [instance.guard, instance.fault]
+        roots = [instance.guard, instance.error]
         for root, column in zip(roots, batches.evaluate(roots, batches.rows(states)), strict=True):
             found = np.broadcast_to(column, len(states)).tolist()
             assert found == [bool(evaluate([root], cells)[0]) for cells in states]
 
 
-def check_steps(batches: Batches, states: list[tuple[object, ...]]) -> None:
+def check_steps(batches: BatchEvaluator, states: list[tuple[object, ...]]) -> None:
     """Every instance steps from every state as direct evaluation says."""
     system = batches.system
     rows = batches.rows(states)
@@ -58,7 +58,7 @@ def check_steps(batches: Batches, states: list[tuple[object, ...]]) -> None:
         ]
         assert able.tolist() == [bool(found) for found in expected], k
         if able.any():
-            after = [batches.cells(row) for row in batches.after(instance, rows[able])]
+            after = [batches.cells(row) for row in batches.successors(instance, rows[able])]
             assert after == [found[0] for found in expected if found]
 
 
@@ -67,7 +67,7 @@ def check_steps(batches: Batches, states: list[tuple[object, ...]]) -> None:
 @RELAXED
 def test_steps_are_those_of_direct_evaluation(name: str, data: st.DataObject) -> None:
     states = data.draw(st.lists(states_of(sample(name)), min_size=1, max_size=6))
-    check_steps(Batches(sample(name)), states)
+    check_steps(BatchEvaluator(sample(name)), states)
 
 
 @given(random=random_models(), data=st.data())
@@ -78,12 +78,12 @@ def test_steps_of_random_models(random: RandomModel, data: st.DataObject) -> Non
     except ModelMistake:  # a few are no models
         return
     states = data.draw(st.lists(states_of(system), min_size=1, max_size=4))
-    check_steps(Batches(system), states)
+    check_steps(BatchEvaluator(system), states)
 
 
 def test_a_queue_is_no_column() -> None:
     system = sample("links")
-    batches = Batches(system)
-    queue = next(e for i in system.instances for e in i.updates.values() if e.kind is Kind.FIFO)
+    batches = BatchEvaluator(system)
+    queue = next(e for i in system.instances for e in i.updates.values() if e.kind is Sort.FIFO)
     with pytest.raises(ValueError, match="queue"):
         batches.evaluate([queue], batches.rows(list(system.initial_states())[:1]))

@@ -19,10 +19,10 @@ from conclave.smt import bmc, sat
 from conclave.smt.bmc import BoundedSearch
 from conclave.smt.effort import Effort
 from conclave.smt.encoding import Encoding
-from conclave.smt.goal import Goal
+from conclave.smt.goal import SafetyGoal
 from conclave.smt.limits import Limits
 from conclave.smt.result import SymbolicResult
-from conclave.smt.rounds import Rounds
+from conclave.smt.rounds import RoundUnrolling
 from conclave.smt.sat import Z3Solver
 from conclave.smt.system_circuit import SystemCircuit
 from tests.random_cases import some
@@ -34,14 +34,14 @@ from tests.smt.sample_models import Elapsing, Standing, Token
 RINGS = ("original", "forwarding", "hasty", "talkative", "crash")
 
 
-def rounds_of(system: TransitionSystem) -> Rounds:
-    return Rounds(SystemCircuit(Encoding(system)), Z3Solver(Limits()))
+def rounds_of(system: TransitionSystem) -> RoundUnrolling:
+    return RoundUnrolling(SystemCircuit(Encoding(system)), Z3Solver(Limits()))
 
 
 def search(
-    rounds: Rounds, predicate: Predicate, scope: Scope, depth: int, limits: Limits | None = None
+    rounds: RoundUnrolling, predicate: Predicate, scope: Scope, depth: int, limits: Limits | None = None
 ) -> SymbolicResult:
-    goal = Goal(rounds.system.encoding, predicate, scope)
+    goal = SafetyGoal(rounds.system.encoding, predicate, scope)
     return BoundedSearch(goal, rounds, limits or Limits(), Effort()).search(depth)
 
 
@@ -51,7 +51,7 @@ def confirm(system: TransitionSystem, predicate: Predicate, result: SymbolicResu
     trace = replay(system.model, result.initial, result.steps)
     assert (trace.fault is not None) == ("step is a fault" in result.reason)
     if trace.fault is None:
-        value, fault = evaluate([predicate.value, predicate.fault], system.encode(trace.states[-1]))
+        value, fault = evaluate([predicate.value, predicate.error], system.encode(trace.states[-1]))
         assert bool(fault) == (result.outcome is Outcome.MODEL_ERROR)
         assert fault or not value
 
@@ -112,21 +112,21 @@ def test_infinite_runs_over_few_states_are_proved_by_enumeration() -> None:
 
 
 def test_a_hard_query_falls_back_to_enumeration(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(sat, "HARD", 1)
+    monkeypatch.setattr(sat, "HARD_CONFLICTS", 1)
     system = compile_model(ChangRoberts(n=3), [PROPERTIES["one leader"]])
     found = search(rounds_of(system), system.predicates[0], Scope.ALWAYS, 100)
     assert (found.outcome, found.reason) == (Outcome.HOLDS, "all 150 reachable states are listed")
 
 
 def test_the_solver_resumes_if_enumeration_is_incomplete(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(sat, "HARD", 1)
-    monkeypatch.setattr(bmc, "MOST_LISTED", 30)
+    monkeypatch.setattr(sat, "HARD_CONFLICTS", 1)
+    monkeypatch.setattr(bmc, "MAX_ENUMERATED", 30)
     system = compile_model(Forwarding(n=3), [PROPERTIES["one leader"]])
     assert search(rounds_of(system), system.predicates[0], Scope.ALWAYS, 20).outcome is Outcome.VIOLATED
 
 
 def test_a_bound_alone_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(bmc, "FEW", 100)
+    monkeypatch.setattr(bmc, "MAX_FINAL_ENUMERATED", 100)
     system = compile_model(ChangRoberts(n=4), [PROPERTIES["one leader"]])
     found = search(rounds_of(system), system.predicates[0], Scope.ALWAYS, 2)
     assert (found.outcome, found.depth) == (Outcome.UNKNOWN, 2)
@@ -137,11 +137,11 @@ def test_a_bound_alone_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     ("limits", "reason"), [(Limits(seconds=0.5), "out of time"), (Limits(memory=1), "out of memory")]
 )
 def test_limits_are_heeded(limits: Limits, reason: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(bmc, "can_be_listed", lambda goal: False)
+    monkeypatch.setattr(bmc, "can_enumerate", lambda goal: False)
     system = compile_model(ChangRoberts(n=5, crashes=1), [PROPERTIES["one leader"]])
     found = BoundedSearch(
-        Goal(Encoding(system), system.predicates[0], Scope.ALWAYS),
-        Rounds(SystemCircuit(Encoding(system)), Z3Solver(limits)),
+        SafetyGoal(Encoding(system), system.predicates[0], Scope.ALWAYS),
+        RoundUnrolling(SystemCircuit(Encoding(system)), Z3Solver(limits)),
         limits,
         Effort(),
     ).search(100)

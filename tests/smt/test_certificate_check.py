@@ -8,41 +8,41 @@ from functools import cache
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
 from conclave.compiler.compile import compile_model
-from conclave.language.parameter_words import bind, parse_parameters
+from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.runs.verdict import Outcome
-from conclave.smt.certificate import Origin, certificate, origin_in
+from conclave.smt.certificate import CertificateSubject, certificate, parse_subject
 from conclave.smt.certificate_check import verify
 from conclave.smt.encoding import Encoding
-from conclave.smt.goal import Goal
-from conclave.smt.invariant_proof import prove_by_listing
+from conclave.smt.goal import SafetyGoal
+from conclave.smt.invariant_proof import prove_by_enumeration
 from conclave.smt.limits import Limits
 from conclave.smt.script import CertificateCheck
 from tests.smt.mutants import PROPERTIES
 
-ORIGIN = Origin("chang-roberts", ("n=3",), "one leader")
+ORIGIN = CertificateSubject("chang-roberts", ("n=3",), "one leader")
 
 
 @cache
-def goal_of(origin: Origin) -> Goal:
+def goal_of(origin: CertificateSubject) -> SafetyGoal:
     of = find_model(origin.model)
-    model = bind(of, parse_parameters(of, origin.parameters))
+    model = instantiate(of, parse_parameters(of, origin.parameters))
     prop = PROPERTIES[origin.property]
     system = compile_model(model, [prop])
-    return Goal(Encoding(system), system.predicates[0], prop.scope)
+    return SafetyGoal(Encoding(system), system.predicates[0], prop.scope)
 
 
 @pytest.fixture(scope="module")
 def text() -> str:
     goal = goal_of(ORIGIN)
-    found = prove_by_listing(goal, Limits())
+    found = prove_by_enumeration(goal, Limits())
     assert found is not None and found.outcome is Outcome.HOLDS and found.invariant is not None
     return certificate(goal, found.invariant, ORIGIN)
 
 
 def check(text: str) -> CertificateCheck:
-    return verify(text, goal_of(origin_in(text)), Limits())
+    return verify(text, goal_of(parse_subject(text)), Limits())
 
 
 def test_accepted(text: str) -> None:
@@ -61,7 +61,7 @@ def test_cvc5_checks_too(text: str) -> None:
 def test_names_are_those_of_the_model(text: str) -> None:
     assert "|identity[0]|" in text
     assert "|on_identity(i=1, sender=0)|" in text
-    assert origin_in(text) == ORIGIN
+    assert parse_subject(text) == ORIGIN
 
 
 def without_lemmas(text: str) -> str:

@@ -49,7 +49,7 @@ def test_relation_holds_for_the_successor_alone(name: str, data: st.DataObject) 
     found: dict[str, CellState | None] = {}
     later = encoding.vector("'")
     for encoded in encoding.instances:
-        enabled, fault = known(encoding, cells, encoded.enabled, encoded.fault)
+        enabled, fault = known(encoding, cells, encoded.enabled, encoded.error)
         if not z3.is_true(enabled) and not z3.is_true(fault):
             continue
         code = encoded.instance.message_code
@@ -131,9 +131,9 @@ def test_scope_and_violation_conditions(name: str, data: st.DataObject) -> None:
         Scope.STUCK: not steps,
     }
     for scope, expected in asked.items():
-        assert z3.is_true(known(encoding, cells, encoding.asked(scope))[0]) == expected
+        assert z3.is_true(known(encoding, cells, encoding.in_scope(scope))[0]) == expected
         for predicate in system.predicates:
-            value, fault = evaluate([predicate.value, predicate.fault], cells)
+            value, fault = evaluate([predicate.value, predicate.error], cells)
             terms = encoding.violated(predicate, scope), encoding.undefined(predicate, scope)
             violated, undefined = (z3.is_true(term) for term in known(encoding, cells, *terms))
             assert violated == (expected and not fault and not value)

@@ -12,8 +12,8 @@ from conclave.compiler.evaluate_expr import evaluate, successors
 from conclave.compiler.system import CellState, TransitionSystem
 from conclave.language.properties import Scope
 from conclave.language.rules import RuleKind
-from conclave.smt.batch import Batches
-from conclave.smt.goal import Goal
+from conclave.smt.batch import BatchEvaluator
+from conclave.smt.goal import SafetyGoal
 from tests.random_cases import cases
 from tests.smt.sample_models import SAMPLES, encoding_of, sample
 from tests.smt.states import assignment, states_of
@@ -31,7 +31,7 @@ def wrong(system: TransitionSystem, cells: CellState, number: int, scope: Scope)
     if (scope is Scope.QUIESCENT and by_nodes) or (scope is Scope.STUCK and steps):
         return False
     predicate = system.predicates[number]
-    value, fault = evaluate([predicate.value, predicate.fault], cells)
+    value, fault = evaluate([predicate.value, predicate.error], cells)
     return bool(fault) or not value
 
 
@@ -43,11 +43,11 @@ def test_bad_states(name: str, scope: Scope, data: st.DataObject) -> None:
     system, encoding = sample(name), encoding_of(name)
     states = data.draw(st.lists(states_of(system), min_size=1, max_size=4))
     for number, predicate in enumerate(system.predicates):
-        goal = Goal(encoding, predicate, scope)
+        goal = SafetyGoal(encoding, predicate, scope)
         expected = [wrong(system, cells, number, scope) for cells in states]
-        batches = Batches(system)
+        batches = BatchEvaluator(system)
         rows = batches.rows(states)
-        judged = goal.judged(batches, rows, goal.steps(batches, rows))
+        judged = goal.failure_masks(batches, rows, goal.evaluate_guards(batches, rows))
         assert np.logical_or.reduce(list(judged.values())).tolist() == expected
         terms = [z3.simplify(z3.substitute(goal.bad, *assignment(encoding.now, cells))) for cells in states]
         assert [z3.is_true(term) for term in terms] == expected

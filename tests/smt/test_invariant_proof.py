@@ -14,12 +14,12 @@ from conclave.language.properties import Property, Scope
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.verdict import Outcome
 from conclave.smt import invariant_proof
-from conclave.smt.batch import Batches
+from conclave.smt.batch import BatchEvaluator
 from conclave.smt.encoding import Encoding
-from conclave.smt.goal import Goal
-from conclave.smt.invariant_proof import Diagram, closed_set, diagram, prove_by_listing
+from conclave.smt.goal import SafetyGoal
+from conclave.smt.invariant_proof import Mdd, build_mdd, encode_state_set, prove_by_enumeration
 from conclave.smt.limits import Limits
-from conclave.smt.obligations import first_unmet, invariant_of, obligations
+from conclave.smt.obligations import first_unmet, full_invariant, obligations
 from tests.random_cases import cases
 from tests.smt.breadth_first import explore, verdict
 from tests.smt.mutants import PROPERTIES, Forwarding
@@ -27,32 +27,32 @@ from tests.smt.sample_models import Elapsing, Standing, Token
 from tests.smt.states import assignment
 
 
-def goal_of(model: Model) -> Goal:
+def goal_of(model: Model) -> SafetyGoal:
     prop = PROPERTIES["one leader"]
     system = compile_model(model, [prop])
-    return Goal(Encoding(system), system.predicates[0], prop.scope)
+    return SafetyGoal(Encoding(system), system.predicates[0], prop.scope)
 
 
 def test_all_states_are_an_inductive_invariant() -> None:
     goal = goal_of(ChangRoberts(n=3))
-    found = prove_by_listing(goal, Limits())
+    found = prove_by_enumeration(goal, Limits())
     assert found is not None and found.outcome is Outcome.HOLDS and found.invariant is not None
     assert "the set of all 150 reachable states" in found.reason
-    made = obligations(goal, invariant_of(goal, found.invariant), goal.encoding.vector("'"))
+    made = obligations(goal, full_invariant(goal, found.invariant), goal.encoding.vector("'"))
     assert first_unmet(made, Limits()) is None
 
 
 def test_a_violation_is_found_by_a_shortest_run() -> None:
     goal = goal_of(Forwarding(n=3, identities=(3, 1, 2)))
-    found = prove_by_listing(goal, Limits())
+    found = prove_by_enumeration(goal, Limits())
     assert found is not None and found.outcome is Outcome.VIOLATED
     system = goal.encoding.system
     assert len(found.steps) == verdict(system, explore(system), goal.predicate, goal.scope)[1]
 
 
 def test_too_many_states_prove_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(invariant_proof, "MOST_LISTED", 20)
-    assert prove_by_listing(goal_of(ChangRoberts(n=3)), Limits()) is None
+    monkeypatch.setattr(invariant_proof, "MAX_INVARIANT_STATES", 20)
+    assert prove_by_enumeration(goal_of(ChangRoberts(n=3)), Limits()) is None
 
 
 ANYTHING = Property("anything", Scope.ALWAYS, lambda m: True)
@@ -64,7 +64,7 @@ MODELS: dict[str, Model] = {
 }
 
 
-def rows_of(found: Diagram) -> set[tuple[int, ...]]:
+def rows_of(found: Mdd) -> set[tuple[int, ...]]:
     """All paths from the beginning to the end."""
     paths: list[list[tuple[int, ...]]] = [[()]]
     for level in found.levels:
@@ -76,7 +76,7 @@ def rows_of(found: Diagram) -> set[tuple[int, ...]]:
 @given(table=st.lists(st.tuples(*[st.integers(0, 2)] * 4), min_size=1, max_size=40))
 @settings(max_examples=cases(100))
 def test_paths_are_the_rows(table: list[tuple[int, ...]]) -> None:
-    found = diagram(np.array(table, np.int64))
+    found = build_mdd(np.array(table, np.int64))
     assert rows_of(found) == set(table)
     for level in found.levels:
         assert len(set(level)) == len(level)
@@ -85,20 +85,20 @@ def test_paths_are_the_rows(table: list[tuple[int, ...]]) -> None:
 
 def test_equal_continuations_are_shared() -> None:
     every = np.array(np.meshgrid(*[range(3)] * 5)).reshape(5, -1).T
-    assert diagram(every).size == 5
+    assert build_mdd(every).size == 5
 
 
-def reachable(model: Model) -> tuple[Goal, Batches, set[tuple[object, ...]]]:
+def reachable(model: Model) -> tuple[SafetyGoal, BatchEvaluator, set[tuple[object, ...]]]:
     system = compile_model(model, [ANYTHING])
-    goal = Goal(Encoding(system), system.predicates[0], Scope.ALWAYS)
-    return goal, Batches(system), set(explore(system).distance)
+    goal = SafetyGoal(Encoding(system), system.predicates[0], Scope.ALWAYS)
+    return goal, BatchEvaluator(system), set(explore(system).distance)
 
 
 @pytest.mark.parametrize("name", MODELS)
 def test_the_set_holds_in_exactly_its_states(name: str) -> None:
     goal, batches, states = reachable(MODELS[name])
     some = sorted(states)[::2]  # not only what is closed
-    parts, _ = closed_set(goal.encoding, batches, batches.rows(some))
+    parts, _ = encode_state_set(goal.encoding, batches, batches.rows(some))
     for cells in sorted(states)[:200]:
         known = assignment(goal.encoding.now, cells)
         inside = all(z3.is_true(z3.simplify(z3.substitute(part, *known))) for part in parts)
@@ -111,9 +111,11 @@ def test_closed_if_and_only_if_nothing_is_left_out(name: str) -> None:
     initial = set(goal.encoding.system.initial_states())
     later = goal.encoding.vector("'")
     ordered = sorted(states)
-    parts, _ = closed_set(goal.encoding, batches, batches.rows(ordered))
-    assert first_unmet(obligations(goal, invariant_of(goal, parts), later), Limits()) is None
+    parts, _ = encode_state_set(goal.encoding, batches, batches.rows(ordered))
+    assert first_unmet(obligations(goal, full_invariant(goal, parts), later), Limits()) is None
     for missing in (ordered[0], ordered[-1], ordered[len(ordered) // 2]):
-        parts, _ = closed_set(goal.encoding, batches, batches.rows(cells for cells in ordered if cells != missing))
-        unmet = first_unmet(obligations(goal, invariant_of(goal, parts), later), Limits())
+        parts, _ = encode_state_set(
+            goal.encoding, batches, batches.rows(cells for cells in ordered if cells != missing)
+        )
+        unmet = first_unmet(obligations(goal, full_invariant(goal, parts), later), Limits())
         assert unmet is not None and (unmet == "initiation") == (missing in initial)

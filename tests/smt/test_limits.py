@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 import z3
 
-from conclave.base.deadline import GaveUp, Interrupted, until
+from conclave.base.deadline import GaveUp, Interrupted, interruptible
 from conclave.smt.limits import Limits
 from conclave.smt.solvers import memory_limit
 
@@ -52,7 +52,7 @@ def test_out_of_time(kind: str) -> None:
     solver = getattr(limits, kind)()
     hard(solver)
     with pytest.raises(GaveUp, match="out of time"):
-        limits.holds(solver)
+        limits.is_sat(solver)
 
 
 def test_out_of_memory() -> None:
@@ -60,7 +60,7 @@ def test_out_of_memory() -> None:
     solver = limits.solver()
     hard(solver)
     with pytest.raises(GaveUp, match="out of memory: Z3 needs more than 1 MB"):
-        limits.holds(solver)
+        limits.is_sat(solver)
 
 
 def test_many_queries_do_not_inflate_the_memory_count() -> None:
@@ -68,7 +68,7 @@ def test_many_queries_do_not_inflate_the_memory_count() -> None:
         for _ in range(questions):
             solver = Limits().solver()
             solver.add(z3.BitVec("a", 8) * z3.BitVec("b", 8) == 15)
-            assert Limits().holds(solver)
+            assert Limits().is_sat(solver)
         gc.collect()
         return z3.Z3_get_estimated_alloc_size()
 
@@ -80,7 +80,7 @@ def test_memory_is_limited_for_a_while() -> None:
         [z3.Bool(f"limited{k}") for k in range(100_000)]
     solver = Limits().solver()
     solver.add(z3.Bool("a"))
-    assert Limits().holds(solver)
+    assert Limits().is_sat(solver)
 
 
 @pytest.mark.parametrize(
@@ -96,7 +96,7 @@ def test_memory_is_limited_for_a_while() -> None:
 )
 def test_reasons(reason: str, kind: type[GaveUp], words: str) -> None:
     with pytest.raises(GaveUp, match=words) as caught:
-        Limits().holds(Silent(reason))
+        Limits().is_sat(Silent(reason))
     assert caught.type is kind
 
 
@@ -104,8 +104,8 @@ def test_sat_and_unsat() -> None:
     limits, a = Limits(seconds=10), z3.Bool("a")
     solver = limits.solver()
     solver.add(a)
-    assert limits.holds(solver)
-    assert not limits.holds(solver, z3.Not(a))
+    assert limits.is_sat(solver)
+    assert not limits.is_sat(solver, z3.Not(a))
 
 
 def test_too_little_memory_for_z3_to_begin() -> None:
@@ -138,26 +138,26 @@ def test_a_query_is_stopped(kind: Any) -> None:
     limits = Limits(100.0)
     solver = kind(limits)
     pigeons(solver, 14)
-    with until(limits), interrupted_soon(), pytest.raises(Interrupted):
-        limits.holds(solver)
-    assert limits.is_interrupted and limits.is_told
+    with interruptible(limits), interrupted_soon(), pytest.raises(Interrupted):
+        limits.is_sat(solver)
+    assert limits.is_interrupted and limits.is_reported
 
 
 def test_a_query_works_after_an_interruption() -> None:
     limits = Limits(100.0)
     solver = limits.solver()
     solver.add(z3.BitVec("x", 8) == 7)
-    with pytest.raises(Interrupted), until(limits):
+    with pytest.raises(Interrupted), interruptible(limits):
         os.kill(os.getpid(), signal.SIGINT)
-        limits.holds(solver)
-    assert Limits().holds(solver)
+        limits.is_sat(solver)
+    assert Limits().is_sat(solver)
 
 
 def test_nothing_is_left_behind() -> None:
-    assert Limits().holds(Limits().solver())  # the thread of the solvers stays
+    assert Limits().is_sat(Limits().solver())  # the thread of the solvers stays
     threads, files = threading.active_count(), len(os.listdir("/proc/self/fd"))
     for _ in range(3):
         limits = Limits()
-        with until(limits):
-            assert limits.holds(limits.solver())
+        with interruptible(limits):
+            assert limits.is_sat(limits.solver())
     assert (threading.active_count(), len(os.listdir("/proc/self/fd"))) == (threads, files)

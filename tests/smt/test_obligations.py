@@ -15,15 +15,15 @@ from conclave.compiler.evaluate_expr import evaluate, successors
 from conclave.compiler.system import CellState
 from conclave.language.properties import Property, Scope
 from conclave.smt.encoding import Encoding
-from conclave.smt.goal import Goal
+from conclave.smt.goal import SafetyGoal
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Term
-from conclave.smt.obligations import first_unmet, invariant_of, name_of, obligations
+from conclave.smt.obligations import first_unmet, full_invariant, instance_name, obligations
 from tests.random_cases import cases
 from tests.smt.sample_models import SAMPLES, Token
 
 SYSTEM = compile_model(Token())
-GOAL = Goal(Encoding(SYSTEM), SYSTEM.predicates[0], Scope.ALWAYS)
+GOAL = SafetyGoal(Encoding(SYSTEM), SYSTEM.predicates[0], Scope.ALWAYS)
 STATES: list[CellState] = list(product((0, 1), repeat=len(SYSTEM.cells)))
 FLAGS = GOAL.encoding.now.terms
 RELAXED = settings(max_examples=cases(60), suppress_health_check=list(HealthCheck))
@@ -58,7 +58,7 @@ def expected(lemmas: list[list[tuple[int, bool]]]) -> str | None:
 @given(lemmas=st.lists(clauses, max_size=5) | st.permutations(ONE_TOKEN + LEADS_WITH_IT).map(lambda c: c[:7]))
 @RELAXED
 def test_unmet_as_by_definition(lemmas: list[list[tuple[int, bool]]]) -> None:
-    invariant = invariant_of(GOAL, [term(clause) for clause in lemmas])
+    invariant = full_invariant(GOAL, [term(clause) for clause in lemmas])
     made = obligations(GOAL, invariant, GOAL.encoding.vector("'"))
     assert [one.name for one in made][:: len(made) - 1] == ["initiation", "safety"]
     assert len(made) == 2 + len(SYSTEM.instances)
@@ -76,8 +76,8 @@ def test_an_invariant_that_does_not_imply_the_property() -> None:
 @pytest.mark.parametrize("name", SAMPLES)
 def test_every_instance_has_a_name_of_its_own(name: str) -> None:
     encoding = Encoding(compile_model(SAMPLES[name], [Property("good", Scope.ALWAYS, lambda m: True)]))
-    goal = Goal(encoding, encoding.system.predicates[0], Scope.ALWAYS)
-    names = [name_of(goal, instance) for instance in encoding.instances]
+    goal = SafetyGoal(encoding, encoding.system.predicates[0], Scope.ALWAYS)
+    names = [instance_name(goal, instance) for instance in encoding.instances]
     assert len(set(names)) == len(names)
     assert all(name.split("(")[0] in {rule.name for rule in encoding.system.rules} for name in names)
 

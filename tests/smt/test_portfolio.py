@@ -14,12 +14,12 @@ from conclave.compiler.compile import compile_model
 from conclave.language.properties import Scope
 from conclave.runs.replay import replay
 from conclave.runs.verdict import Outcome
-from conclave.smt.certificate import Origin, certificate
+from conclave.smt.certificate import CertificateSubject, certificate
 from conclave.smt.certificate_check import verify
-from conclave.smt.induction import Induction
+from conclave.smt.k_induction import KInduction
 from conclave.smt.limits import Limits
-from conclave.smt.obligations import demand_inductive
-from conclave.smt.spacer import Spacer, _standard
+from conclave.smt.obligations import verify_inductive
+from conclave.smt.spacer import Spacer, _to_standard_ops
 from conclave.smt.symbolic_engines import SymbolicEngines
 from tests.random_cases import cases
 from tests.random_models import model_of
@@ -50,16 +50,16 @@ def test_each_method_alone_agrees_with_breadth_first_search():
             proof = spacer.prove(200_000)
             assert not (spacer.is_refuted if outcome is Outcome.HOLDS else proof), seed
             if proof is not None and proof.invariant and seen["certificates"] < cases(2):
-                text = certificate(goal, proof.invariant, Origin("model", (), "property"))
+                text = certificate(goal, proof.invariant, CertificateSubject("model", (), "property"))
                 assert verify(text, goal, Limits()).accepted, seed
                 seen["certificates"] += 1
-            found = Induction(goal, Limits(), [one for one, _ in asked]).prove(4, 1000)
+            found = KInduction(goal, Limits(), [one for one, _ in asked]).prove(4, 1000)
             if found is None:
                 continue
             assert (found.outcome is Outcome.HOLDS) == (outcome is Outcome.HOLDS), seed
             seen[found.outcome is Outcome.HOLDS] += 1
             if found.invariant is not None:
-                demand_inductive(goal, found.invariant, Limits())
+                verify_inductive(goal, found.invariant, Limits())
             if found.outcome is outcome is Outcome.VIOLATED:
                 assert len(replay(system.model, found.initial, found.steps)) == length, seed
     assert seen[True] and seen[False] and seen["certificates"]
@@ -132,14 +132,14 @@ def test_a_certificate_gets_an_invariant_where_k_is_greater_than_one(tmp_path):
     goal = SymbolicEngines(system).goal(system.predicates[0], Scope.ALWAYS)
     text = (tmp_path / "one.smt2").read_text()
     assert verify(text, goal, Limits()).accepted
-    alone = verify(certificate(goal, [], Origin("lock", (), "one")), goal, Limits())
+    alone = verify(certificate(goal, [], CertificateSubject("lock", (), "one")), goal, Limits())
     assert alone.reason.startswith("consecution of"), "the property alone is not inductive"
 
 
 def test_an_invariant_of_spacer_has_only_operators_of_the_standard():
     declared = "(declare-const a Bool) (declare-const x (_ BitVec 3))"
     (term,) = z3.parse_smt2_string(f"{declared} (assert (or ((_ bit2bool 1) x) (= x (mkbv a false true))))")
-    x, found = z3.BitVec("x", 3), _standard(term, {})
+    x, found = z3.BitVec("x", 3), _to_standard_ops(term, {})
     assert "bit2bool" not in found.sexpr() and "mkbv" not in found.sexpr()
     solver = z3.Solver()
     solver.add(found != z3.Or(x & 2 == 2, x == z3.If(z3.Bool("a"), z3.BitVecVal(5, 3), z3.BitVecVal(4, 3))))

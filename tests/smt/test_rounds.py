@@ -40,7 +40,7 @@ class Bomb(Model):
 
 @pytest.mark.parametrize("first", [1, 4, 100])
 def test_a_bit_that_changes_late_is_no_constant(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(rounds, "LONG", first)
+    monkeypatch.setattr(rounds, "MIN_ROUNDS_FOR_CONSTANTS", first)
     model = Bomb()
     engines = SymbolicEngines(compile_model(model, invariants_of(model)))
     effort = Effort(20, rounds_only=True)

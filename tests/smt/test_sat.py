@@ -9,7 +9,7 @@ from itertools import product
 import pytest
 
 from conclave.base.deadline import GaveUp
-from conclave.smt.limits import Limits, TooHard
+from conclave.smt.limits import ConflictLimitReached, Limits
 from conclave.smt.sat import CadicalSolver, SatSolver, Z3Solver
 
 SOLVERS = [Z3Solver, *([CadicalSolver] if find_spec("pysat") else [])]
@@ -32,8 +32,8 @@ def test_answers_and_values(kind: type[SatSolver]) -> None:
                     any(values[abs(x) - 1] == (x > 0) for x in one) for one in [*clauses, *[[x] for x in assumptions]]
                 )
             ]
-            answers.add(solver.holds(assumptions))
-            assert solver.holds(assumptions) == bool(models)
+            answers.add(solver.is_sat(assumptions))
+            assert solver.is_sat(assumptions) == bool(models)
             if models:
                 assert tuple(solver.value(k) for k in range(1, 6)) in models
     assert answers == {True, False}
@@ -52,12 +52,12 @@ def pigeons(solver: SatSolver, holes: int) -> None:
 
 @pytest.mark.parametrize("kind", SOLVERS)
 def test_limits(kind: type[SatSolver], monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("conclave.smt.sat.CONFLICTS", 100)
+    monkeypatch.setattr("conclave.smt.sat.CONFLICTS_PER_CALL", 100)
     solver = kind(Limits())  # type: ignore[call-arg]
     pigeons(solver, 9)
-    solver.most = 200
-    with pytest.raises(TooHard):
-        solver.holds([])
+    solver.max_conflicts = 200
+    with pytest.raises(ConflictLimitReached):
+        solver.is_sat([])
     solver.limits = Limits(0.0)
     with pytest.raises(GaveUp, match="out of time"):
-        solver.holds([])
+        solver.is_sat([])

@@ -13,8 +13,8 @@ from itertools import combinations
 import pytest
 import z3
 
-from conclave.base.apart import Apart
-from conclave.base.deadline import Deadline, GaveUp, Interrupted, keep_going, time_limit, until
+from conclave.base.deadline import Deadline, GaveUp, Interrupted, check_deadlines, interruptible, time_limit
+from conclave.base.subprocess_worker import SubprocessWorker
 from conclave.compiler.compile import compile_model
 from conclave.language.properties import Scope
 from conclave.models.bully import Bully
@@ -37,7 +37,7 @@ def by_sat(kind):
     solver = kind(Limits())
     for clause in pigeons(20):
         solver.add(clause)
-    return lambda: solver.holds([])
+    return lambda: solver.is_sat([])
 
 
 def in_a_context_of_its_own():
@@ -57,7 +57,7 @@ def by_cvc5():
     def ask():
         with pytest.raises(Undecided):
             ProofScript.read(f"{text}(check-sat)").check_with_cvc5(Limits())
-        keep_going()
+        check_deadlines()
 
     return ask
 
@@ -80,7 +80,7 @@ ENDLESS = [by_spacer, lambda: by_sat(Z3Solver), by_cadical, in_a_context_of_its_
 def test_every_solver_heeds_a_deadline_in_any_thread(question):
     def late():
         ask = question()
-        with until(Deadline(0.3)):
+        with interruptible(Deadline(0.3)):
             ask()
 
     with ThreadPoolExecutor(1) as pool, pytest.raises(GaveUp, match="out of time"):
@@ -90,7 +90,7 @@ def test_every_solver_heeds_a_deadline_in_any_thread(question):
 @pytest.mark.parametrize("question", ENDLESS)
 def test_every_solver_heeds_ctrl_c(question):
     ask = question()
-    with pytest.raises(Interrupted), until(Deadline()):
+    with pytest.raises(Interrupted), interruptible(Deadline()):
         threading.Timer(0.3, os.kill, (os.getpid(), signal.SIGINT)).start()
         ask()
 
@@ -103,10 +103,10 @@ def test_cadical_answers_after_its_process_was_killed(monkeypatch):
         solver.add([*clause, switch])
     solver.add([-switch, 1001])
     with pytest.raises(GaveUp):
-        solver.holds([-switch])
+        solver.is_sat([-switch])
     solver.limits = Limits()
-    assert solver.holds([switch]) and solver.value(1001)
-    assert not solver.holds([switch, -1001])
+    assert solver.is_sat([switch]) and solver.value(1001)
+    assert not solver.is_sat([switch, -1001])
     solver.close()
 
 
@@ -114,7 +114,7 @@ def test_a_time_limit_works_outside_the_main_thread():
     def endless():
         with time_limit(Deadline(0.0)):
             while True:
-                keep_going()
+                check_deadlines()
 
     with ThreadPoolExecutor(1) as pool, pytest.raises(GaveUp, match="out of time"):
         pool.submit(endless).result()
@@ -125,7 +125,7 @@ def test_a_process_imports_nothing_from_the_working_directory(tmp_path, monkeypa
         (tmp_path / f"{name}.py").write_text("open('was run', 'w')")
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(sys, "path", ["", str(tmp_path), *sys.path])
-    apart = Apart(dict)
+    apart = SubprocessWorker(dict)
     assert apart.call("setdefault", "key", 3) == 3
     apart.close()
     assert not (tmp_path / "was run").exists()

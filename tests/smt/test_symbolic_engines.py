@@ -59,7 +59,7 @@ def test_an_interruption_gives_unknown(
     def stop(*_: object) -> None:
         raise problem
 
-    monkeypatch.setitem(module._HOW, "bmc", stop)
+    monkeypatch.setitem(module._ENGINES, "bmc", stop)
     found = TOKEN.check(TOKEN.system.predicates[0], Scope.ALWAYS, "bmc")
     assert found.outcome is Outcome.UNKNOWN
     assert found.reason.startswith(reason) and found.interrupted == interrupted
@@ -69,7 +69,7 @@ def test_a_defect_is_not_hidden(monkeypatch: pytest.MonkeyPatch) -> None:
     def fail(*_: object) -> None:
         raise AssertionError("a defect")
 
-    monkeypatch.setitem(module._HOW, "bmc", fail)
+    monkeypatch.setitem(module._ENGINES, "bmc", fail)
     with pytest.raises(AssertionError, match="a defect"):
         TOKEN.check(TOKEN.system.predicates[0], Scope.ALWAYS, "bmc")
 

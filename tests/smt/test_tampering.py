@@ -18,21 +18,21 @@ from conclave.base.errors import UsageError
 from conclave.compiler.compile import compile_model
 from conclave.compiler.evaluate_expr import evaluate, successors
 from conclave.language.properties import Scope
-from conclave.smt.certificate import Origin, certificate, origin_in
+from conclave.smt.certificate import CertificateSubject, certificate, parse_subject
 from conclave.smt.certificate_check import verify
 from conclave.smt.encoding import Encoding
-from conclave.smt.goal import Goal
-from conclave.smt.invariant_proof import prove_by_listing
+from conclave.smt.goal import SafetyGoal
+from conclave.smt.invariant_proof import prove_by_enumeration
 from conclave.smt.limits import Limits
 from conclave.smt.smtlib import NotSmtLib, commands, defined_name
 from tests.random_cases import cases
 from tests.smt.sample_models import Token
 
 SYSTEM = compile_model(Token())
-GOAL = Goal(Encoding(SYSTEM), SYSTEM.predicates[0], Scope.ALWAYS)
-_PROOF = prove_by_listing(GOAL, Limits())
+GOAL = SafetyGoal(Encoding(SYSTEM), SYSTEM.predicates[0], Scope.ALWAYS)
+_PROOF = prove_by_enumeration(GOAL, Limits())
 assert _PROOF is not None and _PROOF.invariant is not None
-TEXT = certificate(GOAL, _PROOF.invariant, Origin("token", (), "one leads"))
+TEXT = certificate(GOAL, _PROOF.invariant, CertificateSubject("token", (), "one leads"))
 TOKENS = list(re.finditer(r"\|[^|\n]*\||[()]|[^\s()|]+|\n", TEXT))
 RELAXED = settings(max_examples=cases(120), suppress_health_check=list(HealthCheck))
 
@@ -80,7 +80,7 @@ def stands(text: str) -> bool:
 
 def accepted(text: str) -> bool:
     try:
-        origin_in(text)
+        parse_subject(text)
     except UsageError:
         return False
     return verify(text, GOAL, Limits()).accepted

@@ -9,9 +9,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.expr import Kind
+from conclave.compiler.expr import Sort
 from conclave.smt.numbers import Number, rebase
-from conclave.smt.queue_slots import Queue
+from conclave.smt.queue_slots import SlotQueue
 from conclave.smt.translate import Translator
 from conclave.smt.variables import literal
 from tests.native.expressions import random_case, undefined
@@ -23,7 +23,7 @@ def plain(value: Any) -> Any:
     if isinstance(value, Number):
         width = max(1, value.width)
         return value.low + z3.simplify(rebase(value, value.low, width)).as_long()
-    if isinstance(value, Queue):
+    if isinstance(value, SlotQueue):
         count = sum(z3.is_true(z3.simplify(used)) for used in value.used)
         items = [z3.simplify(item).as_long() for item in value.items]
         assert all(item == 0 for item in items[count:]), "an unused slot is not 0"
@@ -42,4 +42,4 @@ def test_values_are_those_of_direct_evaluation(seed: int) -> None:
         if not undefined(root, case.state):
             expected = evaluate([root], case.state)[0]
             found = plain(translator.value(root))
-            assert found == (bool(expected) if root.kind is Kind.BOOL else expected), root
+            assert found == (bool(expected) if root.kind is Sort.BOOL else expected), root

@@ -44,7 +44,7 @@ class Actor:
         super().__init_subclass__(**keywords)
         for name, value in list(vars(cls).items()):
             if isinstance(value, Parameter | Parties):
-                setattr(cls, name, Declared(name, value))
+                setattr(cls, name, DeclaredAttribute(name, value))
 
     # Handlers
 
@@ -78,7 +78,7 @@ class Actor:
     @property
     def n(self) -> int:
         """The number of nodes."""
-        return self._runtime.cast.n
+        return self._runtime.config.n
 
     @property
     def others(self) -> list[int]:
@@ -92,7 +92,7 @@ class Actor:
 
     def suspects(self, j: int) -> bool:
         """Return whether the failure detector suspects that ``j`` is down."""
-        return self._runtime.cast.member(j) != self.me and self._runtime.suspects(j)
+        return self._runtime.config.member(j) != self.me and self._runtime.suspects(j)
 
     def now(self) -> int:
         """Return the local clock in ticks. It starts at the first call, so only differences are meaningful."""
@@ -102,7 +102,7 @@ class Actor:
 
     def send(self, target: int, message: Any) -> None:
         """Send a copy of a message."""
-        self._runtime.send(self._runtime.cast.member(target), message)
+        self._runtime.send(self._runtime.config.member(target), message)
 
     def set_timer(self, name: Hashable, ticks: int | None = None) -> None:
         """Call ``on_timeout(name)`` after ``ticks``, or at any later time if ``ticks`` is None."""
@@ -131,7 +131,7 @@ class Actor:
 
     async def request(self, target: int, request: Any, timeout: int | None = None) -> Any:
         """Return the reply of the target's ``on_request``. Raise ``TimeoutError`` after ``timeout`` ticks."""
-        return await self._runtime.request(self._runtime.cast.member(target), request, timeout)
+        return await self._runtime.request(self._runtime.config.member(target), request, timeout)
 
     # Used only by the checker
 
@@ -159,14 +159,14 @@ class Actor:
         return self
 
 
-class Declared:
+class DeclaredAttribute:
     """Descriptor for a parameter or party of an actor class. Instances read its value, or the party's number."""
 
     def __init__(self, name: str, declaration: Parameter | Parties) -> None:
         self.name, self.declaration = name, declaration
 
     def __get__(self, actor: Actor | None, owner: type) -> Any:
-        return self.declaration if actor is None else actor._runtime.cast.values[self.name]
+        return self.declaration if actor is None else actor._runtime.config.values[self.name]
 
     def __set__(self, actor: Actor, value: Any) -> None:
         raise AttributeError(f"self.{self.name} is declared in the class and never changes")
@@ -179,7 +179,7 @@ class Actors:
     """
 
     def __init__(self, runtimes: Sequence[Runtime]) -> None:
-        self._runtimes, self._cast = runtimes, runtimes[0].cast
+        self._runtimes, self._cast = runtimes, runtimes[0].config
 
     def __iter__(self) -> Iterator[Any]:
         return (runtime.actor for runtime in self._runtimes[: self._cast.n] if runtime.actor is not None)
@@ -205,25 +205,25 @@ class Actors:
         return [runtime.disk for runtime in self._runtimes]
 
 
-def defines(cls: type[Actor], name: str) -> bool:
+def overrides(cls: type[Actor], name: str) -> bool:
     """Return whether ``cls`` overrides a method of ``Actor``."""
     method = getattr(cls, name)
     return callable(method) and not isinstance(method, type) and method is not getattr(Actor, name)
 
 
-def is_rightful_alone(cls: type[Actor]) -> bool:
+def has_local_is_rightful(cls: type[Actor]) -> bool:
     """Return whether ``cls`` has an ``is_rightful`` without the parameter ``actors``."""
-    return defines(cls, "is_rightful") and cls.is_rightful.__code__.co_argcount == 1
+    return overrides(cls, "is_rightful") and cls.is_rightful.__code__.co_argcount == 1
 
 
-def view_of(actor: Any) -> tuple[Any, Any, bool]:
+def election_view(actor: Any) -> tuple[Any, Any, bool]:
     """Return what the election properties read: the leader, the term, and the local ``is_rightful``."""
     leader = actor.leader
-    must_check = leader == actor.me and is_rightful_alone(type(actor))
+    must_check = leader == actor.me and has_local_is_rightful(type(actor))
     return leader, actor.term, not must_check or truth_of(actor.is_rightful(), actor.is_rightful)
 
 
 def state_of(actor: Actor) -> Any:
     """Return the result of ``state()``, allowing for actors that use ``state`` as an attribute."""
     cls = type(actor)
-    return cls.state(actor) if defines(cls, "state") else actor
+    return cls.state(actor) if overrides(cls, "state") else actor

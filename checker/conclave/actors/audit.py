@@ -11,50 +11,50 @@ from collections.abc import Hashable, Sequence
 from contextlib import ExitStack, closing
 from random import Random
 
-from conclave.actors.actor import defines
-from conclave.actors.local import Local, Outcome
-from conclave.actors.process import Kind, Message, Move, Process
-from conclave.actors.sandbox import silenced
+from conclave.actors.actor import overrides
+from conclave.actors.formatting import format_all_attributes, format_message, format_state
+from conclave.actors.local import LocalState, MoveOutcome
+from conclave.actors.process import ActorMove, CheckedProcess, EventKind, InternedMessage
+from conclave.actors.sandbox import capture_output
 from conclave.actors.snapshot import Snapshot
 from conclave.actors.tables import Tables
-from conclave.actors.walks import Walk
-from conclave.actors.words import message_words, parts_of, whole_parts
-from conclave.base.deadline import keep_going
+from conclave.actors.walks import ActorWalk
+from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.language.source_places import place_of_class, position_of
-from conclave.language.tables import PYTHON
+from conclave.language.source_positions import class_position, position_of
+from conclave.language.tables import ROW_LOCK
 
-_WORK = 40_000
+_BASE_BUDGET = 40_000
 """Snapshotted objects per test, in addition to a fraction of the work spent on the tables."""
-_SUSPICIOUS = 12
+_SUSPICION_FACTOR = 12
 """Multiplies the budget once two equal states are known to differ in hidden parts."""
 _REPEATS = (3, 12, 70, 300, 1100)
 
 
-class Audit:
+class HiddenStateAudit:
     """Compares live actors with the tables of a model, and raises ``ModelMistake`` on a difference."""
 
     def __init__(self, tables: Tables) -> None:
         self._tables, self._behavior, self._random = tables, tables.behavior, Random(0)
         self._states = tables.numbering.states
-        self._edges: dict[Local, list[Outcome]] = {}
-        self._company: dict[Local, list[tuple[int, int]]] = {}
-        self._omits = any(defines(cls, "state") for cls in self._behavior.cast.kinds)
-        self._differs = False
-        self._allowance = _WORK + self._behavior.work // 12
+        self._edges: dict[LocalState, list[MoveOutcome]] = {}
+        self._predicate_rows: dict[LocalState, list[tuple[int, int]]] = {}
+        self._has_abstraction = any(overrides(cls, "state") for cls in self._behavior.config.classes)
+        self._saw_hidden_state = False
+        self._allowance = _BASE_BUDGET + self._behavior.work // 12
 
     def run(self) -> None:
-        with PYTHON, silenced():
+        with ROW_LOCK, capture_output():
             self._behavior.check_unchanged()
-            self._note_company()
+            self._index_predicate_rows()
             self._other_histories()
-            self._together()
+            self._joint_runs()
             self._long_runs()
             self._behavior.check_unchanged()
 
-    def follow(self, moves: Sequence[tuple[Local, Outcome]]) -> None:
+    def follow(self, moves: Sequence[tuple[LocalState, MoveOutcome]]) -> None:
         """Replay a run with one fresh live actor for each node and party."""
-        with PYTHON, silenced(), ExitStack() as stack:
+        with ROW_LOCK, capture_output(), ExitStack() as stack:
             live = [
                 stack.enter_context(closing(self._behavior.replay(state))) for state in self._tables.numbering.initial
             ]
@@ -62,17 +62,17 @@ class Audit:
                 self._compare(live[local.me], local, outcome)
 
     def _budget(self) -> int:
-        return self._allowance + _SUSPICIOUS * _WORK * self._differs
+        return self._allowance + _SUSPICION_FACTOR * _BASE_BUDGET * self._saw_hidden_state
 
-    def _known(self, local: Local) -> list[Outcome]:
+    def _outcomes(self, local: LocalState) -> list[MoveOutcome]:
         if local not in self._edges:
             self._edges[local] = [outcome for step in local.steps.values() for outcome in (*step.outcomes, *step.cuts)]
         return self._edges[local]
 
-    def _whole(self, process: Process) -> Hashable:
+    def _full_snapshot(self, process: CheckedProcess) -> Hashable:
         snapshot = Snapshot(self._behavior.shared.constants, type, is_ordered=True)
         try:
-            return process.picture(snapshot, is_whole=True)
+            return process.capture(snapshot, is_full=True)
         except RecursionError:
             return object()
         finally:
@@ -81,51 +81,51 @@ class Audit:
     def _other_histories(self) -> None:
         """Search full snapshots breadth-first. If there are few, every step of each one is compared."""
         behavior, start = self._behavior, self._behavior.work
-        queue = deque((local, list[Move]()) for local in behavior.unborn)
-        seen: dict[Local, set[Hashable]] = {}
+        queue = deque((local, list[ActorMove]()) for local in behavior.unstarted)
+        seen: dict[LocalState, set[Hashable]] = {}
         while queue and behavior.work < start + self._allowance + self._budget():
-            keep_going()
+            check_deadlines()
             local, history = queue.popleft()
-            for outcome in self._known(local):
+            for outcome in self._outcomes(local):
                 with closing(behavior.replay(local, history)) as process:
                     self._compare(process, local, outcome)
                     if outcome.after is None or outcome.move is None:
                         continue
-                    snapshots, snapshot = seen.setdefault(outcome.after, set()), self._whole(process)
+                    snapshots, snapshot = seen.setdefault(outcome.after, set()), self._full_snapshot(process)
                     if snapshot not in snapshots:
-                        self._differs |= bool(snapshots)
+                        self._saw_hidden_state |= bool(snapshots)
                         snapshots.add(snapshot)
                         queue.append((outcome.after, [*history, outcome.move]))
 
-    def _together(self) -> None:
+    def _joint_runs(self) -> None:
         end = self._behavior.work + self._allowance
         for _ in range(40):
-            keep_going()
-            self.follow(list(Walk(self._behavior, self._tables.numbering.initial, self._random)))
+            check_deadlines()
+            self.follow(list(ActorWalk(self._behavior, self._tables.numbering.initial, self._random)))
             if self._behavior.work > end:
                 return
 
     def _long_runs(self) -> None:
         behavior, end = self._behavior, self._behavior.work + self._budget()
         while behavior.work < end:
-            keep_going()
-            local = self._random.choice(self._states if self._random.random() < 0.7 else behavior.unborn)
+            check_deadlines()
+            local = self._random.choice(self._states if self._random.random() < 0.7 else behavior.unstarted)
             with closing(behavior.replay(local)) as process:
                 behavior.work += 20
-                self._wander(process, local, min(end, behavior.work + (end - behavior.work) // 3 + 1000))
+                self._random_walk(process, local, min(end, behavior.work + (end - behavior.work) // 3 + 1000))
 
-    def _wander(self, process: Process, local: Local, end: int) -> None:
-        path: list[tuple[Local, Outcome]] = []
-        visits: dict[Local, tuple[int, Hashable]] = {}
+    def _random_walk(self, process: CheckedProcess, local: LocalState, end: int) -> None:
+        path: list[tuple[LocalState, MoveOutcome]] = []
+        visits: dict[LocalState, tuple[int, Hashable]] = {}
         for _ in range(self._random.choice((10, 40, 400))):
-            edges = self._known(local)
+            edges = self._outcomes(local)
             onward = [outcome for outcome in edges if outcome.after is not None and outcome.after.is_running]
             if not edges or self._behavior.work > end:
                 return
-            snap = self._whole(process)
+            snap = self._full_snapshot(process)
             loop_start, before = visits.get(local, (0, snap))
             if (before != snap or local in visits) and self._random.random() < (0.3 if before != snap else 0.02):
-                self._differs |= before != snap
+                self._saw_hidden_state |= before != snap
                 for _ in range(self._random.choice(_REPEATS)):
                     for edge in path[loop_start:] if self._behavior.work < end else ():
                         self._compare(process, *edge)
@@ -137,7 +137,7 @@ class Audit:
             path.append((local, outcome))
             local = outcome.after
 
-    def _compare(self, process: Process, local: Local, expected: Outcome) -> None:
+    def _compare(self, process: CheckedProcess, local: LocalState, expected: MoveOutcome) -> None:
         if expected.move is None:
             return
         self._behavior.work += 20
@@ -147,42 +147,43 @@ class Audit:
         step = self._behavior.step(local, expected.move.event)
         if is_same and got.after is not None and process.actor is not None:
             is_same = (
-                got.options == expected.options and (process.asks_detector or process.asks_clock) <= step.looks_around
+                got.options == expected.options
+                and (process.reads_detector or process.reads_clock) <= step.reads_environment
             )
         if not is_same:
-            raise self._mistake(process, local, f"act differently on {_event_words(expected.move)}")
-        if self._omits and got.after in self._company and got.after is not None:
-            self._compare_answers(process, got.after)
+            raise self._mistake(process, local, f"act differently on {_describe_event(expected.move)}")
+        if self._has_abstraction and got.after in self._predicate_rows and got.after is not None:
+            self._compare_predicates(process, got.after)
 
-    def _note_company(self) -> None:
+    def _index_predicate_rows(self) -> None:
         """Record for each state the (table, key) pairs of the predicate results that involve it."""
-        for k, table in enumerate(self._tables.questions if self._omits else ()):
+        for k, table in enumerate(self._tables.questions if self._has_abstraction else ()):
             for key in sorted(table.rows):
                 for local in self._tables.states_in(key):
-                    self._company.setdefault(local, []).append((k, key))
+                    self._predicate_rows.setdefault(local, []).append((k, key))
 
-    def _compare_answers(self, process: Process, local: Local) -> None:
-        tables, (k, key) = self._tables, self._random.choice(self._company[local])
+    def _compare_predicates(self, process: CheckedProcess, local: LocalState) -> None:
+        tables, (k, key) = self._tables, self._random.choice(self._predicate_rows[local])
         processes = [process if peer is local else self._behavior.live(peer) for peer in tables.states_in(key)]
         expected = tables.questions[k].rows[key]
         try:
-            is_same = tables.answers(tables.asked[k], processes) == expected
+            is_same = tables.evaluate(tables.predicates[k], processes) == expected
         except ModelFault:
             is_same = isinstance(expected, BaseException)
         if not is_same:
             raise self._mistake(process, local, "differ for an invariant")
 
-    def _mistake(self, process: Process, local: Local, symptom: str) -> ModelMistake:
-        behavior, cls = self._behavior, self._behavior.cast.kinds[local.me]
+    def _mistake(self, process: CheckedProcess, local: LocalState, symptom: str) -> ModelMistake:
+        behavior, cls = self._behavior, self._behavior.config.classes[local.me]
         behavior.shared.check()
         state = " ".join(f"{name}={value}" for name, value in behavior.parts(local).items())
         detail = f" ({state})" if 0 < len(state) < 200 else ""
-        problem = f"{behavior.cast.names[local.me]} has states that count as equal{detail}, but {symptom}"
-        if not defines(cls, "state"):
+        problem = f"{behavior.config.names[local.me]} has states that count as equal{detail}, but {symptom}"
+        if not overrides(cls, "state"):
             remedy = "if it depends on the order of a set, loop over sorted(...); else look for id(), a cache or C code"
-            return ModelMistake(problem, remedy, place_of_class(cls))
+            return ModelMistake(problem, remedy, class_position(cls))
         with closing(behavior.replay(local)) as first:
-            before, now, shown = whole_parts(first), whole_parts(process), parts_of(first)
+            before, now, shown = format_all_attributes(first), format_all_attributes(process), format_state(first)
         names = [name for name in before | now if before.get(name) != now.get(name) and name not in (*shown, "leader")]
         hint = f"; look at {', '.join(names[:6])}" if names else ""
         return ModelMistake(
@@ -190,8 +191,12 @@ class Audit:
         )
 
 
-def _event_words(move: Move) -> str:
+def _describe_event(move: ActorMove) -> str:
     event = move.event
-    if isinstance(event.what, Message):
-        return f"the message {message_words(event.what.value)}"
-    return f"the timer {message_words(event.what)}" if event.kind is Kind.TIMEOUT else f"a {event.kind.name.lower()}"
+    if isinstance(event.payload, InternedMessage):
+        return f"the message {format_message(event.payload.value)}"
+    return (
+        f"the timer {format_message(event.payload)}"
+        if event.kind is EventKind.TIMEOUT
+        else f"a {event.kind.name.lower()}"
+    )

@@ -8,53 +8,55 @@ from dataclasses import replace
 from functools import lru_cache, partial
 from typing import Any
 
-from conclave.actors.actor import Actor, defines, is_rightful_alone
-from conclave.actors.cast import Cast, cast_of, declarations
-from conclave.actors.local import Behavior, Local, Outcome
+from conclave.actors.actor import Actor, has_local_is_rightful, overrides
+from conclave.actors.config import ActorConfig, config_of, declarations
+from conclave.actors.formatting import format_message
+from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.model import ActorSystem
-from conclave.actors.numbering import Numbering, Sort
+from conclave.actors.numbering import LookupKind, Numbering
 from conclave.actors.predicates import check_predicates
-from conclave.actors.tables import TABLES, Question, Tables, question_of, rightful
-from conclave.actors.words import message_words
+from conclave.actors.tables import TABLES, GlobalPredicate, Tables, predicate_of, rightful
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.language.binding import parameter_values
 from conclave.language.bound_rules import Rule
-from conclave.language.marks import INVARIANT, KINDS, REACHABLE, put_mark
+from conclave.language.marks import INVARIANT, MARK_KINDS, REACHABLE, put_mark
 from conclave.language.model import Model, State
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED, Parameter
-from conclave.language.party import Parties, number_of
+from conclave.language.party import Parties, party_argument
 from conclave.language.rules import Fairness, RuleKind, Timing
-from conclave.language.sizes import FIRST, SIZES, size_of
-from conclave.language.source_places import place_of_class, position_of
+from conclave.language.sizes import INITIAL_SIZE, SIZES, open_size
+from conclave.language.source_positions import class_position, position_of
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
 from conclave.language.witnesses import NEGATION
 
-_SORTS = {
-    "on_start": Sort.START,
-    "on_message": Sort.MESSAGE,
-    "on_timed": Sort.TIMEOUT,
-    "on_untimed": Sort.TIMEOUT,
-    "crash_in_start": Sort.CUT_START,
-    "crash_in_message": Sort.CUT_MESSAGE,
-    "crash_in_timeout": Sort.CUT_TIMEOUT,
+_STEP_KINDS = {
+    "on_start": LookupKind.START,
+    "on_message": LookupKind.MESSAGE,
+    "on_timed": LookupKind.TIMEOUT,
+    "on_untimed": LookupKind.TIMEOUT,
+    "crash_in_start": LookupKind.CUT_START,
+    "crash_in_message": LookupKind.CUT_MESSAGE,
+    "crash_in_timeout": LookupKind.CUT_TIMEOUT,
 }
 """The kind of step that each rule of ``ActorSystem`` looks up."""
 _UNSET = "unset"
-_FEW = 10
-_OF_FAULTS = {"crash": Sort.CRASH, "restart": Sort.RESTART}
+_MAX_SHOWN_ATTRIBUTES = 10
+_FAULT_KINDS = {"crash": LookupKind.CRASH, "restart": LookupKind.RESTART}
 
 
-class _Binding(type):
+class _ActorModelMeta(type):
     """Instantiating a model class creates a subclass that holds the tables of that configuration."""
 
     def __call__(cls: Any, **parameters: Any) -> Any:
         given = {name: value for name, value in parameters.items() if name != SIZES}
-        values = _values(cls, parameters)
+        values = _parameter_values(cls, parameters)
         old: Tables | None = getattr(cls, "_tables", None)
-        numbering = old.numbering if old is not None and values == cls._values else Numbering(_behavior(cls, values))
-        return _bound(cls._root, numbering, values, given, parameters.get(SIZES))
+        numbering = (
+            old.numbering if old is not None and values == cls._values else Numbering(_new_behavior(cls, values))
+        )
+        return _bind(cls._root, numbering, values, given, parameters.get(SIZES))
 
 
 @lru_cache(maxsize=16)
@@ -74,44 +76,44 @@ def model_class(cls: type[Actor]) -> type[Model]:
     declared = declarations(cls)
     properties = list(_properties(cls, [item for item in declared.values() if isinstance(item, Parties)]))
     attrs: dict[str, Any] = {
-        name: _anew(decl) if isinstance(decl, Parties) else decl for name, decl in declared.items()
+        name: _without_position(decl) if isinstance(decl, Parties) else decl for name, decl in declared.items()
     }
-    attrs |= {name: _asking(k, mark, doc) for k, (name, mark, doc, _) in enumerate(properties, 1)}
+    attrs |= {name: _property_method(k, mark, doc) for k, (name, mark, doc, _) in enumerate(properties, 1)}
     for name, attr in attrs.items():
         if hasattr(ActorSystem, name) and not (isinstance(attr, Parameter) and name in ActorSystem.declared_parameters):
-            place = declared[name].position if name in declared else place_of_class(cls)
+            place = declared[name].position if name in declared else class_position(cls)
             raise ModelMistake(f"the name {name} belongs to Conclave", "choose another", place)
         if isinstance(party := declared.get(name), Parties):
             party.check_name(name)
-    if cls.claims is not None or (properties and not _names_leader(cls)):
+    if cls.claims is not None or (properties and not _mentions_leader(cls)):
         body["claims"] = cls.claims or ()
-    model: Any = _Binding(cls.__name__, (ActorSystem,), body | attrs)
+    model: Any = _ActorModelMeta(cls.__name__, (ActorSystem,), body | attrs)
     model._root, model._kind, model._asked = model, cls, [predicate for *_, predicate in properties]
     return model  # type: ignore[no-any-return]
 
 
-def _anew(party: Parties) -> Parties:
+def _without_position(party: Parties) -> Parties:
     """Copy a declaration without its position, from which the compiler would find and read the actor class."""
     copy = type(party)(party.title, party.count, party.crashes, party.restarts, party.actor)
     copy.position = None
     return copy
 
 
-def afresh(model: ActorSystem) -> ActorSystem:
+def rebind(model: ActorSystem) -> ActorSystem:
     """Bind the same configuration with a new numbering, reusing the steps that were already executed."""
     model_type: Any = type(model)
     given = {name: model.parameters[name] for name in model.__given__}
-    return _bound(model_type._root, Numbering(model._tables.behavior), model_type._values, given, None)
+    return _bind(model_type._root, Numbering(model._tables.behavior), model_type._values, given, None)
 
 
-def _properties(cls: type[Actor], parties: Iterable[Parties]) -> Iterator[tuple[str, str, str, Question]]:
+def _properties(cls: type[Actor], parties: Iterable[Parties]) -> Iterator[tuple[str, str, str, GlobalPredicate]]:
     """Yield name, mark, docstring and predicate of each property of a class and of its parties."""
     names = set()
     for owner in dict.fromkeys([cls, *(party.actor for party in parties)]):
         for name in dict.fromkeys(name for base in reversed(owner.__mro__) for name in vars(base)):
             members = [vars(base)[name] for base in owner.__mro__ if name in vars(base)]
             functions = [m.__func__ if isinstance(m, staticmethod | classmethod) else m for m in members]
-            marks = [mark for f in functions if inspect.isfunction(f) for mark in KINDS if hasattr(f, mark)]
+            marks = [mark for f in functions if inspect.isfunction(f) for mark in MARK_KINDS if hasattr(f, mark)]
             if not marks or not inspect.isfunction(function := functions[0]):
                 continue
             if marks[0] not in (INVARIANT, REACHABLE):
@@ -122,11 +124,11 @@ def _properties(cls: type[Actor], parties: Iterable[Parties]) -> Iterator[tuple[
                 raise ModelMistake(f"the property {name} takes other arguments", remedy, position_of(function))
             title = f"{owner.__name__.lower()}_{name}" if name in names else name
             names.add(name)
-            predicate = question_of(function, owner, owner is not cls, all if marks[0] == INVARIANT else any)
+            predicate = predicate_of(function, owner, owner is not cls, all if marks[0] == INVARIANT else any)
             yield title, marks[0], inspect.getdoc(function) or "", predicate
 
 
-def _asking(index: int, mark: str, doc: str) -> Callable[[ActorSystem], bool]:
+def _property_method(index: int, mark: str, doc: str) -> Callable[[ActorSystem], bool]:
     def holds(self: ActorSystem) -> bool:
         return self._answer(index, 0)
 
@@ -138,7 +140,7 @@ def _asking(index: int, mark: str, doc: str) -> Callable[[ActorSystem], bool]:
     return put_mark(holds, mark, True)
 
 
-def _names_leader(cls: type[Actor]) -> bool:
+def _mentions_leader(cls: type[Actor]) -> bool:
     """Return whether "leader" occurs in the source files of a class; True if they cannot be read."""
     try:
         modules = {inspect.getmodule(base) for base in cls.__mro__[:-1] if base is not Actor}
@@ -147,11 +149,11 @@ def _names_leader(cls: type[Actor]) -> bool:
         return True
 
 
-def _values(model_type: Any, parameters: Mapping[str, Any]) -> dict[str, Any]:
+def _parameter_values(model_type: Any, parameters: Mapping[str, Any]) -> dict[str, Any]:
     """Return the value of each parameter. Raise ``UsageError`` as ``Model`` does."""
     values = parameter_values(model_type, {name: argument for name, argument in parameters.items() if name != SIZES})
     for name, value in values.items():
-        if hasattr(model_type.declared_parameters[name], "for_each") and not isinstance(value, tuple):
+        if hasattr(model_type.declared_parameters[name], "expand") and not isinstance(value, tuple):
             values[name] = (value,) * values["n"]
     if values["hangs"]:
         raise UsageError("hangs= needs a model, in which rules say may_hang=True; an actor pauses as a whole: pauses=")
@@ -164,28 +166,30 @@ def _values(model_type: Any, parameters: Mapping[str, Any]) -> dict[str, Any]:
     return values
 
 
-def _behavior(model_type: Any, values: dict[str, Any]) -> Behavior:
-    config = cast_of(model_type._kind, values)
-    for cls in dict.fromkeys(config.kinds):
+def _new_behavior(model_type: Any, values: dict[str, Any]) -> Behavior:
+    config = config_of(model_type._kind, values)
+    for cls in dict.fromkeys(config.classes):
         check_predicates(cls)
-    return Behavior(config, [bool(values["crashes"])] * config.n + [bool(limit) for _, limit in _parties(config)])
+    return Behavior(
+        config, [bool(values["crashes"])] * config.n + [bool(limit) for _, limit in _party_crash_limits(config)]
+    )
 
 
-def _parties(config: Cast) -> list[tuple[int, int]]:
+def _party_crash_limits(config: ActorConfig) -> list[tuple[int, int]]:
     """Return for each party the index of its declaration and that declaration's crash limit."""
     return [
-        (k, number_of(party, "crashes", config.as_model))
+        (k, party_argument(party, "crashes", config.as_model))
         for k, party in enumerate(config.parties.values())
-        for _ in range(number_of(party, "count", config.as_model))
+        for _ in range(party_argument(party, "count", config.as_model))
     ]
 
 
-def _bound(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[str, Any], sizes: Any) -> ActorSystem:
+def _bind(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[str, Any], sizes: Any) -> ActorSystem:
     sizes = dict(sizes or {})
-    sizes.setdefault("net", _first_capacity(numbering, values))
-    config, cls = numbering.behavior.cast, root._kind
+    sizes.setdefault("net", _initial_capacity(numbering, values))
+    config, cls = numbering.behavior.config, root._kind
     predicates = [(partial(rightful, config.n), config.n), *((predicate, 1) for predicate in root._asked)]
-    tables = Tables(numbering, sizes.get(TABLES.name, FIRST), predicates)
+    tables = Tables(numbering, sizes.get(TABLES.name, INITIAL_SIZE), predicates)
     shape = tables.shape
     constants = {
         "tables": tables,
@@ -198,24 +202,24 @@ def _bound(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[
         **{name: tuple(getattr(tables, name)) for name in ("radices", "posts", "folds", "awaited", "watched")},
         "ticking": tuple(timer in shape.timed for timer in range(shape.timers)),
         "waiting": tuple(timer in shape.untimed for timer in range(shape.timers)),
-        "has_bound": any(defines(member_class, "is_within") for member_class in config.kinds),
-        "is_rightful_alone": is_rightful_alone(cls),
-        "has_rightful": defines(cls, "is_rightful"),
+        "has_bound": any(overrides(member_class, "is_within") for member_class in config.classes),
+        "is_rightful_alone": has_local_is_rightful(cls),
+        "has_rightful": overrides(cls, "is_rightful"),
         "announces": bool(cls.announces),
         "needs_majority": bool(cls.needs_majority),
-        "party_kinds": tuple(k for k, _ in _parties(config)),
-        "party_crashes": tuple(limit for _, limit in _parties(config)),
+        "party_kinds": tuple(k for k, _ in _party_crash_limits(config)),
+        "party_crashes": tuple(limit for _, limit in _party_crash_limits(config)),
     }
     body = {f"_{name}": value for name, value in constants.items()}
     body |= {name: getattr(root, name) for name in ("__module__", "__doc__", "__qualname__")}
     body["__conclave_output__"] = output_of
-    model: ActorSystem = type.__call__(_Binding(root.__name__, (root,), body), **given, **{SIZES: sizes})
-    size_of(model, TABLES.name, FIRST)
-    vars(model)["rules"] = tuple(filter(None, (_fitted(rule, model) for rule in model.rules)))
+    model: ActorSystem = type.__call__(_ActorModelMeta(root.__name__, (root,), body), **given, **{SIZES: sizes})
+    open_size(model, TABLES.name, INITIAL_SIZE)
+    vars(model)["rules"] = tuple(filter(None, (_specialize(rule, model) for rule in model.rules)))
     return model
 
 
-def _first_capacity(numbering: Numbering, values: Mapping[str, Any]) -> int:
+def _initial_capacity(numbering: Numbering, values: Mapping[str, Any]) -> int:
     """Guess the link capacity. Random runs underestimate it, but each slot of a bag costs compiled code."""
     longest = numbering.longest_link
     guess = min(longest + (1 if values["order"] is ANY else 4), 16)
@@ -224,7 +228,7 @@ def _first_capacity(numbering: Numbering, values: Mapping[str, Any]) -> int:
 
 def _types(tables: Tables) -> dict[str, NumberedType]:
     numbering, shape, behavior = tables.numbering, tables.shape, tables.behavior
-    config = behavior.cast
+    config = behavior.config
 
     def parts(number: int) -> dict[str, str]:
         return behavior.parts(numbering.states[number])
@@ -234,7 +238,7 @@ def _types(tables: Tables) -> dict[str, NumberedType]:
         first = next(
             (local for local in numbering.states if local.me == numbering.states[number].me and local.is_running), None
         )
-        return {} if first is None or len(behavior.parts(first)) <= _FEW else behavior.parts(first)
+        return {} if first is None or len(behavior.parts(first)) <= _MAX_SHOWN_ATTRIBUTES else behavior.parts(first)
 
     def state(number: int) -> str:
         if number >= len(numbering.states):
@@ -251,13 +255,15 @@ def _types(tables: Tables) -> dict[str, NumberedType]:
         return [(name, x, y) for name, x, y in triples if x != y and {x, y} != {_UNSET, omitted.get(name)}]
 
     def message(number: int) -> str:
-        return message_words(numbering.messages[number].value) if number < len(numbering.messages) else "?"
+        return format_message(numbering.messages[number].value) if number < len(numbering.messages) else "?"
 
     def timer(number: int) -> str:
-        return message_words(numbering.timers[number]) if number < len(numbering.timers) else "none"
+        return format_message(numbering.timers[number]) if number < len(numbering.timers) else "none"
 
     return {
-        **{kind.name: NumberedType(0, max(shape.ways[kind] - 1, 0), str, is_told=False) for kind in Sort},
+        **{
+            kind.name: NumberedType(0, max(shape.max_outcomes[kind] - 1, 0), str, is_shown=False) for kind in LookupKind
+        },
         "members": NumberedType(0, config.size - 1, lambda i: str(i) if i < config.n else config.names[i]),
         "states": NumberedType(0, shape.states - 1, state, changes),
         "messages": NumberedType(0, shape.messages - 1, message),
@@ -265,34 +271,34 @@ def _types(tables: Tables) -> dict[str, NumberedType]:
     }
 
 
-def _fitted(rule: Rule, model: ActorSystem) -> Rule | None:
+def _specialize(rule: Rule, model: ActorSystem) -> Rule | None:
     """Adapt a rule of ``ActorSystem`` to these actors and to the user's source. Return None if it is unused."""
-    step_kind, shape = _SORTS.get(rule.name), model._tables.shape
+    step_kind, shape = _STEP_KINDS.get(rule.name), model._tables.shape
     if step_kind is None:
         return None if rule.name == "delay" and not model.delays else rule
     timers = {"on_timed": shape.timed, "on_untimed": shape.untimed}
-    if not shape.ways[step_kind] or not timers.get(rule.name, True):
+    if not shape.max_outcomes[step_kind] or not timers.get(rule.name, True):
         return None
-    if shape.ways[step_kind] == 1:
+    if shape.max_outcomes[step_kind] == 1:
         rule = replace(rule, parameters=rule.parameters[:-1])
-    if rule.name == ("on_timed" if model._tables.numbering.shape(FIRST).timed else "on_untimed"):
+    if rule.name == ("on_timed" if model._tables.numbering.shape(INITIAL_SIZE).timed else "on_untimed"):
         rule = replace(rule, name="on_timeout")
-    if step_kind is Sort.MESSAGE and not rule.may_never_come:
+    if step_kind is LookupKind.MESSAGE and not rule.is_delivery_optional:
         rule = replace(rule, timing=Timing.PROMPT)
-    if step_kind >= Sort.CUT_START:
+    if step_kind >= LookupKind.CUT_START:
         is_bounded = UNLIMITED not in (model.crashes, *model._party_crashes)
         rule = replace(rule, kind=RuleKind.FAULT, fairness=Fairness.NONE, is_bounded=is_bounded)
-    cls = model._tables.behavior.cast.kinds[0]
-    name = next((method for method in (f"on_{step_kind.kind.name.lower()}", "run") if defines(cls, method)), "")
+    cls = model._tables.behavior.config.classes[0]
+    name = next((method for method in (f"on_{step_kind.kind.name.lower()}", "run") if overrides(cls, method)), "")
     handler = inspect.unwrap(getattr(cls, name)) if name else None
     if not inspect.isfunction(handler):
         return replace(rule, position=None)
     return replace(rule, position=position_of(handler), handler=handler)
 
 
-def outcome_of(model: ActorSystem, rule: Rule, step: Step, before: State) -> tuple[Local, Outcome] | None:
+def outcome_of(model: ActorSystem, rule: Rule, step: Step, before: State) -> tuple[LocalState, MoveOutcome] | None:
     """Return the acting actor's state and the outcome of a step; None for a step of the environment."""
-    step_kind = (_SORTS | _OF_FAULTS).get(getattr(rule.function, "__name__", ""))
+    step_kind = (_STEP_KINDS | _FAULT_KINDS).get(getattr(rule.function, "__name__", ""))
     if step_kind is None:
         return None
     given = {argument.name: argument.value for argument in step.arguments}
@@ -307,7 +313,7 @@ def output_of(model: ActorSystem, rule: Rule, step: Step, before: State, number:
     """Return what an actor chooses, prints and raises in a step. Step 1 includes the output of silent starts."""
     numbering, result = model._tables.numbering, outcome_of(model, rule, step, before)
     early = [
-        f"{line} ({numbering.behavior.cast.names[local.me]}, at its start)"
+        f"{line} ({numbering.behavior.config.names[local.me]}, at its start)"
         for local in (numbering.initial if number == 1 else ())
         if local.parent is not None and local.move is not None
         for line in numbering.behavior.step(local.parent, local.move.event).outcomes[0].output

@@ -15,26 +15,26 @@ _ENDS = ("RETURN_VALUE", "RETURN_CONST", "RAISE_VARARGS", "RERAISE")
 _JUMPS = ("JUMP_FORWARD", "JUMP_BACKWARD", "JUMP_BACKWARD_NO_INTERRUPT")
 
 
-class Unseen(Exception):
+class UnreadableState(Exception):
     """Some state cannot be inspected. ``position`` is the line that holds it, if known."""
 
     def __init__(self, description: str, position: Position | None = None) -> None:
-        self.what, self.position = description, position
+        self.description, self.position = description, position
 
 
 def suspended_frame(coroutine: Any, frame: FrameType | None) -> tuple[Any, ...]:
     """Return the state of a generator or coroutine. ``gc`` reveals its value stack, such as loop iterators."""
     if frame is None:
         return ()
-    if not _shows_stacks():
-        raise Unseen("a generator or a coroutine, whose stack this Python does not show")
+    if not _gc_reveals_stacks():
+        raise UnreadableState("a generator or a coroutine, whose stack this Python does not show")
     variables = frame.f_locals
     held = [referent for referent in gc.get_referents(coroutine) if referent is not frame and referent is not variables]
     return frame.f_code, frame.f_lasti, tuple(sorted(variables)), tuple(held)
 
 
 @cache
-def _shows_stacks() -> bool:
+def _gc_reveals_stacks() -> bool:
     def loop(items: Any) -> Any:
         for item in items:  # noqa: UP028
             yield item
@@ -49,17 +49,17 @@ def blocked_frames(greenlet: Any) -> tuple[Any, ...]:
     frames, frame = [], greenlet.gr_frame
     while frame is not None:
         code = frame.f_code
-        heights = _heights(code)
+        heights = _stack_heights(code)
         if code.co_flags & inspect.CO_GENERATOR or heights[max(i for i in heights if i <= frame.f_lasti)] != 1:
             description = "a call that blocks inside of a for, with or except block, or of a larger expression"
-            raise Unseen(description, Position(code.co_filename, frame.f_lineno, 1))
+            raise UnreadableState(description, Position(code.co_filename, frame.f_lineno, 1))
         frames.append((code, frame.f_lasti, tuple(sorted(frame.f_locals.items()))))
         frame = frame.f_back
     return tuple(frames)
 
 
 @cache
-def _heights(code: CodeType) -> dict[int, int]:
+def _stack_heights(code: CodeType) -> dict[int, int]:
     """Return the height of the value stack after each instruction, by offset."""
     bytecode: Any = dis.Bytecode(code)
     instructions = list(bytecode)

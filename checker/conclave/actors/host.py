@@ -15,17 +15,17 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from conclave.actors.cast import Cast
+from conclave.actors.config import ActorConfig
 from conclave.actors.runtime import Runtime
 from conclave.actors.wire import Codec, Malformed
 from conclave.base.errors import UsageError
 
 Address = tuple[str, int]
 
-MOST_BYTES = 1 << 20
+MAX_MESSAGE_BYTES = 1 << 20
 _BACKLOG = 1000
 """Maximum number of queued messages per link; further ones are dropped."""
-_SILENCE = 5
+_SUSPICION_TICKS = 5
 """A peer is suspected after this many ticks without a message or heartbeat."""
 
 log = logging.getLogger("conclave")
@@ -35,9 +35,9 @@ class Host(Runtime):
     """Runs one node or party. ``tick`` and ``patience`` (the initial wait for peers) are in seconds."""
 
     def __init__(
-        self, config: Cast, me: int, addresses: Sequence[Address], file: Path, tick: float, patience: float
+        self, config: ActorConfig, me: int, addresses: Sequence[Address], file: Path, tick: float, patience: float
     ) -> None:
-        self._codec, self._file = Codec(set(config.kinds)), file
+        self._codec, self._file = Codec(set(config.classes)), file
         self._addresses, self._tick, self._patience = addresses, tick, patience
         super().__init__(config, me, self._load())
         self._timers: dict[Hashable, asyncio.TimerHandle] = {}
@@ -46,9 +46,9 @@ class Host(Runtime):
         self._incoming: set[asyncio.StreamWriter] = set()
         self._has_started, self._has_failed = asyncio.Event(), asyncio.Event()
         self._failure: BaseException | None = None
-        self._heard = [0.0] * len(addresses)
+        self._last_heard = [0.0] * len(addresses)
         self._epoch = 0.0
-        self._told: Any = None, 0
+        self._logged_view: Any = None, 0
         self.end_request(is_answered=True)
 
     async def run(self) -> None:
@@ -56,16 +56,16 @@ class Host(Runtime):
         self._loop = asyncio.get_running_loop()
         host, port = self._addresses[self.me]
         try:
-            server = await asyncio.start_server(self._listen, host, port, limit=MOST_BYTES)
+            server = await asyncio.start_server(self._receive_loop, host, port, limit=MAX_MESSAGE_BYTES)
         except OSError as error:
             raise UsageError(f"cannot listen on {host}:{port}: {error.strerror}; choose another port") from None
-        log.info("%s listens on %s:%d", self.cast.names[self.me], host, port)
-        links = [asyncio.create_task(self._link(j)) for j in range(self.cast.size)]
+        log.info("%s listens on %s:%d", self.config.names[self.me], host, port)
+        links = [asyncio.create_task(self._send_loop(j)) for j in range(self.config.size)]
         try:
             if self._saved is None:  # as in the model, no message is lost just because its receiver starts late
                 with suppress(TimeoutError):
                     await asyncio.wait_for(asyncio.gather(*(event.wait() for event in self._connected)), self._patience)
-            self._heard = [self._loop.time()] * self.cast.size
+            self._last_heard = [self._loop.time()] * self.config.size
             self._step(self.start, self._saved is not None)
             self._has_started.set()
             await self._has_failed.wait()
@@ -94,12 +94,12 @@ class Host(Runtime):
             self._has_failed.set()
             return
         assert self.actor is not None
-        if (now := (self.actor.leader, self.actor.term)) != self._told:
-            leader, term = self._told = now
+        if (now := (self.actor.leader, self.actor.term)) != self._logged_view:
+            leader, term = self._logged_view = now
             status = (
                 "leads" if leader == self.me else "knows of no leader" if leader is None else f"follows node {leader}"
             )
-            log.info("%s %s%s", self.cast.names[self.me], status, f" in term {term}" if term else "")
+            log.info("%s %s%s", self.config.names[self.me], status, f" in term {term}" if term else "")
 
     # Disk
 
@@ -137,19 +137,21 @@ class Host(Runtime):
     def send(self, target: int, message: Any) -> None:
         line = self._codec.encode([self.me, message])
         self._save()
-        if len(line) > MOST_BYTES:
-            log.warning("dropped a message to %s: it has more than %d bytes", self.cast.names[target], MOST_BYTES)
+        if len(line) > MAX_MESSAGE_BYTES:
+            log.warning(
+                "dropped a message to %s: it has more than %d bytes", self.config.names[target], MAX_MESSAGE_BYTES
+            )
         elif self._outboxes[target].full():
-            log.warning("dropped a message to %s: %d are waiting already", self.cast.names[target], _BACKLOG)
+            log.warning("dropped a message to %s: %d are waiting already", self.config.names[target], _BACKLOG)
         else:
             self._outboxes[target].put_nowait(line)
 
-    async def _link(self, target: int) -> None:
+    async def _send_loop(self, target: int) -> None:
         """Forward the outbox of one peer. Messages are dropped while that peer is down."""
         outbox, line = self._outboxes[target], b""
         while True:
             with suppress(OSError):
-                async with asyncio.timeout(max(_SILENCE * self._tick, 1)):
+                async with asyncio.timeout(max(_SUSPICION_TICKS * self._tick, 1)):
                     reader, writer = await asyncio.open_connection(*self._addresses[target])
                 self._connected[target].set()
                 try:
@@ -168,7 +170,7 @@ class Host(Runtime):
                 outbox.get_nowait()
             await asyncio.sleep(self._tick / 4)
 
-    async def _listen(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+    async def _receive_loop(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self._incoming.add(writer)
         is_too_long = False
         with suppress(OSError, asyncio.IncompleteReadError, asyncio.CancelledError):
@@ -178,21 +180,21 @@ class Host(Runtime):
                     line = await reader.readuntil()
                 except asyncio.LimitOverrunError as error:
                     if not is_too_long:
-                        log.warning("dropped a message of more than %d bytes", MOST_BYTES)
+                        log.warning("dropped a message of more than %d bytes", MAX_MESSAGE_BYTES)
                     is_too_long = True
                     await reader.readexactly(error.consumed)
                     continue
                 if not is_too_long:
-                    self._arrive(line)
+                    self._on_line(line)
                 is_too_long = False
         self._incoming.discard(writer)
         writer.close()
 
-    def _arrive(self, line: bytes) -> None:
+    def _on_line(self, line: bytes) -> None:
         try:
             match self._codec.decode(line):
-                case [int(sender), *message] if len(message) < 2 and 0 <= sender < self.cast.size:
-                    self._heard[sender] = self._loop.time()
+                case [int(sender), *message] if len(message) < 2 and 0 <= sender < self.config.size:
+                    self._last_heard[sender] = self._loop.time()
                 case _:
                     raise Malformed("it is not [sender, message]")
         except Malformed as error:
@@ -216,7 +218,7 @@ class Host(Runtime):
         return random.randrange(len(options))
 
     def suspects(self, j: int) -> bool:
-        return self._loop.time() - self._heard[j] > _SILENCE * self._tick
+        return self._loop.time() - self._last_heard[j] > _SUSPICION_TICKS * self._tick
 
     def now(self) -> int:
         self._epoch = self._epoch or self._loop.time()

@@ -12,13 +12,13 @@ from collections.abc import Callable, Iterable
 from types import CodeType, FrameType
 from typing import Any, TypeVar
 
-from conclave.language.source_places import LIBRARIES, is_tool
+from conclave.language.source_positions import LIBRARY_DIRS, is_checker_file
 
 T = TypeVar("T")
-Line = tuple[str, int]
+SourceLine = tuple[str, int]
 
 
-def own_functions(cls: type) -> list[Any]:
+def user_functions(cls: type) -> list[Any]:
     """Return the functions in the body of a class, unless the class belongs to Conclave or to a library."""
     members = (getattr(member, "__func__", None) or getattr(member, "fget", member) for member in vars(cls).values())
     functions = [inspect.unwrap(member) for member in members if inspect.isfunction(member)]
@@ -27,8 +27,8 @@ def own_functions(cls: type) -> list[Any]:
         for function in functions
         if inspect.isfunction(function)
         and function.__code__.co_qualname.startswith(f"{cls.__qualname__}.")
-        and not is_tool(function.__code__.co_filename)
-        and not function.__code__.co_filename.startswith((*LIBRARIES, "<"))
+        and not is_checker_file(function.__code__.co_filename)
+        and not function.__code__.co_filename.startswith((*LIBRARY_DIRS, "<"))
     ]
 
 
@@ -42,16 +42,16 @@ class LineTracer:
     """Collects the lines that steps run in some classes."""
 
     def __init__(self, classes: Iterable[type]) -> None:
-        self.reached: set[Line] = set()
+        self.reached: set[SourceLine] = set()
         self.is_complete = True
         """False if a step ran that could not be traced."""
         self.has_restarts = self.has_suspicions = False
         """Whether any reachable step is a restart, and whether any has a suspicion."""
-        self._files = {function.__code__.co_filename for cls in classes for function in own_functions(cls)}
+        self._files = {function.__code__.co_filename for cls in classes for function in user_functions(cls)}
         self._codes: list[CodeType] = []
-        self._pending: dict[int, set[Line]] = {}
+        self._pending: dict[int, set[SourceLine]] = {}
         """The unreached lines of each code object, by ``id``. ``_codes`` keeps the objects alive."""
-        self._seen: set[Line] = set()
+        self._seen: set[SourceLine] = set()
 
     def traced(self, function: Callable[..., T], *arguments: Any) -> T:
         """Call a function and note the lines that it runs, for ``new_lines``."""
@@ -65,13 +65,13 @@ class LineTracer:
         finally:
             sys.settrace(None)
 
-    def new_lines(self) -> tuple[Line, ...]:
+    def new_lines(self) -> tuple[SourceLine, ...]:
         """Return the lines that have run since the last call, and are not known to be reached."""
         lines = tuple(self._seen - self.reached)
         self._seen.clear()
         return lines
 
-    def count(self, lines: tuple[Line, ...]) -> None:
+    def count(self, lines: tuple[SourceLine, ...]) -> None:
         """Count the lines of a step that is reachable."""
         if not self.reached.issuperset(lines):
             self.reached.update(lines)

@@ -16,29 +16,29 @@ from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from conclave.actors.actor import Actor, defines, state_of, view_of
-from conclave.actors.cast import Cast
-from conclave.actors.frames import Unseen
-from conclave.actors.line_tracer import Line, LineTracer
-from conclave.actors.lost_events import noting_dropped_coroutines
+from conclave.actors.actor import Actor, election_view, overrides, state_of
+from conclave.actors.config import ActorConfig
+from conclave.actors.dead_handlers import record_dropped_coroutines
+from conclave.actors.formatting import format_state, format_value
+from conclave.actors.frames import UnreadableState
+from conclave.actors.line_tracer import LineTracer, SourceLine
 from conclave.actors.predicates import truth_of
-from conclave.actors.process import Event, Kind, Message, Move, Process, disk_picture
-from conclave.actors.sandbox import SECONDS, Endless, Watch, silenced, watched
-from conclave.actors.shared import SharedData, is_python
+from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage, disk_snapshot
+from conclave.actors.sandbox import STEP_TIMEOUT_SECONDS, CallMonitor, StepTimeout, call_sandboxed, capture_output
+from conclave.actors.shared_data import SharedData, is_stdlib
 from conclave.actors.snapshot import Snapshot, attributes_of
-from conclave.actors.words import parts_of, words
 from conclave.base.errors import ModelFault, ModelMistake, Position
-from conclave.language.source_places import is_tool, place_of_class, position_of
-from conclave.language.tables import PYTHON
+from conclave.language.source_positions import class_position, is_checker_file, position_of
+from conclave.language.tables import ROW_LOCK
 
-MOST_CHOICES = 256
-_OUTPUT_LINES = 40
-_FIRST_STEPS = 100
+MAX_OUTCOMES = 256
+_MAX_OUTPUT_LINES = 40
+_EAGER_CHECK_STEPS = 100
 """Shared data is checked after each of the first steps, and later within a fixed share of the work."""
 
 
 @dataclass(eq=False)
-class Local:
+class LocalState:
     """A state of one node or party, first reached by ``move`` from ``parent`` after ``depth`` moves.
 
     size: the number of objects in it.
@@ -47,8 +47,8 @@ class Local:
 
     me: int
     key: Hashable
-    parent: Local | None
-    move: Move | None
+    parent: LocalState | None
+    move: ActorMove | None
     depth: int
     size: int
     is_running: bool
@@ -56,9 +56,9 @@ class Local:
     leader: int | None
     term: int
     is_rightful: bool
-    steps: dict[Event, Step] = field(default_factory=dict)
+    steps: dict[ActorEvent, EventOutcomes] = field(default_factory=dict)
 
-    def history(self) -> list[Move]:
+    def history(self) -> list[ActorMove]:
         moves, state = [], self
         while state.parent is not None and state.move is not None:
             moves.append(state.move)
@@ -66,7 +66,7 @@ class Local:
         return moves[::-1]
 
 
-class Outcome(NamedTuple):
+class MoveOutcome(NamedTuple):
     """The result of a move.
 
     after: the successor; None if the actor raises an exception or leaves its bound.
@@ -75,128 +75,128 @@ class Outcome(NamedTuple):
     lines: the executed lines that were not yet known to be reached.
     """
 
-    move: Move | None
-    after: Local | None
-    sent: tuple[tuple[int, Message], ...] = ()
+    move: ActorMove | None
+    after: LocalState | None
+    sent: tuple[tuple[int, InternedMessage], ...] = ()
     ticks: tuple[tuple[Hashable, int], ...] = ()
     output: tuple[str, ...] = ()
     failure: ModelFault | None = None
     options: tuple[int, ...] = ()
-    lines: tuple[Line, ...] = ()
+    lines: tuple[SourceLine, ...] = ()
 
-    def is_idle(self, before: Local) -> bool:
+    def is_idle(self, before: LocalState) -> bool:
         """Return whether a timer expired without effect, as in polling. That is not a step."""
-        is_timeout = self.move is not None and self.move.event.kind is Kind.TIMEOUT
+        is_timeout = self.move is not None and self.move.event.kind is EventKind.TIMEOUT
         return is_timeout and self.after is before and not self.sent and not self.ticks
 
 
-class Step(NamedTuple):
+class EventOutcomes(NamedTuple):
     """The outcomes of an event: one for each sequence of choices, and in ``cuts`` those with a mid-step crash."""
 
-    outcomes: tuple[Outcome, ...]
-    cuts: tuple[Outcome, ...]
-    asks_detector: bool
-    looks_around: bool
+    outcomes: tuple[MoveOutcome, ...]
+    cuts: tuple[MoveOutcome, ...]
+    reads_detector: bool
+    reads_environment: bool
     """Whether the handler reads the failure detector or the clock."""
 
 
 class Behavior:
     """The local states and steps found so far. ``may_crash`` says for each actor whether it can crash mid-step."""
 
-    def __init__(self, config: Cast, may_crash: Sequence[bool]) -> None:
-        self.cast, self.may_crash = config, may_crash
-        self.shared = SharedData(set(config.kinds))
-        self.watch = Watch(self.shared)
-        self.tracer = LineTracer(set(config.kinds))
-        self.states: dict[Hashable, Local] = {}
+    def __init__(self, config: ActorConfig, may_crash: Sequence[bool]) -> None:
+        self.config, self.may_crash = config, may_crash
+        self.shared = SharedData(set(config.classes))
+        self.watch = CallMonitor(self.shared)
+        self.tracer = LineTracer(set(config.classes))
+        self.states: dict[Hashable, LocalState] = {}
         self.work = 0
         """Number of objects snapshotted so far, a machine-independent measure of effort."""
         self.makes_requests = False
         self.dropped_coroutines: dict[str, Position | None] = {}
-        self.bound_answers: dict[type[Actor], bool] = {}
+        self.bound_has_result: dict[type[Actor], bool] = {}
         """For each class, whether its ``is_within`` has ever returned something other than None."""
-        self._messages: dict[Hashable, Message] = {}
-        self._live: dict[Local, Process] = {}
-        self._parts: dict[Local, dict[str, str]] = {}
+        self._messages: dict[Hashable, InternedMessage] = {}
+        self._live: dict[LocalState, CheckedProcess] = {}
+        self._parts: dict[LocalState, dict[str, str]] = {}
         self._awaits: dict[Hashable, bool] = {}
         self._steps = self._checked_at = 0
-        self.unborn = [self._local(Process(config, me), None, None) for me in range(config.size)]
+        self.unstarted = [self._intern_state(CheckedProcess(config, me), None, None) for me in range(config.size)]
         weakref.finalize(self, _close_all, self._live)
 
-    def step(self, local: Local, event: Event) -> Step:
+    def step(self, local: LocalState, event: ActorEvent) -> EventOutcomes:
         """Return the outcomes of an event. Raise ``ModelMistake`` if the code does something uncheckable."""
-        if event.now > self.cast.values["last_tick"]:
-            return Step((Outcome(None, None),), (), False, True)
+        if event.now > self.config.values["last_tick"]:
+            return EventOutcomes((MoveOutcome(None, None),), (), False, True)
         plain = event._replace(suspected=0, now=0)
         outcomes = local.steps.get(plain)
-        if outcomes is None or outcomes.looks_around:
+        if outcomes is None or outcomes.reads_environment:
             outcomes = local.steps.get(event)
         if outcomes is None:
-            with PYTHON, silenced() as output, noting_dropped_coroutines(self.dropped_coroutines):
-                outcomes = self._step(local, event, output)
-            local.steps[event if outcomes.looks_around else plain] = outcomes
+            with ROW_LOCK, capture_output() as output, record_dropped_coroutines(self.dropped_coroutines):
+                outcomes = self._execute(local, event, output)
+            local.steps[event if outcomes.reads_environment else plain] = outcomes
         return outcomes
 
-    def _step(self, local: Local, event: Event, output: Any) -> Step:
-        outcomes: list[Outcome] = []
-        cuts: dict[Hashable, Outcome] = {}
-        moves, reads_detector, reads_clock = [Move(event)], False, False
+    def _execute(self, local: LocalState, event: ActorEvent, output: Any) -> EventOutcomes:
+        outcomes: list[MoveOutcome] = []
+        cuts: dict[Hashable, MoveOutcome] = {}
+        moves, reads_detector, reads_clock = [ActorMove(event)], False, False
         for move in moves:
             with closing(self.replay(local)) as process:
-                self._demand_same(local, process)
+                self._check_replay(local, process)
                 output.seek(0), output.truncate()
                 outcome = self.take(local, process, move, output)._replace(lines=self.tracer.new_lines())
-                reads_detector |= process.asks_detector
-                reads_clock |= process.asks_clock
+                reads_detector |= process.reads_detector
+                reads_clock |= process.reads_clock
                 if move.cut:
                     cuts.setdefault((outcome.after, outcome.sent), outcome)
                     continue
                 outcomes.append(outcome)
                 moves += _other_choices(move, process)
-                moves += _cuts(outcome.move, process) if outcome.move and outcome.failure is None else ()
-            if len(outcomes) > MOST_CHOICES:
-                problem = f"one step of {self.cast.names[local.me]} can go in more than {MOST_CHOICES} ways"
-                raise ModelMistake(problem, "choose among fewer options", self.shared.place_of("choose"))
+                moves += _crash_points(outcome.move, process) if outcome.move and outcome.failure is None else ()
+            if len(outcomes) > MAX_OUTCOMES:
+                problem = f"one step of {self.config.names[local.me]} can go in more than {MAX_OUTCOMES} ways"
+                raise ModelMistake(problem, "choose among fewer options", self.shared.position_of_name("choose"))
         self._steps += 1
         if (
-            self._steps <= _FIRST_STEPS * (self.shared.size < 2000)
+            self._steps <= _EAGER_CHECK_STEPS * (self.shared.size < 2000)
             or self.work - self._checked_at > 4 * self.shared.size
         ):
             self._checked_at = self.work
             self.shared.check()
         crashes = tuple(cut for cut in cuts.values() if cut.after is not None)
-        return Step(tuple(outcomes), crashes, reads_detector, reads_detector or reads_clock)
+        return EventOutcomes(tuple(outcomes), crashes, reads_detector, reads_detector or reads_clock)
 
-    def note_reachable(self, local: Local, outcome: Outcome) -> None:
+    def note_reachable(self, local: LocalState, outcome: MoveOutcome) -> None:
         if outcome.move is not None:
             self.tracer.count(outcome.lines)
-            self.tracer.has_restarts |= outcome.move.event.kind is Kind.START and local.parent is not None
+            self.tracer.has_restarts |= outcome.move.event.kind is EventKind.START and local.parent is not None
             self.tracer.has_suspicions |= bool(outcome.move.event.suspected)
 
-    def take(self, local: Local, process: Process, move: Move, output: Any = None) -> Outcome:
+    def take(self, local: LocalState, process: CheckedProcess, move: ActorMove, output: Any = None) -> MoveOutcome:
         """Execute a move on a live actor that is in state ``local``. ``output`` captures what it prints."""
         failure, lines, is_within = None, list[str](), True
         try:
-            call = watched, self.watch, self._take, process, move
-            is_within = watched(*call[1:]) if output is None else self.tracer.traced(*call)
-        except Endless as error:
-            raise self._endless(error) from None
+            call = call_sandboxed, self.watch, self._take, process, move
+            is_within = call_sandboxed(*call[1:]) if output is None else self.tracer.traced(*call)
+        except StepTimeout as error:
+            raise self._timeout_error(error) from None
         except ModelMistake:
             raise
         except (Exception, SystemExit) as error:
-            failure, lines = self._failure(error, local.me)
+            failure, lines = self._to_model_error(error, local.me)
         self.makes_requests |= process.has_requested
         move = move._replace(choices=tuple(k for k, _ in process.chosen))
-        shown = [f"chooses {words(options[k])}" for k, options in process.chosen]
-        printed = [] if output is None else output.getvalue().splitlines()[:_OUTPUT_LINES]
+        shown = [f"chooses {format_value(options[k])}" for k, options in process.chosen]
+        printed = [] if output is None else output.getvalue().splitlines()[:_MAX_OUTPUT_LINES]
         shown += [*(f"| {line}" for line in printed), *lines]
         if failure is not None or not is_within:
-            return Outcome(move, None, output=tuple(shown), failure=failure)
-        sent = tuple((target, self._message(value, local.me)) for target, value in process.sent)
+            return MoveOutcome(move, None, output=tuple(shown), failure=failure)
+        sent = tuple((target, self._intern_message(value, local.me)) for target, value in process.sent)
         ticks = tuple((name, left) for name, left in process.ticks.items() if left or local.timers.get(name))
-        return Outcome(
+        return MoveOutcome(
             move,
-            self._local(process, local, move),
+            self._intern_state(process, local, move),
             sent,
             ticks,
             tuple(shown),
@@ -204,75 +204,77 @@ class Behavior:
             tuple(len(options) for _, options in process.chosen),
         )
 
-    def _take(self, process: Process, move: Move) -> bool:
-        process.take(move, notes_disk=self.may_crash[process.me])
+    def _take(self, process: CheckedProcess, move: ActorMove) -> bool:
+        process.take(move, records_disk=self.may_crash[process.me])
         actor = process.actor
         if actor is None:
             return True
-        (leader, term, _), is_within = view_of(actor), actor.is_within()
+        (leader, term, _), is_within = election_view(actor), actor.is_within()
         state_of(actor)
         sys.setprofile(None)  # the user's code is done
-        self.bound_answers[type(actor)] = is_within is not None or self.bound_answers.get(type(actor), False)
+        self.bound_has_result[type(actor)] = is_within is not None or self.bound_has_result.get(type(actor), False)
         if leader is not None and (
             not isinstance(leader, int) or isinstance(leader, bool) or not 0 <= leader < actor.n
         ):
             remedy = "set it to the number of the node that leads, or to None; give anything else another name"
-            raise ModelMistake(f"self.leader is {words(leader)}", remedy, self._place("leader", process.me))
+            raise ModelMistake(f"self.leader is {format_value(leader)}", remedy, self._position("leader", process.me))
         if not isinstance(term, int) or not 0 <= term < 1 << 31:
             remedy = "set it to a whole number of at least 0; give anything else another name"
-            raise ModelMistake(f"self.term is {words(term)}", remedy, self._place("term", process.me))
+            raise ModelMistake(f"self.term is {format_value(term)}", remedy, self._position("term", process.me))
         return truth_of(is_within, actor.is_within)
 
-    def replay(self, local: Local, moves: Sequence[Move] | None = None) -> Process:
+    def replay(self, local: LocalState, moves: Sequence[ActorMove] | None = None) -> CheckedProcess:
         """Return a new live actor in state ``local``, reached by ``moves`` if given. The caller must close it."""
-        process = Process(self.cast, local.me)
+        process = CheckedProcess(self.config, local.me)
         try:
             for move in local.history() if moves is None else moves:
                 self.work += 10
                 process.take(move)
         except Exception as error:
-            raise self.hidden(local, f"raises {error!r} when its steps are repeated") from None
+            raise self.hidden_state_error(local, f"raises {error!r} when its steps are repeated") from None
         return process
 
-    def live(self, local: Local) -> Process:
+    def live(self, local: LocalState) -> CheckedProcess:
         """Return a cached live actor in state ``local``, for reading only."""
         if local not in self._live:
-            with PYTHON, silenced():
+            with ROW_LOCK, capture_output():
                 self._live[local] = self.replay(local)
         return self._live[local]
 
-    def parts(self, local: Local) -> dict[str, str]:
+    def parts(self, local: LocalState) -> dict[str, str]:
         if local not in self._parts:
-            with PYTHON, silenced(), closing(self.replay(local)) as process:
-                self._parts[local] = parts_of(process)
+            with ROW_LOCK, capture_output(), closing(self.replay(local)) as process:
+                self._parts[local] = format_state(process)
         return self._parts[local]
 
-    def ask(self, function: Callable[..., Any], *arguments: Any) -> Any:
+    def call_predicate(self, function: Callable[..., Any], *arguments: Any) -> Any:
         """Call a read-only method, such as an invariant. An exception becomes a ``ModelFault``."""
         try:
-            with silenced():
-                return watched(self.watch, function, *arguments)
-        except Endless as error:
-            raise self._endless(error) from None
+            with capture_output():
+                return call_sandboxed(self.watch, function, *arguments)
+        except StepTimeout as error:
+            raise self._timeout_error(error) from None
         except (ModelMistake, ModelFault):
             raise
         except Exception as error:
-            raise self._failure(error, 0)[0] from None
+            raise self._to_model_error(error, 0)[0] from None
 
-    def awaits(self, local: Local, timer: Hashable, cause: Local | tuple[int, int, Message]) -> bool:
+    def awaits(self, local: LocalState, timer: Hashable, cause: LocalState | tuple[int, int, InternedMessage]) -> bool:
         """Return whether a timer is held back by another actor's state, or by a (source, target, message)."""
-        if timer not in local.timers or (isinstance(cause, Local) and (cause.me == local.me or not cause.is_running)):
+        if timer not in local.timers or (
+            isinstance(cause, LocalState) and (cause.me == local.me or not cause.is_running)
+        ):
             return False
         if (local, timer, cause) not in self._awaits:
             actor: Any = self.live(local).actor
             try:
-                if isinstance(cause, Local):
-                    result = self.ask(actor.awaits_actor, timer, self.live(cause).actor)
+                if isinstance(cause, LocalState):
+                    result = self.call_predicate(actor.awaits_actor, timer, self.live(cause).actor)
                 else:
-                    result = self.ask(actor.awaits_message, timer, *cause[:2], deepcopy(cause[2].value))
+                    result = self.call_predicate(actor.awaits_message, timer, *cause[:2], deepcopy(cause[2].value))
             except ModelFault as fault:
                 raise ModelMistake(fault.problem, "this is asked of all states and messages", fault.position) from None
-            predicate = actor.awaits_actor if isinstance(cause, Local) else actor.awaits_message
+            predicate = actor.awaits_actor if isinstance(cause, LocalState) else actor.awaits_message
             self._awaits[local, timer, cause] = truth_of(result, predicate)
         return self._awaits[local, timer, cause]
 
@@ -281,87 +283,89 @@ class Behavior:
         self.shared.check()
         for local, process in self._live.items():
             if self.key(process) != local.key:
-                problem = f"an invariant or another question changes {self._difference(local, process)}"
-                raise ModelMistake(problem, "let it only read", place_of_class(self.cast.kinds[local.me]))
+                problem = f"an invariant or another question changes {self._changed_attributes(local, process)}"
+                raise ModelMistake(problem, "let it only read", class_position(self.config.classes[local.me]))
 
     # Interning of states and messages
 
-    def key(self, process: Process) -> Hashable:
+    def key(self, process: CheckedProcess) -> Hashable:
         snapshot = Snapshot(self.shared.constants)
         try:
-            return process.picture(snapshot)
-        except (Unseen, RecursionError) as error:
-            raise self._unseen(process, error) from None
+            return process.capture(snapshot)
+        except (UnreadableState, RecursionError) as error:
+            raise self._unreadable_error(process, error) from None
         finally:
             self.work += snapshot.size
 
-    def _local(self, process: Process, parent: Local | None, move: Move | None) -> Local:
+    def _intern_state(self, process: CheckedProcess, parent: LocalState | None, move: ActorMove | None) -> LocalState:
         work, key, actor = self.work, self.key(process), process.actor
         local = self.states.get(key)
         if local is None:
-            view = (None, 0, True) if actor is None else view_of(actor)
+            view = (None, 0, True) if actor is None else election_view(actor)
             depth, timers = 0 if parent is None else parent.depth + 1, dict(process.timers)
-            local = self.states[key] = Local(
+            local = self.states[key] = LocalState(
                 process.me, key, parent, move, depth, self.work - work, actor is not None, timers, *view
             )
         return local
 
-    def _message(self, value: Any, sender: int) -> Message:
+    def _intern_message(self, value: Any, sender: int) -> InternedMessage:
         try:
-            key = Snapshot({}).of(value)
-        except Unseen as error:
+            key = Snapshot({}).freeze(value)
+        except UnreadableState as error:
             raise ModelMistake(
-                f"a message holds {error.what}", "send plain data", self._place("send", sender)
+                f"a message holds {error.description}", "send plain data", self._position("send", sender)
             ) from None
-        return self._messages.setdefault(key, Message(value))
+        return self._messages.setdefault(key, InternedMessage(value))
 
     # Errors
 
-    def _demand_same(self, local: Local, process: Process) -> None:
+    def _check_replay(self, local: LocalState, process: CheckedProcess) -> None:
         if self.key(process) != local.key:
-            raise self.hidden(local, "gets into another state when its steps are repeated")
+            raise self.hidden_state_error(local, "gets into another state when its steps are repeated")
 
-    def hidden(self, local: Local, symptom: str) -> ModelMistake:
+    def hidden_state_error(self, local: LocalState, symptom: str) -> ModelMistake:
         """Return the error for a nondeterministic actor. Changed shared data is reported first."""
         self.shared.check()
         return ModelMistake(
-            f"{self.cast.names[local.me]} {symptom}: it depends on something besides its attributes and its disk",
+            f"{self.config.names[local.me]} {symptom}: it depends on something besides its attributes and its disk",
             "look for id(), a cache, a set of objects that is looped over, or state inside of a C extension",
-            place_of_class(self.cast.kinds[local.me]),
+            class_position(self.config.classes[local.me]),
         )
 
-    def _difference(self, local: Local, process: Process) -> str:
-        before, now = self.parts(local), parts_of(process)
+    def _changed_attributes(self, local: LocalState, process: CheckedProcess) -> str:
+        before, now = self.parts(local), format_state(process)
         return ", ".join(name for name in before | now if before.get(name) != now.get(name)) or "an actor"
 
-    def _unseen(self, process: Process, error: Unseen | RecursionError) -> ModelMistake:
-        culprit = error.what if isinstance(error, Unseen) else "objects that are nested too deeply"
-        if isinstance(error, Unseen) and error.position is not None:
+    def _unreadable_error(self, process: CheckedProcess, error: UnreadableState | RecursionError) -> ModelMistake:
+        culprit = error.description if isinstance(error, UnreadableState) else "objects that are nested too deeply"
+        if isinstance(error, UnreadableState) and error.position is not None:
             remedy = "Python hides what such a statement holds; block in a plain call inside of while loops"
             return ModelMistake(f"the actor waits in {culprit}", remedy, error.position)
         remedy = "keep it out of the actor, or define state() to return all that its future depends on"
         for name, value in attributes_of(process.actor).items():
             try:
-                Snapshot(self.shared.constants).skip(process, process.actor).of(value)
-            except (Unseen, RecursionError):
-                return ModelMistake(f"self.{name} holds {culprit}", remedy, self._place(name, process.me))
-        cls = self.cast.kinds[process.me]
-        pos = position_of(cls.run) if defines(cls, "run") else place_of_class(cls)
+                Snapshot(self.shared.constants).skip(process, process.actor).freeze(value)
+            except (UnreadableState, RecursionError):
+                return ModelMistake(f"self.{name} holds {culprit}", remedy, self._position(name, process.me))
+        cls = self.config.classes[process.me]
+        pos = position_of(cls.run) if overrides(cls, "run") else class_position(cls)
         return ModelMistake(f"the disk or a local variable of run holds {culprit}", "keep plain data there", pos)
 
-    def _place(self, name: str, me: int) -> Position | None:
-        return self.shared.place_of(name) or place_of_class(self.cast.kinds[me])
+    def _position(self, name: str, me: int) -> Position | None:
+        return self.shared.position_of_name(name) or class_position(self.config.classes[me])
 
-    def _failure(self, error: BaseException, me: int) -> tuple[ModelFault, list[str]]:
+    def _to_model_error(self, error: BaseException, me: int) -> tuple[ModelFault, list[str]]:
         """Return an exception as a model error, with its traceback outside of Conclave."""
-        frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not is_tool(frame.filename)]
+        frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not is_checker_file(frame.filename)]
         problem = traceback.format_exception_only(error)[0].strip().partition("\n")[0]
         lines = "".join(["Traceback (most recent call last):\n", *traceback.format_list(frames[-12:]), problem])
-        return ModelFault(problem, _last_place(error) or self._place("", me)), lines.splitlines()
+        return ModelFault(problem, _innermost_position(error) or self._position("", me)), lines.splitlines()
 
-    def _endless(self, error: Endless) -> ModelMistake:
+    def _timeout_error(self, error: StepTimeout) -> ModelMistake:
         remedy = "a step has to end: wait with a timer, or in run with await self.sleep(...)"
-        return ModelMistake(f"a step has not ended after {SECONDS:g} seconds", remedy, _last_place(error))
+        return ModelMistake(
+            f"a step has not ended after {STEP_TIMEOUT_SECONDS:g} seconds", remedy, _innermost_position(error)
+        )
 
     def most_varied(self, me: int) -> str:
         """Return the attribute with the most distinct values in an actor's latest states."""
@@ -370,33 +374,33 @@ class Behavior:
         return next((name for name, _ in Counter(name for name, _ in sorted(values)).most_common(1)), "its state")
 
 
-def _last_place(error: BaseException) -> Position | None:
+def _innermost_position(error: BaseException) -> Position | None:
     positions = [
         Position(frame.f_code.co_filename, line, 1)
         for frame, line in traceback.walk_tb(error.__traceback__)
-        if not is_tool(frame.f_code.co_filename) and not is_python(frame.f_globals.get("__name__"))
+        if not is_checker_file(frame.f_code.co_filename) and not is_stdlib(frame.f_globals.get("__name__"))
     ]
     return positions[-1] if positions else None
 
 
-def _other_choices(move: Move, process: Process) -> Iterator[Move]:
+def _other_choices(move: ActorMove, process: CheckedProcess) -> Iterator[ActorMove]:
     """Yield the moves that first differ from the executed one in a choice that ``move`` left open."""
     chosen = tuple(k for k, _ in process.chosen)
     for index in range(len(move.choices), len(chosen)):
-        yield from (Move(move.event, (*chosen[:index], k)) for k in range(1, len(process.chosen[index][1])))
+        yield from (ActorMove(move.event, (*chosen[:index], k)) for k in range(1, len(process.chosen[index][1])))
 
 
-def _cuts(move: Move, process: Process) -> Iterator[Move]:
+def _crash_points(move: ActorMove, process: CheckedProcess) -> Iterator[ActorMove]:
     """Yield ``move`` with a crash after each message that is followed by a disk write."""
-    if process.disks and move.event.kind is not Kind.CRASH:
-        disks = [*process.disks, disk_picture(process.disk)]
+    if process.disks and move.event.kind is not EventKind.CRASH:
+        disks = [*process.disks, disk_snapshot(process.disk)]
         for count, disk in enumerate(process.disks, 1):
             if any(later != disk for later in disks[count:]):
                 yield move._replace(cut=count)
 
 
-def _close_all(live: dict[Local, Process]) -> None:
+def _close_all(live: dict[LocalState, CheckedProcess]) -> None:
     if any(process.task is not None for process in live.values()):
-        with PYTHON, silenced():
+        with ROW_LOCK, capture_output():
             for process in live.values():
                 process.close()

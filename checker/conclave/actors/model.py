@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from conclave.actors.numbering import Sort
+from conclave.actors.numbering import LookupKind
 from conclave.actors.tables import (
     AFTER,
+    ENABLED,
     LEADER,
-    POSSIBLE,
     RIGHTFUL,
     RUNNING,
     TERM,
@@ -32,22 +32,22 @@ from conclave.language.tables import Table, look_up
 from conclave.language.timers import Ticks, count_down, runs
 from conclave.language.types import Type
 
-START, MESSAGE, TIMEOUT, CRASH, CUT_START, CUT_MESSAGE, CUT_TIMEOUT, RESTART = map(int, Sort)
+START, MESSAGE, TIMEOUT, CRASH, CUT_START, CUT_MESSAGE, CUT_TIMEOUT, RESTART = map(int, LookupKind)
 
 
 class Numbered(Domain[int]):
     """A domain of numbers whose size and display are known only to the bound model."""
 
     def __init__(self, type_name: str) -> None:
-        self.what = type_name
+        self.type_name = type_name
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> Type:
-        resolved: Type = model._types[self.what]
+        resolved: Type = model._types[self.type_name]
         return resolved
 
 
-def _ways(sort: int) -> Numbered:
-    return Numbered(Sort(sort).name)
+def _outcome_domain(sort: int) -> Numbered:
+    return Numbered(LookupKind(sort).name)
 
 
 class ActorSystem(Election):
@@ -100,23 +100,23 @@ class ActorSystem(Election):
 
     # Steps of actors. ``way`` selects one of several outcomes.
 
-    @rule(i=Member, way=_ways(START), prompt=True)
+    @rule(i=Member, way=_outcome_domain(START), prompt=True)
     def on_start(self, i: int, way: int = 0) -> None:
         """An actor starts."""
         self._start(i, START, way)
 
-    @receive(net, way=_ways(MESSAGE))
+    @receive(net, way=_outcome_domain(MESSAGE))
     def on_message(self, i: int, sender: int, message: int, way: int = 0) -> None:
         """A message arrives."""
         self._take(i, MESSAGE, message, sender, way)
 
-    @rule(i=Member, timer=Alarm, way=_ways(TIMEOUT), prompt=True)
+    @rule(i=Member, timer=Alarm, way=_outcome_domain(TIMEOUT), prompt=True)
     def on_timed(self, i: int, timer: int, way: int = 0) -> None:
         """The ticks of a timer are over."""
         when(self._is_due(i, timer))
         self._expire(i, TIMEOUT, timer, way)
 
-    @rule(i=Member, timer=Alarm, way=_ways(TIMEOUT))
+    @rule(i=Member, timer=Alarm, way=_outcome_domain(TIMEOUT))
     def on_untimed(self, i: int, timer: int, way: int = 0) -> None:
         """A timer without ticks expires."""
         when(self._is_waiting(i, timer))
@@ -124,21 +124,21 @@ class ActorSystem(Election):
 
     # Faults. ``build.py`` turns ``crash_in_message`` into one.
 
-    @fault(i=Member, way=_ways(CUT_START))
+    @fault(i=Member, way=_outcome_domain(CUT_START))
     def crash_in_start(self, i: int, way: int = 0) -> None:
         """An actor crashes while it starts: after it has sent a message, and before a write to its disk."""
         self._may_crash(i)
         self._start(i, CUT_START, way)
         self._go_down(i)
 
-    @receive(net, way=_ways(CUT_MESSAGE))
+    @receive(net, way=_outcome_domain(CUT_MESSAGE))
     def crash_in_message(self, i: int, sender: int, message: int, way: int = 0) -> None:
         """An actor crashes while it handles a message: after it has sent one, and before a write to its disk."""
         self._may_crash(i)
         self._take(i, CUT_MESSAGE, message, sender, way)
         self._go_down(i)
 
-    @fault(i=Member, timer=Alarm, way=_ways(CUT_TIMEOUT))
+    @fault(i=Member, timer=Alarm, way=_outcome_domain(CUT_TIMEOUT))
     def crash_in_timeout(self, i: int, timer: int, way: int = 0) -> None:
         """An actor crashes while it handles a timeout: after it has sent a message, and before a write to its disk."""
         self._may_crash(i)
@@ -222,7 +222,7 @@ class ActorSystem(Election):
         self.actor[i] = look_up(self._steps, key, AFTER)
         if sort != CRASH:
             self._act(i, key)
-        when(look_up(self._steps, key, POSSIBLE) == 1)  # last: a guard between two fields would look the row up twice
+        when(look_up(self._steps, key, ENABLED) == 1)  # last: a guard between two fields would look the row up twice
 
     def _act(self, i: int, key: int) -> None:
         for timer in self.Alarm:

@@ -8,22 +8,22 @@ from enum import IntEnum
 from itertools import permutations
 from random import Random
 
-from conclave.actors.actor import defines
-from conclave.actors.local import Behavior, Local, Outcome, Step
-from conclave.actors.process import Event, Kind, Message
-from conclave.actors.walks import Walk
+from conclave.actors.actor import overrides
+from conclave.actors.local import Behavior, EventOutcomes, LocalState, MoveOutcome
+from conclave.actors.process import ActorEvent, EventKind, InternedMessage
+from conclave.actors.walks import ActorWalk
 
-_RUNS, _CALM, _WORK = 200, 15, 300_000
+_WARM_UP_RUNS, _STABLE_RUNS, _WARM_UP_WORK = 200, 15, 300_000
 """Limits of the random warm-up: total runs, consecutive runs that find nothing new, and work."""
 
-DEEPEST, MOST_STATES = 100, 30_000
+MAX_DEPTH, MAX_STATES = 100, 30_000
 """Beyond these limits, an actor's state space counts as infinite."""
-_WITH_BOUND = 30
+_BOUNDED_FACTOR = 30
 """Multiplies both limits for an actor that defines ``is_within``."""
-_FEW_STATES = 100
+_MAX_PAIRED_STATES = 100
 
 
-class Sort(IntEnum):
+class LookupKind(IntEnum):
     """The event whose outcomes a rule looks up. ``CUT_`` selects the outcomes with a mid-step crash."""
 
     START = 0
@@ -36,16 +36,16 @@ class Sort(IntEnum):
     RESTART = 7
 
     @property
-    def kind(self) -> Kind:
-        return Kind.START if self is Sort.RESTART else Kind(self % 4)
+    def kind(self) -> EventKind:
+        return EventKind.START if self is LookupKind.RESTART else EventKind(self % 4)
 
 
-Awaited = tuple[int, int, int, int, int]
+AwaitedMessage = tuple[int, int, int, int, int]
 """(actor, timer, source, target, message number): a message that may keep the timer from expiring."""
 
 
 @dataclass(frozen=True)
-class Shape:
+class TableShape:
     """The capacities of a compiled model.
 
     timed: the timers that may be set with ticks; ``untimed`` those that may be set without.
@@ -59,10 +59,10 @@ class Shape:
     timed: frozenset[int]
     untimed: frozenset[int]
     ticks: int
-    ways: tuple[int, ...]
+    max_outcomes: tuple[int, ...]
     bursts: tuple[tuple[int, ...], ...]
-    asks_detector: bool
-    awaited: frozenset[Awaited] = frozenset()
+    reads_detector: bool
+    awaited: frozenset[AwaitedMessage] = frozenset()
     watched: frozenset[tuple[int, int, int]] = frozenset()
 
     @property
@@ -74,81 +74,83 @@ class Numbering:
     """Assigns numbers in order of first use, which is deterministic with one thread."""
 
     def __init__(self, behavior: Behavior) -> None:
-        self.behavior, size = behavior, behavior.cast.size
-        self.states: list[Local] = []
-        self.messages: list[Message] = [Message(None)]  # 0 stands for no message
+        self.behavior, size = behavior, behavior.config.size
+        self.states: list[LocalState] = []
+        self.messages: list[InternedMessage] = [InternedMessage(None)]  # 0 stands for no message
         self.timers: list[Hashable] = []
-        self.numbers: dict[Local | Message, int] = {}
-        self.endless = ""
+        self.numbers: dict[LocalState | InternedMessage, int] = {}
+        self.unbounded_reason = ""
         """The error text if an actor's state space counts as infinite."""
-        self._needs = Shape(1, 1, frozenset(), frozenset(), 1, (0,) * len(Sort), ((0,) * size,) * size, False)
-        self._posts: dict[tuple[int, int, Message], None] = {}
-        self._shapes: dict[int, Shape] = {}
-        self.initial = [self._first(local) for local in behavior.unborn]
-        self.longest_link, self._is_calm = self._warm_up()
+        self._needs = TableShape(
+            1, 1, frozenset(), frozenset(), 1, (0,) * len(LookupKind), ((0,) * size,) * size, False
+        )
+        self._sends: dict[tuple[int, int, InternedMessage], None] = {}
+        self._shapes: dict[int, TableShape] = {}
+        self.initial = [self._initial_state(local) for local in behavior.unstarted]
+        self.longest_link, self._is_stable = self._warm_up()
 
-    def _first(self, unstarted: Local) -> Local:
+    def _initial_state(self, unstarted: LocalState) -> LocalState:
         """Return an actor's initial state. A start that no other actor can observe is not a step."""
-        step = self.behavior.step(unstarted, Event(Kind.START))
+        step = self.behavior.step(unstarted, ActorEvent(EventKind.START))
         first = step.outcomes[0]
-        if len(step.outcomes) > 1 or step.asks_detector or first.after is None or first.sent or first.ticks:
-            self._need_ways(Sort.START, 1)
-            return self._numbered(unstarted)
+        if len(step.outcomes) > 1 or step.reads_detector or first.after is None or first.sent or first.ticks:
+            self._need_outcomes(LookupKind.START, 1)
+            return self._add_state(unstarted)
         self.behavior.note_reachable(unstarted, first)
-        return self._numbered(first.after)
+        return self._add_state(first.after)
 
     def _warm_up(self) -> tuple[int, bool]:
         random, longest, stable = Random(0), 1, 0
-        seen: set[tuple[Local, Event]] = set()
+        seen: set[tuple[LocalState, ActorEvent]] = set()
         work = 0
-        for _ in range(_RUNS):
-            walk, before = Walk(self.behavior, self.initial, random), (len(self.numbers), self._needs, longest)
+        for _ in range(_WARM_UP_RUNS):
+            walk, before = ActorWalk(self.behavior, self.initial, random), (len(self.numbers), self._needs, longest)
             for local, outcome in walk:
                 assert outcome.move is not None
                 event = outcome.move.event
                 if (local, event) not in seen:
                     seen.add((local, event))
                     work += local.size * 2 + 10 * local.depth
-                    is_restart = event.kind is Kind.START and local not in self.initial
-                    self.outcomes(local, Sort.RESTART if is_restart else Sort(event.kind), event)
+                    is_restart = event.kind is EventKind.START and local not in self.initial
+                    self.outcomes(local, LookupKind.RESTART if is_restart else LookupKind(event.kind), event)
             longest = max(longest, walk.longest)
             stable = stable + 1 if before == (len(self.numbers), self._needs, longest) else 0
-            if stable == _CALM or work > _WORK:
+            if stable == _STABLE_RUNS or work > _WARM_UP_WORK:
                 break
-        return longest, stable == _CALM
+        return longest, stable == _STABLE_RUNS
 
-    def outcomes(self, local: Local, lookup: Sort, event: Event) -> tuple[Outcome, ...]:
+    def outcomes(self, local: LocalState, lookup: LookupKind, event: ActorEvent) -> tuple[MoveOutcome, ...]:
         """Return the outcomes that a rule chooses from, and number their states and messages."""
-        if lookup is Sort.CRASH and not local.is_running:
-            return (Outcome(None, local),)
-        if local.is_running == (event.kind is Kind.START):
+        if lookup is LookupKind.CRASH and not local.is_running:
+            return (MoveOutcome(None, local),)
+        if local.is_running == (event.kind is EventKind.START):
             return ()
         step = self.behavior.step(local, event)
-        if step.asks_detector and not self._needs.asks_detector:
-            self._needs = replace(self._needs, asks_detector=True)
-        if lookup is Sort.RESTART and (len(step.outcomes) > 1 or step.cuts):
-            self._note_step(local, Sort.START, step)
-            return (Outcome(None, local),)  # the choice is left to a step of on_start
-        self._note_step(local, lookup if lookup is Sort.RESTART else Sort(event.kind), step)
+        if step.reads_detector and not self._needs.reads_detector:
+            self._needs = replace(self._needs, reads_detector=True)
+        if lookup is LookupKind.RESTART and (len(step.outcomes) > 1 or step.cuts):
+            self._note_step(local, LookupKind.START, step)
+            return (MoveOutcome(None, local),)  # the choice is left to a step of on_start
+        self._note_step(local, lookup if lookup is LookupKind.RESTART else LookupKind(event.kind), step)
         return step.cuts if lookup.name.startswith("CUT") else step.outcomes
 
-    def _note_step(self, local: Local, lookup: Sort, step: Step) -> None:
-        self._need_ways(lookup, len(step.outcomes))
+    def _note_step(self, local: LocalState, lookup: LookupKind, step: EventOutcomes) -> None:
+        self._need_outcomes(lookup, len(step.outcomes))
         if step.cuts:
-            self._need_ways(Sort(lookup + Sort.CUT_START), len(step.cuts))
+            self._need_outcomes(LookupKind(lookup + LookupKind.CUT_START), len(step.cuts))
         for outcome in (*step.outcomes, *step.cuts):
-            self._note(outcome, local.me)
+            self._note_outcome(outcome, local.me)
 
-    def _note(self, outcome: Outcome, me: int) -> None:
+    def _note_outcome(self, outcome: MoveOutcome, me: int) -> None:
         if outcome.after is not None:
-            self._numbered(outcome.after)
+            self._add_state(outcome.after)
         for target, message in outcome.sent:
             if message not in self.numbers:
                 self.numbers[message] = len(self.messages)
                 self.messages.append(message)
-                self._need_ways(Sort.MESSAGE, 1)
-            if (me, target, message) not in self._posts:
-                self._posts[me, target, message] = None
+                self._need_outcomes(LookupKind.MESSAGE, 1)
+            if (me, target, message) not in self._sends:
+                self._sends[me, target, message] = None
                 self._need_awaited(self.states, [(me, target, message)])
         targets, needs = [target for target, _ in outcome.sent], self._needs
         bursts = tuple(max(burst, targets.count(j)) for j, burst in enumerate(needs.bursts[me]))
@@ -156,15 +158,15 @@ class Numbering:
         if (bursts, ticks) != (needs.bursts[me], needs.ticks):
             self._needs = replace(needs, ticks=ticks, bursts=(*needs.bursts[:me], bursts, *needs.bursts[me + 1 :]))
 
-    def _numbered(self, local: Local) -> Local:
+    def _add_state(self, local: LocalState) -> LocalState:
         if local not in self.numbers:
             self.numbers[local] = len(self.states)
             self.states.append(local)
             for timer, counts_ticks in local.timers.items():
                 self._need_timer(timer, "timed" if counts_ticks else "untimed")
-            self._need_awaited([local], self._posts)
+            self._need_awaited([local], self._sends)
             self._need_watched(local)
-            self._look_for_end(local)
+            self._check_limits(local)
         return local
 
     def _need_timer(self, timer: Hashable, field: str) -> None:
@@ -173,16 +175,16 @@ class Numbering:
         known, number = getattr(self._needs, field), self.timers.index(timer)
         if number not in known:
             self._needs = replace(self._needs, **{field: known | {number}})
-            self._need_ways(Sort.TIMEOUT, 1)
+            self._need_outcomes(LookupKind.TIMEOUT, 1)
 
-    def _need_ways(self, lookup: Sort, count: int) -> None:
-        counts = self._needs.ways
+    def _need_outcomes(self, lookup: LookupKind, count: int) -> None:
+        counts = self._needs.max_outcomes
         if count > counts[lookup]:
-            self._needs = replace(self._needs, ways=(*counts[:lookup], count, *counts[lookup + 1 :]))
+            self._needs = replace(self._needs, max_outcomes=(*counts[:lookup], count, *counts[lookup + 1 :]))
 
-    def _need_awaited(self, states: Iterable[Local], sends: Iterable[tuple[int, int, Message]]) -> None:
-        classes, needs = self.behavior.cast.kinds, self._needs
-        if any(defines(cls, "awaits_message") for cls in set(classes)):
+    def _need_awaited(self, states: Iterable[LocalState], sends: Iterable[tuple[int, int, InternedMessage]]) -> None:
+        classes, needs = self.behavior.config.classes, self._needs
+        if any(overrides(cls, "awaits_message") for cls in set(classes)):
             awaited = {
                 (local.me, self.timers.index(timer), source, target, self.numbers[message])
                 for local in states
@@ -192,12 +194,12 @@ class Numbering:
             }
             self._needs = replace(needs, awaited=needs.awaited | awaited)
 
-    def _need_watched(self, new: Local) -> None:
+    def _need_watched(self, new: LocalState) -> None:
         """Record the actors that may hold timers back. With too many states to test all pairs, assume any may."""
-        behavior, size = self.behavior, self.behavior.cast.size
-        if not any(defines(cls, "awaits_actor") for cls in set(behavior.cast.kinds)):
+        behavior, size = self.behavior, self.behavior.config.size
+        if not any(overrides(cls, "awaits_actor") for cls in set(behavior.config.classes)):
             return
-        if len(self.states) > _FEW_STATES:
+        if len(self.states) > _MAX_PAIRED_STATES:
             watched = {(i, timer, j) for i, j in permutations(range(size), 2) for timer in range(len(self.timers))}
         else:
             watched = {
@@ -209,24 +211,24 @@ class Numbering:
             }
         self._needs = replace(self._needs, watched=self._needs.watched | watched)
 
-    def is_far(self, local: Local | None) -> bool:
-        factor = _WITH_BOUND if local and defines(self.behavior.cast.kinds[local.me], "is_within") else 1
-        return local is not None and (local.depth > DEEPEST * factor or self.numbers[local] > MOST_STATES * factor)
+    def exceeds_limits(self, local: LocalState | None) -> bool:
+        factor = _BOUNDED_FACTOR if local and overrides(self.behavior.config.classes[local.me], "is_within") else 1
+        return local is not None and (local.depth > MAX_DEPTH * factor or self.numbers[local] > MAX_STATES * factor)
 
-    def _look_for_end(self, local: Local) -> None:
-        config = self.behavior.cast
-        if not self.endless and self.is_far(local):
-            has_bound = defines(config.kinds[local.me], "is_within")
+    def _check_limits(self, local: LocalState) -> None:
+        config = self.behavior.config
+        if not self.unbounded_reason and self.exceeds_limits(local):
+            has_bound = overrides(config.classes[local.me], "is_within")
             varied = self.behavior.most_varied(local.me)
             expr = f"self.{varied}" if "." not in varied and varied != "its state" else "..."
             remedy = "Make is_within stricter" if has_bound else f"Bound it: def is_within(self): return {expr} <= 3"
-            self.endless = (
+            self.unbounded_reason = (
                 f"{config.names[local.me]} gets into ever new states, in which {varied} takes the most values. {remedy}"
             )
 
     # Sizes
 
-    def fits(self, shape: Shape) -> bool:
+    def fits(self, shape: TableShape) -> bool:
         needs = self._needs
         return (
             len(self.states) <= shape.states
@@ -234,30 +236,34 @@ class Numbering:
             and needs.timed <= shape.timed
             and needs.untimed <= shape.untimed
             and needs.ticks <= shape.ticks
-            and needs.asks_detector <= shape.asks_detector
+            and needs.reads_detector <= shape.reads_detector
             and needs.awaited <= shape.awaited
             and needs.watched <= shape.watched
-            and all(need <= capacity for need, capacity in zip(needs.ways, shape.ways, strict=True))
+            and all(need <= capacity for need, capacity in zip(needs.max_outcomes, shape.max_outcomes, strict=True))
             and _covers(shape.bursts, needs.bursts)
         )
 
-    def shape(self, generation: int) -> Shape:
+    def shape(self, generation: int) -> TableShape:
         """Return the shape of a generation. A new generation gets headroom beyond everything known so far."""
         if generation not in self._shapes:
             last, needs = next(reversed(self._shapes.values()), None), self._needs
             states, messages, bursts = len(self.states), len(self.messages), needs.bursts
             if last is None:
-                states, messages = (2 * states, messages) if self._is_calm else (16 * states, 2 * messages)
+                states, messages = (2 * states, messages) if self._is_stable else (16 * states, 2 * messages)
             else:
                 states = last.states if states <= last.states else 8 * states
                 messages = last.messages if messages <= last.messages else 3 * messages
                 bursts = last.bursts if _covers(last.bursts, bursts) else _spread(bursts, len(self._shapes) > 1)
-            rounded = {"states": _power(states), "messages": _power(messages), "ticks": _power(needs.ticks + 1) - 1}
+            rounded = {
+                "states": _next_power_of_two(states),
+                "messages": _next_power_of_two(messages),
+                "ticks": _next_power_of_two(needs.ticks + 1) - 1,
+            }
             self._shapes[generation] = replace(needs, bursts=bursts, **rounded)  # type: ignore[arg-type]
         return self._shapes[generation]
 
 
-def _power(number: int) -> int:
+def _next_power_of_two(number: int) -> int:
     return 1 << max(number - 1, 1).bit_length()
 
 

@@ -14,8 +14,8 @@ from types import CodeType
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.language.marks import KINDS
-from conclave.language.source_places import is_tool, position_of
+from conclave.language.marks import MARK_KINDS
+from conclave.language.source_positions import is_checker_file, position_of
 
 PREDICATES = ("is_within", "is_rightful", "awaits_message", "awaits_actor")
 """The methods of ``Actor`` that return a truth value."""
@@ -34,7 +34,7 @@ def truth_of(result: Any, predicate: Callable[..., Any]) -> bool:
     code, remedy = function.__code__, _FORGOT_ALL
     if result is None and code.co_names and not _returning_lines(code):  # without names, it is a placeholder
         sys.setprofile(None)
-        raise always_none(function)
+        raise always_none_error(function)
     if isinstance(result, Awaitable):
         getattr(result, "close", bool)()  # or Python would warn that it is never awaited
         description, remedy = "a coroutine", "write def, not async def: a predicate cannot wait"
@@ -42,7 +42,7 @@ def truth_of(result: Any, predicate: Callable[..., Any]) -> bool:
         description = "a generator" if inspect.isgenerator(result) else f"a {type(result).__name__} object"
     elif inspect.isroutine(result):
         description, remedy = f"the function {result.__name__}", "call it"
-    elif isinstance(result, _COLLECTIONS) and _holds_false(result):
+    elif isinstance(result, _COLLECTIONS) and _contains_false(result):
         description = f"a {type(result).__name__} of truth values"
     else:
         return bool(result)
@@ -59,14 +59,14 @@ def check_predicates(cls: type) -> None:
     functions = {
         name: function
         for name, function in functions.items()
-        if inspect.isfunction(function) and not is_tool(function.__code__.co_filename)
+        if inspect.isfunction(function) and not is_checker_file(function.__code__.co_filename)
     }
     for name, function in functions.items():
-        if name in PREDICATES or any(hasattr(function, mark) for mark in KINDS):
+        if name in PREDICATES or any(hasattr(function, mark) for mark in MARK_KINDS):
             _check_inner_tests(function, functions)
 
 
-def always_none(function: Callable[..., Any]) -> ModelMistake:
+def always_none_error(function: Callable[..., Any]) -> ModelMistake:
     return ModelMistake(f"{function.__name__} always returns None", "did you forget return?", position_of(function))
 
 
@@ -128,11 +128,11 @@ def _tests_in(tree: ast.AST) -> Iterator[ast.expr]:
             yield test
 
 
-def _holds_false(collection: Any, depth: int = 0) -> bool:
+def _contains_false(collection: Any, depth: int = 0) -> bool:
     """Return whether a collection contains False. Records such as ``(node, False)`` do not count."""
     return any(
         item is False
-        or (depth < 3 and type(item) in (list, tuple) and _is_all_truths(item) and _holds_false(item, depth + 1))
+        or (depth < 3 and type(item) in (list, tuple) and _is_all_truths(item) and _contains_false(item, depth + 1))
         for item in collection
     )
 

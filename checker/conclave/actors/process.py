@@ -10,15 +10,15 @@ from dataclasses import dataclass
 from enum import Enum, IntEnum
 from typing import Any, NamedTuple
 
-from conclave.actors.actor import state_of, view_of
-from conclave.actors.cast import Cast
+from conclave.actors.actor import election_view, state_of
+from conclave.actors.config import ActorConfig
 from conclave.actors.line_tracer import LineTracer
-from conclave.actors.runtime import Awaited, Runtime
+from conclave.actors.runtime import Runtime, WaitKind
 from conclave.actors.snapshot import Snapshot
 
 REQUEST_NUMBERS = 4
 """Request numbers wrap around here, which keeps the state space finite."""
-MOST_EFFECTS = 200
+MAX_EFFECTS = 200
 """Maximum number of messages, and of calls of ``choose``, in one step."""
 
 
@@ -28,7 +28,7 @@ class Clock(Enum):
     clock = 0
 
 
-class Kind(IntEnum):
+class EventKind(IntEnum):
     START = 0
     MESSAGE = 1
     TIMEOUT = 2
@@ -36,13 +36,13 @@ class Kind(IntEnum):
 
 
 @dataclass(eq=False)
-class Message:
+class InternedMessage:
     """The one object for all equal messages. Receivers get copies of ``value``."""
 
     value: Any
 
 
-class Event(NamedTuple):
+class ActorEvent(NamedTuple):
     """An input of an actor.
 
     payload: the message, or the name of the timer.
@@ -50,33 +50,33 @@ class Event(NamedTuple):
     now: the actor's clock, if it is running.
     """
 
-    kind: Kind
-    what: Hashable = None
+    kind: EventKind
+    payload: Hashable = None
     sender: int = 0
     suspected: int = 0
     now: int = 0
 
 
-class Move(NamedTuple):
+class ActorMove(NamedTuple):
     """An event with the results of ``choose``. If ``cut`` is not 0, the actor crashes after that many messages."""
 
-    event: Event
+    event: ActorEvent
     choices: tuple[int, ...] = ()
     cut: int = 0
 
 
-class Process(Runtime):
+class CheckedProcess(Runtime):
     """One node or party with a single history. Its public attributes describe its last move."""
 
-    def __init__(self, config: Cast, me: int) -> None:
+    def __init__(self, config: ActorConfig, me: int) -> None:
         super().__init__(config, me, {})
         self.timers: dict[Hashable, bool] = {}
         """The running timers, each with whether it counts ticks."""
         self.has_started = self.has_requested = False
-        self._reset(Move(Event(Kind.CRASH)))
+        self._reset(ActorMove(ActorEvent(EventKind.CRASH)))
 
-    def _reset(self, move: Move, records_disk: bool = False) -> None:
-        self._move, self._notes_disk = move, records_disk
+    def _reset(self, move: ActorMove, records_disk: bool = False) -> None:
+        self._move, self._records_disk = move, records_disk
         self._at_cut: tuple[dict[Any, Any], int] | None = None
         self.sent: list[tuple[int, Any]] = []
         self.ticks: dict[Hashable, int] = {}
@@ -84,22 +84,22 @@ class Process(Runtime):
         self.chosen: list[tuple[int, Sequence[Any]]] = []
         self.disks: list[Hashable] = []
         """A snapshot of the disk at each sent message, if requested."""
-        self.asks_detector = self.asks_clock = False
+        self.reads_detector = self.reads_clock = False
 
-    def take(self, move: Move, notes_disk: bool = False) -> None:
+    def take(self, move: ActorMove, records_disk: bool = False) -> None:
         """Execute a move. Exceptions of the actor propagate."""
-        self._reset(move, notes_disk)
+        self._reset(move, records_disk)
         event = move.event
-        if event.kind is Kind.START:
+        if event.kind is EventKind.START:
             is_restart, self.has_started = self.has_started, True
             self.start(is_restart)
-        elif event.kind is Kind.MESSAGE:
-            assert isinstance(event.what, Message)
-            self.deliver(event.sender, _unwatched(deepcopy, event.what.value))
-        elif event.kind is Kind.TIMEOUT:
-            self.expire(event.what)
+        elif event.kind is EventKind.MESSAGE:
+            assert isinstance(event.payload, InternedMessage)
+            self.deliver(event.sender, _unwatched(deepcopy, event.payload.value))
+        elif event.kind is EventKind.TIMEOUT:
+            self.expire(event.payload)
         else:
-            is_waiting = self.waiting is not None and self.waiting.what is Awaited.request
+            is_waiting = self.waiting is not None and self.waiting.kind is WaitKind.request
             self._crash(_unwatched(deepcopy, self.disk), self.request_number + is_waiting)
         if self._at_cut is not None:
             self._crash(*self._at_cut)
@@ -117,31 +117,31 @@ class Process(Runtime):
             with suppress(Exception):
                 task.close()
 
-    def picture(self, snapshot: Snapshot, is_whole: bool = False) -> Hashable:
+    def capture(self, snapshot: Snapshot, is_full: bool = False) -> Hashable:
         """Return everything that the actor's future depends on; if ``is_full``, also what ``state()`` omits."""
-        actor, freeze = self.actor, snapshot.skip(self, self.actor).of
+        actor, freeze = self.actor, snapshot.skip(self, self.actor).freeze
         attributes: Hashable = self.has_started
         if actor is not None:
-            state = actor if is_whole else state_of(actor)
-            attributes = snapshot.attributes(actor) if state is actor else freeze(state), freeze(view_of(actor))
+            state = actor if is_full else state_of(actor)
+            attributes = snapshot.attributes(actor) if state is actor else freeze(state), freeze(election_view(actor))
         rest = freeze((self.disk, self.task, self.mailbox)), self.waiting, self.request_number
         return self.me, frozenset(self.timers.items()), attributes, rest
 
     # The Runtime interface
 
     def send(self, target: int, message: Any) -> None:
-        if len(self.sent) == MOST_EFFECTS:
-            raise RuntimeError(f"one step sends more than {MOST_EFFECTS} messages")
+        if len(self.sent) == MAX_EFFECTS:
+            raise RuntimeError(f"one step sends more than {MAX_EFFECTS} messages")
         _unwatched(self._send, target, message)
 
     def _send(self, target: int, message: Any) -> None:
         self.sent.append((target, deepcopy(message)))
-        if self._notes_disk:
-            self.disks.append(disk_picture(self.disk))
+        if self._records_disk:
+            self.disks.append(disk_snapshot(self.disk))
         if len(self.sent) == self._move.cut:
             self._at_cut = deepcopy(self.disk), self.request_number + self.has_requested
 
-    def __deepcopy__(self, memo: Mapping[int, Any]) -> Process:
+    def __deepcopy__(self, memo: Mapping[int, Any]) -> CheckedProcess:
         raise TypeError("an actor cannot be part of a message or of a disk: use its number, self.me")
 
     def start_timer(self, name: Hashable, ticks: int | None) -> None:
@@ -158,19 +158,19 @@ class Process(Runtime):
         if len(options) == 1:
             return 0
         dictated, index = self._move.choices, len(self.chosen)
-        if index == MOST_EFFECTS:
-            raise RuntimeError(f"one step calls choose more than {MOST_EFFECTS} times")
+        if index == MAX_EFFECTS:
+            raise RuntimeError(f"one step calls choose more than {MAX_EFFECTS} times")
         self.chosen.append((min(dictated[index], len(options) - 1) if index < len(dictated) else 0, options))
         return self.chosen[-1][0]
 
     def suspects(self, j: int) -> bool:
-        self.asks_detector = True
+        self.reads_detector = True
         return bool(self._move.event.suspected >> j & 1)
 
     def now(self) -> int:
-        self.asks_clock = True
+        self.reads_clock = True
         if Clock.clock not in self.timers:
-            self.start_timer(Clock.clock, self.cast.values["last_tick"] + 1)
+            self.start_timer(Clock.clock, self.config.values["last_tick"] + 1)
         return self._move.event.now
 
     async def request(self, target: int, request: Any, timeout: int | None) -> Any:
@@ -178,12 +178,12 @@ class Process(Runtime):
         return await super().request(target, request, timeout)
 
     def end_request(self, is_answered: bool) -> None:
-        if not is_answered or self.cast.values.get("duplicates"):
+        if not is_answered or self.config.values.get("duplicates"):
             self.request_number = (self.request_number + 1) % REQUEST_NUMBERS
 
 
-def disk_picture(disk: dict[Any, Any]) -> Hashable:
-    return Snapshot({}, id).of(disk) if disk else None
+def disk_snapshot(disk: dict[Any, Any]) -> Hashable:
+    return Snapshot({}, id).freeze(disk) if disk else None
 
 
 def _unwatched(function: Any, *arguments: Any) -> Any:

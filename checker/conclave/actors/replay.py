@@ -9,22 +9,22 @@ from functools import partial
 from types import CodeType
 
 from conclave.actors.actor import Actor, Actors
-from conclave.actors.audit import Audit
+from conclave.actors.audit import HiddenStateAudit
 from conclave.actors.build import outcome_of
-from conclave.actors.local import Local, Outcome
+from conclave.actors.local import LocalState, MoveOutcome
 from conclave.actors.model import ActorSystem
-from conclave.actors.process import Process
-from conclave.actors.sandbox import silenced
+from conclave.actors.process import CheckedProcess
+from conclave.actors.sandbox import capture_output
 from conclave.base.errors import UsageError
 from conclave.language.model import Model
-from conclave.language.tables import PYTHON
+from conclave.language.tables import ROW_LOCK
 from conclave.runs.trace import Trace, TraceStep
 
-_ROUNDS = 3
+_LOOP_ITERATIONS = 3
 """Number of times that the loop of a lasso is replayed."""
 
 
-def _moves(trace: Trace) -> list[tuple[TraceStep, Local, Outcome]]:
+def _moves(trace: Trace) -> list[tuple[TraceStep, LocalState, MoveOutcome]]:
     model = trace.model
     if not isinstance(model, ActorSystem):
         raise UsageError(f"{type(model).__name__} is a model: only runs of an Actor are replayed on live objects")
@@ -37,16 +37,18 @@ def confirm(trace: Trace) -> None:
     assert isinstance(trace.model, ActorSystem)
     moves = _moves(trace)
     loop = [] if trace.loop_start is None else [move for move in moves if move[0].number > trace.loop_start]
-    Audit(trace.model._tables).follow([(local, outcome) for _, local, outcome in moves + loop * (_ROUNDS - 1)])
+    HiddenStateAudit(trace.model._tables).follow(
+        [(local, outcome) for _, local, outcome in moves + loop * (_LOOP_ITERATIONS - 1)]
+    )
 
 
 def classes_of(model: Model) -> list[type[Actor]]:
     assert isinstance(model, ActorSystem)
-    return list(dict.fromkeys(model._tables.behavior.cast.kinds))
+    return list(dict.fromkeys(model._tables.behavior.config.classes))
 
 
 @contextmanager
-def ready_for(model: Model, step: TraceStep) -> Iterator[Callable[[], object]]:
+def prepared_step(model: Model, step: TraceStep) -> Iterator[Callable[[], object]]:
     """Yield a function that silently executes one step of a run on a live actor."""
     assert isinstance(model, ActorSystem)
     result = outcome_of(model, step.rule, step.step, step.before)
@@ -54,8 +56,8 @@ def ready_for(model: Model, step: TraceStep) -> Iterator[Callable[[], object]]:
         yield lambda: None
         return
     with (
-        PYTHON,
-        silenced(),
+        ROW_LOCK,
+        capture_output(),
         closing(model._tables.behavior.replay(result[0])) as process,
         suppress(Exception, SystemExit),
     ):
@@ -67,7 +69,7 @@ def replay(trace: Trace, before_step: Callable[[TraceStep], None] | None = None)
     moves = _moves(trace)
     assert isinstance(trace.model, ActorSystem)
     numbering = trace.model._tables.numbering
-    live = [Process(numbering.behavior.cast, local.me) for local in numbering.initial]
+    live = [CheckedProcess(numbering.behavior.config, local.me) for local in numbering.initial]
     for process, local in zip(live, numbering.initial, strict=True):
         for move in local.history():
             process.take(move)
@@ -86,9 +88,9 @@ def debug(trace: Trace) -> None:
     import traceback
     from bdb import BdbQuit
 
-    from conclave.runs.words import step_words
+    from conclave.runs.trace_text import format_step
 
-    debugger, entries = pdb.Pdb(nosigint=True), _entries(classes_of(trace.model))
+    debugger, entries = pdb.Pdb(nosigint=True), _handler_codes(classes_of(trace.model))
 
     def enter(frame: object, event: str, argument: object) -> object:
         caller = sys._getframe(1)
@@ -103,7 +105,7 @@ def debug(trace: Trace) -> None:
 
     def before_step(step: TraceStep) -> None:
         sys.settrace(None)
-        print(f"\nstep {step.number}: {step_words(trace.model, step)}")
+        print(f"\nstep {step.number}: {format_step(trace.model, step)}")
         sys.settrace(enter)  # type: ignore[arg-type]
 
     before = sys.gettrace()
@@ -119,7 +121,7 @@ def debug(trace: Trace) -> None:
         sys.settrace(before)
 
 
-def _entries(classes: list[type[Actor]]) -> set[CodeType]:
+def _handler_codes(classes: list[type[Actor]]) -> set[CodeType]:
     names = ("on_start", "on_restart", "on_message", "on_timeout", "on_request", "run")
     methods = [inspect.unwrap(getattr(cls, name)) for cls in classes for name in names]
     return {f.__code__ for f in methods if inspect.isfunction(f) and f.__module__ != Actor.__module__}

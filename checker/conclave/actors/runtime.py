@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import Any
 
-from conclave.actors.actor import Actor, defines
-from conclave.actors.cast import Cast
+from conclave.actors.actor import Actor, overrides
+from conclave.actors.config import ActorConfig
 
 
 @dataclass(frozen=True)
@@ -27,7 +27,7 @@ class Reply:
     body: Any
 
 
-class Awaited(Enum):
+class WaitKind(Enum):
     """The operations that ``run`` can await. Each also names the timer that ends the wait."""
 
     sleep = 0
@@ -39,7 +39,7 @@ class Awaited(Enum):
 class Wait:
     """The object that ``run`` yields to its runtime."""
 
-    what: Awaited
+    kind: WaitKind
     source: int | None = None
 
     def __await__(self) -> Generator[Wait, Any, Any]:
@@ -57,8 +57,8 @@ def running() -> Any:
 class Runtime(ABC):
     """The process of one node or party. ``actor`` is None until it starts, and while it is down."""
 
-    def __init__(self, config: Cast, me: int, disk: dict[Any, Any]) -> None:
-        self.cast, self.me, self.disk = config, me, disk
+    def __init__(self, config: ActorConfig, me: int, disk: dict[Any, Any]) -> None:
+        self.config, self.me, self.disk = config, me, disk
         self.actor: Actor | None = None
         self.task: Coroutine[Any, Any, None] | None = None
         self.waiting: Wait | None = None
@@ -99,12 +99,12 @@ class Runtime(ABC):
     # Steps
 
     def start(self, is_restart: bool) -> None:
-        cls, _current.runtime = self.cast.kinds[self.me], self
+        cls, _current.runtime = self.config.classes[self.me], self
         actor = self.actor = cls.__new__(cls)
         object.__setattr__(actor, "_runtime", self)
         cls.__init__(actor)
         (actor.on_restart if is_restart else actor.on_start)()
-        if defines(cls, "run"):
+        if overrides(cls, "run"):
             self.task = actor.run()
             self._resume(None)
 
@@ -114,12 +114,12 @@ class Runtime(ABC):
         if isinstance(message, Request):
             self.send(sender, Reply(message.number, actor.on_request(sender, message.body)))
         elif isinstance(message, Reply):
-            if self.waiting == Wait(Awaited.request, sender) and message.number == self.request_number:
+            if self.waiting == Wait(WaitKind.request, sender) and message.number == self.request_number:
                 self.end_request(is_answered=True)
                 self._resume(message.body)
-        elif self.waiting == Wait(Awaited.receive):
+        elif self.waiting == Wait(WaitKind.receive):
             self._resume((sender, message))
-        elif self.task is None or defines(type(actor), "on_message"):
+        elif self.task is None or overrides(type(actor), "on_message"):
             actor.on_message(sender, message)
         else:
             self.mailbox.append((sender, message))
@@ -128,17 +128,17 @@ class Runtime(ABC):
         actor, _current.runtime = self.actor, self
         assert actor is not None
         self.cancel_timer(timer)
-        if not isinstance(timer, Awaited):
+        if not isinstance(timer, WaitKind):
             actor.on_timeout(timer)
             return
-        if timer is Awaited.request:
+        if timer is WaitKind.request:
             self.end_request(is_answered=False)
-        self._resume(None, None if timer is Awaited.sleep else TimeoutError(f"{timer.name} has timed out"))
+        self._resume(None, None if timer is WaitKind.sleep else TimeoutError(f"{timer.name} has timed out"))
 
     def _resume(self, value: Any, error: Exception | None = None) -> None:
         assert self.task is not None
         if self.waiting is not None:
-            self.cancel_timer(self.waiting.what)
+            self.cancel_timer(self.waiting.kind)
         self.waiting = None
         try:
             waiting = self.task.send(value) if error is None else self.task.throw(error)
@@ -161,21 +161,21 @@ class Runtime(ABC):
 
     async def sleep(self, ticks: int | None) -> None:
         """See ``Actor.sleep``."""
-        self.set_timer(Awaited.sleep, ticks)
-        await Wait(Awaited.sleep)
+        self.set_timer(WaitKind.sleep, ticks)
+        await Wait(WaitKind.sleep)
 
     async def receive(self, timeout: int | None) -> tuple[int, Any]:
         """See ``Actor.receive``."""
         if self.mailbox:
             return self.mailbox.pop(0)
         if timeout is not None:
-            self.set_timer(Awaited.receive, timeout)
-        received: tuple[int, Any] = await Wait(Awaited.receive)
+            self.set_timer(WaitKind.receive, timeout)
+        received: tuple[int, Any] = await Wait(WaitKind.receive)
         return received
 
     async def request(self, target: int, request: Any, timeout: int | None) -> Any:
         """See ``Actor.request``."""
         if timeout is not None:
-            self.set_timer(Awaited.request, timeout)
+            self.set_timer(WaitKind.request, timeout)
         self.send(target, Request(self.request_number, request))
-        return await Wait(Awaited.request, target)
+        return await Wait(WaitKind.request, target)

@@ -18,117 +18,123 @@ from contextlib import contextmanager
 from types import CodeType, FrameType, ModuleType
 from typing import Any
 
-from conclave.actors.shared import SharedData, is_python
+from conclave.actors.shared_data import SharedData, is_stdlib
 from conclave.base.errors import ModelMistake, Position
-from conclave.language.source_places import is_tool
+from conclave.language.source_positions import is_checker_file
 
 _CLOCK = "a clock", "count ticks with self.set_timer(name, ticks) or await self.sleep(ticks)"
-_CHANCE = "a source of random numbers", "write self.choose(options): the checker tries each"
+_RANDOMNESS = "a source of random numbers", "write self.choose(options): the checker tries each"
 _FILES = "input or output", "keep what has to survive in self.disk, and talk to others with self.send"
 _THREADS = "threads or tasks", "use handlers, or async def run(self) with self.sleep, self.receive and self.request"
 
-_BUILT_IN = {
+_FORBIDDEN_BUILTINS = {
     **{f"time.{name}{ns}": _CLOCK for name in ("time", "monotonic", "perf_counter") for ns in ("", "_ns")},
     **{f"time.{name}{ns}": _CLOCK for name in ("process_time", "thread_time", "clock_gettime") for ns in ("", "_ns")},
     **{f"time.{name}": _CLOCK for name in ("sleep", "localtime", "gmtime", "ctime", "asctime", "strftime")},
     **dict.fromkeys(("datetime.now", "datetime.utcnow", "datetime.today", "date.today"), _CLOCK),
-    **dict.fromkeys(("posix.urandom", "posix.getrandom", "posix.getpid"), _CHANCE),
+    **dict.fromkeys(("posix.urandom", "posix.getrandom", "posix.getpid"), _RANDOMNESS),
     **dict.fromkeys(("posix", "io.open", "_io.open", "builtins.input", "_socket", "select", "_sqlite3"), _FILES),
     **dict.fromkeys(("_thread.start_new_thread", "_thread.start_joinable_thread", "_asyncio"), _THREADS),
     **dict.fromkeys(("posix.fspath", "posix._path_normpath")),
 }
 """The (effect, remedy) of C functions, by name or by module. None exempts a function."""
 
-_MODULES = {
-    **dict.fromkeys(("random", "secrets", "numpy.random"), _CHANCE),
+_FORBIDDEN_MODULES = {
+    **dict.fromkeys(("random", "secrets", "numpy.random"), _RANDOMNESS),
     **dict.fromkeys(("socket", "ssl", "subprocess", "selectors", "tempfile", "shelve", "dbm"), _FILES),
     **dict.fromkeys(("asyncio", "multiprocessing", "concurrent"), _THREADS),
 }
 _WAITS = {threading.Thread.start.__code__, threading.Condition.wait.__code__}
-_EXCUSED = ("importlib", "_frozen_importlib", "linecache", "warnings", "logging")
+_EXEMPT_MODULES = ("importlib", "_frozen_importlib", "linecache", "warnings", "logging")
 """Modules that read files or the time without an effect on their caller."""
 _HARMLESS_OWNERS = {list, dict, set, frozenset, str, bytes, tuple, int}
 
-SECONDS = 5.0
+STEP_TIMEOUT_SECONDS = 5.0
 """Limit on a step's processor time. The limit on wall-clock time is twelve times as long."""
 
 
-class Refused(BaseException):
+class ForbiddenCall(BaseException):
     """Aborts a step that cannot be checked. An actor's ``except Exception`` does not catch it."""
 
 
-class Endless(BaseException):
+class StepTimeout(BaseException):
     """Aborts a step that takes too long."""
 
 
-def authors_place(frame: FrameType | None) -> Position | None:
+def user_position(frame: FrameType | None) -> Position | None:
     """Return the innermost line outside of the standard library and Conclave."""
-    while frame is not None and (is_python(frame.f_globals.get("__name__")) or is_tool(frame.f_code.co_filename)):
+    while frame is not None and (
+        is_stdlib(frame.f_globals.get("__name__")) or is_checker_file(frame.f_code.co_filename)
+    ):
         frame = frame.f_back
     return None if frame is None else Position(frame.f_code.co_filename, frame.f_lineno, 1)
 
 
-class Watch:
+class CallMonitor:
     """A profile function that refuses forbidden calls under any alias, and reports new functions to ``shared``."""
 
     def __init__(self, shared: SharedData) -> None:
         self._shared = shared
-        self._met: dict[int, CodeType] = {}
+        self._seen: dict[int, CodeType] = {}
         self.refusal: ModelMistake | None = None
         """Stored here because a bare ``except`` may swallow ``ForbiddenCall``."""
 
     def __call__(self, frame: FrameType, event: str, function: Any) -> None:
         if event == "call":
-            if id(frame.f_code) not in self._met:
-                self._meet(frame)
+            if id(frame.f_code) not in self._seen:
+                self._on_new_code(frame)
         elif event == "c_call" and type(owner := function.__self__) not in _HARMLESS_OWNERS:
             if isinstance(owner, ModuleType):
                 name = f"{owner.__name__}.{function.__name__}"
-                effect = _BUILT_IN.get(name, _BUILT_IN.get(owner.__name__))
+                effect = _FORBIDDEN_BUILTINS.get(name, _FORBIDDEN_BUILTINS.get(owner.__name__))
             elif isinstance(owner, type):
                 name = f"{owner.__name__}.{function.__name__}"
-                effect = _BUILT_IN.get(name)
+                effect = _FORBIDDEN_BUILTINS.get(name)
             else:
-                name, effect = function.__qualname__, _use_of(owner)
+                name, effect = function.__qualname__, _effect_of(owner)
             if effect is not None:
                 self._refuse(frame, name.replace("posix.", "os.").removeprefix("io.").removeprefix("_io."), effect)
 
-    def _meet(self, frame: FrameType) -> None:
+    def _on_new_code(self, frame: FrameType) -> None:
         code, module = frame.f_code, frame.f_globals.get("__name__") or ""
-        effect = _THREADS if code in _WAITS else _MODULES.get(module.partition(".")[0]) or _MODULES.get(module)
+        effect = (
+            _THREADS
+            if code in _WAITS
+            else _FORBIDDEN_MODULES.get(module.partition(".")[0]) or _FORBIDDEN_MODULES.get(module)
+        )
         if effect is not None and module != "asyncio.coroutines":  # that module only inspects objects
             self._refuse(frame, f"{module.partition('.')[0]}.{code.co_qualname}", effect)
-        elif is_python(module) or is_tool(code.co_filename):
-            self._met[id(code)] = code
-        elif not _is_excused(frame):
-            self._met[id(code)] = code
-            self._shared.meet(frame)
+        elif is_stdlib(module) or is_checker_file(code.co_filename):
+            self._seen[id(code)] = code
+        elif not _is_exempt(frame):
+            self._seen[id(code)] = code
+            self._shared.add_function(frame)
 
     def _refuse(self, frame: FrameType, name: str, effect: tuple[str, str]) -> None:
-        if not _is_excused(frame) and not is_tool(frame.f_code.co_filename):  # such as a handler of signals
+        if not _is_exempt(frame) and not is_checker_file(frame.f_code.co_filename):  # such as a handler of signals
             problem = f"the actor calls {name}: a check cannot depend on {effect[0]}"
-            self.refusal = ModelMistake(problem, effect[1], authors_place(frame))
-            raise Refused
+            self.refusal = ModelMistake(problem, effect[1], user_position(frame))
+            raise ForbiddenCall
 
 
-def _use_of(owner: Any) -> tuple[str, str] | None:
+def _effect_of(owner: Any) -> tuple[str, str] | None:
     """Return the (effect, remedy) of calling a method of an object that was created before the check."""
     if isinstance(owner, _random.Random):
-        return _CHANCE
+        return _RANDOMNESS
     is_file = isinstance(owner, io.IOBase) and not isinstance(owner, io.StringIO | io.BytesIO)
     return _FILES if is_file or type(owner).__module__ in ("socket", "_socket", "sqlite3", "mmap") else None
 
 
-def _is_excused(frame: FrameType | None) -> bool:
+def _is_exempt(frame: FrameType | None) -> bool:
     """Return whether the call comes from an import, a warning or logging within the step."""
-    while frame is not None and frame.f_code is not watched.__code__:
-        if (frame.f_globals.get("__name__") or "").startswith(_EXCUSED):
+    while frame is not None and frame.f_code is not call_sandboxed.__code__:
+        if (frame.f_globals.get("__name__") or "").startswith(_EXEMPT_MODULES):
             return True
         frame = frame.f_back
     return False
 
 
-def watched(monitor: Watch, function: Any, *arguments: Any) -> Any:
+def call_sandboxed(monitor: CallMonitor, function: Any, *arguments: Any) -> Any:
     """Call actor code. Raise ``ModelMistake`` for a forbidden call, and ``StepTimeout`` if it does not return."""
     before, monitor.refusal = sys.getprofile(), None
     gc_was_enabled = gc.isenabled()
@@ -163,12 +169,14 @@ class _Watchdog:
 
     def _watch(self) -> None:
         pause, steps, since = threading.Event(), -1, (0.0, 0.0)
-        while not pause.wait(SECONDS / 20) and (self.step is not None or steps != self._steps):
+        while not pause.wait(STEP_TIMEOUT_SECONDS / 20) and (self.step is not None or steps != self._steps):
             step, now = self.step, (time.process_time(), time.monotonic())
             if step is None or step[0] != steps:
                 steps, since = self._steps, now
-            elif (now[0] - since[0] > SECONDS or now[1] - since[1] > 12 * SECONDS) and "pydevd" not in sys.modules:
-                ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(step[1]), ctypes.py_object(Endless))
+            elif (
+                now[0] - since[0] > STEP_TIMEOUT_SECONDS or now[1] - since[1] > 12 * STEP_TIMEOUT_SECONDS
+            ) and "pydevd" not in sys.modules:
+                ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(step[1]), ctypes.py_object(StepTimeout))
                 since = now
         self._thread = None
 
@@ -177,7 +185,7 @@ _WATCHDOG = _Watchdog()
 
 
 @contextmanager
-def silenced() -> Iterator[io.StringIO]:
+def capture_output() -> Iterator[io.StringIO]:
     """Redirect everything printed or logged, at any level, to the yielded buffer."""
     text, logger, module = io.StringIO(), logging.Logger, vars(logging)
 
@@ -189,18 +197,18 @@ def silenced() -> Iterator[io.StringIO]:
         text.write(f"{logging.getLevelName(level)} {line}\n")
 
     originals = sys.stdout, sys.stderr, sys.breakpointhook, logger._log, logger.isEnabledFor, module["basicConfig"]
-    replacements = text, text, _nothing, log, lambda self, level: True, _nothing
+    replacements = text, text, _no_op, log, lambda self, level: True, _no_op
     try:
-        _put(*replacements)
+        _install(*replacements)
         yield text
     finally:
-        _put(*originals)
+        _install(*originals)
 
 
-def _put(out: Any, error: Any, breakpoint: Any, log: Any, is_enabled: Any, configure: Any) -> None:
+def _install(out: Any, error: Any, breakpoint: Any, log: Any, is_enabled: Any, configure: Any) -> None:
     sys.stdout, sys.stderr, sys.breakpointhook, logging.basicConfig = out, error, breakpoint, configure
     logging.Logger._log, logging.Logger.isEnabledFor = log, is_enabled  # type: ignore[method-assign]
 
 
-def _nothing(*arguments: Any, **keywords: Any) -> None:
+def _no_op(*arguments: Any, **keywords: Any) -> None:
     """Stands in for ``breakpoint`` and ``logging.basicConfig``."""

@@ -8,10 +8,10 @@ from pathlib import Path
 from typing import Any
 
 from conclave.actors.actor import Actor
-from conclave.actors.cast import cast_of, declarations
+from conclave.actors.config import config_of, declarations
 from conclave.actors.host import Address, Host
 from conclave.base.errors import UsageError
-from conclave.language.model import nearest
+from conclave.language.model import did_you_mean
 from conclave.language.params import Param, Parameter
 
 LOOPBACK, FIRST_PORT, TICK, PATIENCE = "127.0.0.1", 7400, 0.1, 10.0
@@ -45,11 +45,13 @@ async def serve(
     """
     known = parameters_of(kind)
     for name in parameters.keys() - known.keys():
-        raise UsageError(f"{kind.__name__} has no parameter {name}{nearest(name, known)} (it has {', '.join(known)})")
+        raise UsageError(
+            f"{kind.__name__} has no parameter {name}{did_you_mean(name, known)} (it has {', '.join(known)})"
+        )
     values = {name: param.default for name, param in known.items()}
     for name, value in parameters.items():
         values[name] = known[name].parse(value) if isinstance(value, str) else known[name].accept(value)
-    config = cast_of(kind, values)
+    config = config_of(kind, values)
     numbers = {str(k): k for k in range(config.size)} | {name: k for k, name in enumerate(config.names)}
     if str(me) not in numbers:
         raise UsageError(f"there is no node or party {me}: there are {', '.join(config.names)}")

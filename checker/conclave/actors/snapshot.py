@@ -22,7 +22,7 @@ from functools import cache
 from operator import attrgetter
 from typing import Any
 
-from conclave.actors.frames import Unseen, blocked_frames, suspended_frame
+from conclave.actors.frames import UnreadableState, blocked_frames, suspended_frame
 
 _PLAIN = {int, str, bytes, type(None)}
 _BY_IDENTITY = (Enum, type, types.ModuleType, types.CodeType, logging.Logger, logging.Handler)
@@ -59,7 +59,7 @@ _CONTENTS: dict[type, Callable[[Any], Any]] = {
     weakref.ref: lambda value: value(),
     re.Pattern: attrgetter("pattern", "flags"),
     ContextVar: lambda value: value.get(None),
-    type(cache(int)): lambda value: (value.__wrapped__, _remembers_objects(value)),
+    type(cache(int)): lambda value: (value.__wrapped__, _has_mutable_keys(value)),
     struct.Struct: attrgetter("format"),
     type(threading.Lock()): lambda value: value.locked(),
     type(threading.RLock()): lambda value: re.findall(r"count=\d+", repr(value))[0],
@@ -94,14 +94,14 @@ class Snapshot:
             self.seen[id(obj)] = len(self.seen), obj
         return self
 
-    def of(self, value: Any) -> Hashable:
+    def freeze(self, value: Any) -> Hashable:
         cls: Any = type(value)
         self.size += 1
         if cls in _PLAIN:
             plain: Hashable = value
             return plain
         if cls is tuple:
-            return (cls, *map(self.of, value))
+            return (cls, *map(self.freeze, value))
         if cls is bool or cls is float:
             return cls, repr(value)
         if id(value) in self.seen:
@@ -115,47 +115,47 @@ class Snapshot:
             self.seen[id(value)] = len(self.seen), value
         try:
             return cls, self.attributes(value), self._contents(base, value)  # accessing __dict__ may create it
-        except Unseen:
+        except UnreadableState:
             if self._opaque is None:
                 raise
             return cls, self._opaque(value)
 
     def attributes(self, value: Any) -> Hashable:
-        return tuple((name, self.of(member)) for name, member in sorted(attributes_of(value).items()))
+        return tuple((name, self.freeze(member)) for name, member in sorted(attributes_of(value).items()))
 
     def _contents(self, base: Any, value: Any) -> Hashable:
         if base is set or base is frozenset:
             return self._elements(list(base.__iter__(value)))
         if base in _CONTENTS:
-            return self.of(_CONTENTS[base](value))
+            return self.freeze(_CONTENTS[base](value))
         if issubclass(base, BaseException):
-            return self.of((value.args, value.__cause__))
+            return self.freeze((value.args, value.__cause__))
         if base.__module__ == "builtins" and base.__name__ in _WRAPPERS:
-            return self.of(tuple(gc.get_referents(value)))
+            return self.freeze(tuple(gc.get_referents(value)))
         if base.__module__.partition(".")[0] == "greenlet":
-            return self.of(blocked_frames(value))
+            return self.freeze(blocked_frames(value))
         try:
             reduced: Any = base.__reduce_ex__(value, 4)
         except Exception:
-            raise Unseen(f"a {type(value).__name__}, whose state cannot be read") from None
+            raise UnreadableState(f"a {type(value).__name__}, whose state cannot be read") from None
         if isinstance(reduced, str):
             return reduced
         _, arguments, state, items, pairs = (*reduced, None, None, None)[:5]
-        return self.of((arguments, state, tuple(items or ()), tuple(pairs or ())))
+        return self.freeze((arguments, state, tuple(items or ()), tuple(pairs or ())))
 
     def _elements(self, elements: list[Any]) -> Hashable:
         if self._is_ordered:
-            return tuple(map(self.of, elements))
+            return tuple(map(self.freeze, elements))
         if all(type(member) in _PLAIN for member in elements):
             self.size += len(elements)
             return frozenset(elements)
-        return tuple(map(self.of, sorted(elements, key=self._rank)))
+        return tuple(map(self.freeze, sorted(elements, key=self._sort_key)))
 
-    def _rank(self, element: Any) -> str:
+    def _sort_key(self, element: Any) -> str:
         """Return a key that orders the elements of equal sets identically."""
         scratch = Snapshot(self._known, self._opaque)
         scratch.seen = dict(self.seen)
-        return repr(scratch.of(element))
+        return repr(scratch.freeze(element))
 
 
 @cache
@@ -175,7 +175,7 @@ def layout(cls: type) -> tuple[type, bool, tuple[Any, ...]]:
     return base, issubclass(base, (*_VALUES, *_METHODS)) or is_frozen or is_library_value, slots
 
 
-def _remembers_objects(cached: Any) -> bool:
+def _has_mutable_keys(cached: Any) -> bool:
     """Return whether a ``functools.cache`` has a mutable object in a key, and so holds part of its state."""
     keys = (key for ref in gc.get_referents(cached) if type(ref) is dict and ref is not vars(cached) for key in ref)
     classes: set[Any] = {type(part) for key in keys if isinstance(key, tuple | list) for part in key}

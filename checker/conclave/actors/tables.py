@@ -10,51 +10,53 @@ from itertools import accumulate
 from typing import Any
 
 from conclave.actors.actor import Actors
-from conclave.actors.local import Local, Outcome
-from conclave.actors.numbering import Numbering, Sort
+from conclave.actors.local import LocalState, MoveOutcome
+from conclave.actors.numbering import LookupKind, Numbering
 from conclave.actors.predicates import truth_of
-from conclave.actors.process import Clock, Event, Kind, Process
+from conclave.actors.process import ActorEvent, CheckedProcess, Clock, EventKind
 from conclave.base.errors import ModelFault, UsageError
 from conclave.language.sizes import Overflow, Size
-from conclave.language.source_places import position_of
-from conclave.language.tables import BITS, Table
+from conclave.language.source_positions import position_of
+from conclave.language.tables import WORD_BITS, Table
 
 TABLES = Size("tables")
 """The open size whose values are the generations of ``TableShape``."""
 
-POSSIBLE, WITHIN, AFTER, TICKS = range(4)
+ENABLED, WITHIN, AFTER, TICKS = range(4)
 """Fields of a step's row. The ticks of each timer follow, then the messages."""
 RUNNING, LEADER, TERM, RIGHTFUL, TIMERS = range(5)
 """Fields of a view's row. The state of each timer follows, then one field per awaited message."""
 OFF, UNTIMED, TIMED = range(3)
 
-Question = Callable[[Actors], Sequence[bool]]
+GlobalPredicate = Callable[[Actors], Sequence[bool]]
 
 
 class Tables:
     """The tables for one shape. ``predicates`` pairs each predicate on all actors with its number of results."""
 
-    def __init__(self, numbering: Numbering, generation: int, predicates: Sequence[tuple[Question, int]]) -> None:
+    def __init__(
+        self, numbering: Numbering, generation: int, predicates: Sequence[tuple[GlobalPredicate, int]]
+    ) -> None:
         self.numbering, self.behavior, self._generation = numbering, numbering.behavior, generation
         self.shape = shape = numbering.shape(generation)
-        size, state_bits = self.behavior.cast.size, (shape.states - 1).bit_length()
-        masks = 1 << size if shape.asks_detector else 1
+        size, state_bits = self.behavior.config.size, (shape.states - 1).bit_length()
+        masks = 1 << size if shape.reads_detector else 1
         clocks = [timer for timer in shape.timed if numbering.timers[timer] is Clock.clock]
         self.clock = clocks[0] if clocks else -1
         """The number of the timer that models the clock; -1 if none."""
-        self._ticks = self.behavior.cast.values["last_tick"] + 1
+        self._ticks = self.behavior.config.values["last_tick"] + 1
         self.radices = (
             self._ticks + 1 if clocks else 1,
             masks,
             max(shape.messages, shape.timers),
             size,
-            max(*shape.ways, 1),
-            len(Sort),
+            max(*shape.max_outcomes, 1),
+            len(LookupKind),
         )
         """A key of ``steps`` is a state followed by the digits clock, suspected, message or timer, sender, outcome,
         kind.
         """
-        if shape.states * math.prod(self.radices) > 1 << BITS or 2 * state_bits > BITS:
+        if shape.states * math.prod(self.radices) > 1 << WORD_BITS or 2 * state_bits > WORD_BITS:
             raise UsageError("these actors have too many states and messages to number their steps: use fewer nodes")
         first = TICKS + shape.timers
         self.posts = tuple(tuple(accumulate(row, initial=first)) for row in shape.bursts)
@@ -78,25 +80,27 @@ class Tables:
         self.folds = _folds(size, state_bits)
         """For each actor, whether the states before it are interned as one number so that the key does not overflow."""
         self._prefixes: list[int] = []
-        self.prefixes = Table(self._prefix, [BITS // 2], "there are too many combinations of states")
-        self.asked = [predicate for predicate, _ in predicates]
+        self.prefixes = Table(self._prefix, [WORD_BITS // 2], "there are too many combinations of states")
+        self.predicates = [predicate for predicate, _ in predicates]
         self.questions = tuple(
-            Table(partial(self._answers, predicate), [1] * count, "it raises an exception")
+            Table(partial(self._predicate_row, predicate), [1] * count, "it raises an exception")
             for predicate, count in predicates
         )
 
-    def outcome(self, key: int) -> tuple[Local, Outcome | None]:
+    def outcome(self, key: int) -> tuple[LocalState, MoveOutcome | None]:
         """Decode a key of ``steps`` into its source state and its outcome, which is None if there is none."""
         digits = []
         for radix in reversed(self.radices):
             key, digit = divmod(key, radix)
             digits.append(digit)
         number, choice, sender, payload, suspected, left = digits
-        numbering, lookup = self.numbering, Sort(number)
-        payloads: Any = {Kind.MESSAGE: numbering.messages, Kind.TIMEOUT: numbering.timers}.get(lookup.kind, [None])
+        numbering, lookup = self.numbering, LookupKind(number)
+        payloads: Any = {EventKind.MESSAGE: numbering.messages, EventKind.TIMEOUT: numbering.timers}.get(
+            lookup.kind, [None]
+        )
         local = numbering.states[key]
-        now = self._ticks - left if Clock.clock in local.timers and lookup is not Sort.CRASH else 0
-        outcomes = numbering.outcomes(local, lookup, Event(lookup.kind, payloads[payload], sender, suspected, now))
+        now = self._ticks - left if Clock.clock in local.timers and lookup is not LookupKind.CRASH else 0
+        outcomes = numbering.outcomes(local, lookup, ActorEvent(lookup.kind, payloads[payload], sender, suspected, now))
         return local, outcomes[choice] if choice < len(outcomes) else None
 
     def _step(self, key: int) -> list[int]:
@@ -108,11 +112,11 @@ class Tables:
                 raise outcome.failure
         if not numbering.fits(self.shape):
             raise Overflow("the tables are too small", TABLES, self._generation + 1)
-        if outcome is not None and numbering.endless and numbering.is_far(outcome.after):
-            raise Overflow(numbering.endless, TABLES, 1 << 62)
+        if outcome is not None and numbering.unbounded_reason and numbering.exceeds_limits(outcome.after):
+            raise Overflow(numbering.unbounded_reason, TABLES, 1 << 62)
         if outcome is None or outcome.is_idle(local):
             return row
-        row[POSSIBLE], row[WITHIN], row[AFTER] = 1, outcome.after is not None, numbering.numbers[outcome.after or local]
+        row[ENABLED], row[WITHIN], row[AFTER] = 1, outcome.after is not None, numbering.numbers[outcome.after or local]
         for timer, left in outcome.ticks:
             row[TICKS + numbering.timers.index(timer)] = left + 1
         next_field = list(self.posts[local.me])
@@ -141,7 +145,7 @@ class Tables:
         self._prefixes.append(key)
         return [len(self._prefixes) - 1]
 
-    def states_in(self, key: int) -> list[Local]:
+    def states_in(self, key: int) -> list[LocalState]:
         """Decode a key of ``questions`` into the state of each actor."""
         states = []
         for is_folded in reversed(self.folds):
@@ -150,23 +154,25 @@ class Tables:
             key = self._prefixes[key] if is_folded else key
         return states[::-1]
 
-    def _answers(self, predicate: Question, key: int) -> Sequence[int]:
-        return self.answers(predicate, [self.behavior.live(local) for local in self.states_in(key)])
+    def _predicate_row(self, predicate: GlobalPredicate, key: int) -> Sequence[int]:
+        return self.evaluate(predicate, [self.behavior.live(local) for local in self.states_in(key)])
 
-    def answers(self, predicate: Question, processes: Sequence[Process]) -> Sequence[bool]:
-        results: Sequence[bool] = self.behavior.ask(predicate, Actors(processes))
+    def evaluate(self, predicate: GlobalPredicate, processes: Sequence[CheckedProcess]) -> Sequence[bool]:
+        results: Sequence[bool] = self.behavior.call_predicate(predicate, Actors(processes))
         return results
 
 
 def _folds(size: int, state_bits: int) -> tuple[bool, ...]:
     folds, used = [], 0
     for _ in range(size):
-        folds.append(used + state_bits > BITS)
-        used = (BITS // 2 if folds[-1] else used) + state_bits
+        folds.append(used + state_bits > WORD_BITS)
+        used = (WORD_BITS // 2 if folds[-1] else used) + state_bits
     return tuple(folds)
 
 
-def question_of(function: Any, owner: type, is_of_party: bool, combine: Callable[[list[Any]], bool]) -> Question:
+def predicate_of(
+    function: Any, owner: type, is_of_party: bool, combine: Callable[[list[Any]], bool]
+) -> GlobalPredicate:
     """Wrap a property in any of its signatures. One that takes ``self`` applies to each running actor of its class."""
     names = list(inspect.signature(function).parameters)
 

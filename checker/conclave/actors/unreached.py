@@ -7,11 +7,11 @@ import linecache
 from collections.abc import Iterable, Iterator, Sequence
 
 from conclave.actors.actor import Actor
-from conclave.actors.line_tracer import lines_of, own_functions
+from conclave.actors.line_tracer import lines_of, user_functions
 from conclave.actors.local import Behavior
 from conclave.actors.predicates import PREDICATES
-from conclave.actors.switches import Switches
-from conclave.language.marks import KINDS
+from conclave.actors.static_conditions import ConstantEvaluator
+from conclave.language.marks import MARK_KINDS
 from conclave.runs.coverage import UnreachedLines
 
 Method = ast.FunctionDef | ast.AsyncFunctionDef
@@ -25,18 +25,22 @@ def unreached_lines(behavior: Behavior, has_faults: bool) -> tuple[UnreachedLine
     """Return the blocks that were never entered. This is meaningful only after a complete search."""
     if not behavior.tracer.is_complete:
         return ()
-    classes = [_Class(behavior, cls, has_faults) for cls in dict.fromkeys(behavior.cast.kinds) if own_functions(cls)]
+    classes = [
+        _ClassCoverage(behavior, cls, has_faults)
+        for cls in dict.fromkeys(behavior.config.classes)
+        if user_functions(cls)
+    ]
     executed = set[str]().union(*(source.executed for source in classes))
     while True:
         # Excluded code sends no messages and calls no methods, which excludes further code.
         excluded = [statement for source in classes for statement in source.excluded]
         effects = _effects([statement for statement in excluded if ast.unparse(statement) not in executed]) - executed
-        mentioned = _words([*excluded, *(statement for source in classes for statement in source.outside)])
+        mentioned = _symbols([*excluded, *(statement for source in classes for statement in source.outside)])
         if not any(source.exclude_dependents(effects, mentioned) for source in classes):
             return tuple(sorted(lines for source in classes for lines in source.ranges()))
 
 
-class _Class:
+class _ClassCoverage:
     """Classifies the statements of one class as executed, excluded or unreached."""
 
     def __init__(self, behavior: Behavior, cls: type[Actor], has_faults: bool) -> None:
@@ -48,7 +52,7 @@ class _Class:
         """Code that is not part of any step, such as invariants."""
         self._unreached: list[tuple[Sequence[ast.stmt], set[str], bool]] = []
         """Each block, the symbols that it depends on, and whether it is the body of a method."""
-        functions, self._tracer, self._has_faults = own_functions(cls), behavior.tracer, has_faults
+        functions, self._tracer, self._has_faults = user_functions(cls), behavior.tracer, has_faults
         self._file = functions[0].__code__.co_filename
         self._ran = {line for file, line in self._tracer.reached if file == self._file}
         self._has_code = set[int]().union(*(lines_of(function.__code__) for function in functions))
@@ -56,14 +60,14 @@ class _Class:
             module = ast.parse("".join(linecache.getlines(self._file, functions[0].__globals__)))
         except SyntaxError:  # the file has changed
             return
-        self._switches = Switches(behavior.cast, cls, module, self._tracer.has_suspicions)
+        self._constants = ConstantEvaluator(behavior.config, cls, module, self._tracer.has_suspicions)
         by_line = {function.__code__.co_firstlineno: function for function in functions}
         self.outside += [node for node in module.body if isinstance(node, Method)]
         for method in (node for node in ast.walk(module) if isinstance(node, Method)):
             function = by_line.get(min(node.lineno for node in (method, *method.decorator_list)))
             if function is None:
                 continue
-            is_observer = method.name in _OBSERVERS or any(hasattr(function, mark) for mark in KINDS)
+            is_observer = method.name in _OBSERVERS or any(hasattr(function, mark) for mark in MARK_KINDS)
             is_off = method.name == "on_restart" and not self._tracer.has_restarts
             self._is_start = method.name in ("on_start", "__init__", "run")
             if is_observer or (method.name.startswith("__") and method.name != "__init__"):
@@ -122,24 +126,24 @@ class _Class:
         """Classify the blocks of an executed statement, and return the condition for getting past it."""
         match statement:
             case ast.If(test, body, orelse) | ast.While(test, body, orelse):
-                symbols, never_false = _words([test]), self._rules_out(test, False)
+                symbols, never_false = _symbols([test]), self._rules_out(test, False)
                 never_true = self._rules_out(test, True)
                 is_decided = self._visit(body, symbols, never_true)
                 self._visit(orelse, symbols, never_false)
                 return symbols, (never_true or never_false) if isinstance(statement, ast.If) else is_decided
             case ast.For(_, iterable, body, orelse) | ast.AsyncFor(_, iterable, body, orelse):
-                is_decided = self._visit(body, _words([iterable]), self._rules_out(iterable, True))
+                is_decided = self._visit(body, _symbols([iterable]), self._rules_out(iterable, True))
                 self._visit(orelse, set(), is_decided)
                 return set(), is_decided
             case ast.Match(subject, cases):
-                is_fixed = self._switches.is_fixed(subject)
+                is_fixed = self._constants.is_fixed(subject)
                 for case in cases:
                     is_off = is_fixed or (case.guard is not None and self._rules_out(case.guard, True))
-                    self._visit(case.body, _words([case.pattern]), is_off)
+                    self._visit(case.body, _symbols([case.pattern]), is_off)
                 return set(), is_fixed
             case ast.Try(body, handlers, orelse, final) | ast.TryStar(body, handlers, orelse, final):
                 needs_fault = [
-                    not self._has_faults and "TimeoutError" in _words([handler.type or ast.Pass()])
+                    not self._has_faults and "TimeoutError" in _symbols([handler.type or ast.Pass()])
                     for handler in handlers
                 ]
                 for block in (body, orelse, final):
@@ -152,14 +156,14 @@ class _Class:
             case ast.FunctionDef(name, body=body) | ast.AsyncFunctionDef(name, body=body):
                 self._visit(body, {name})
             case _:
-                self.executed |= _words([statement]) - (_stored(statement) if self._is_start else set())
+                self.executed |= _symbols([statement]) - (_stored(statement) if self._is_start else set())
                 self.executed.add(ast.unparse(statement))
         return set(), False
 
     def _rules_out(self, test: ast.expr, wanted: bool) -> bool:
         # Without a restart, the disk is empty at the start.
-        needs_restart = self._is_start and not self._tracer.has_restarts and "disk" in _words([test])
-        return needs_restart or self._switches.rules_out(test, wanted)
+        needs_restart = self._is_start and not self._tracer.has_restarts and "disk" in _symbols([test])
+        return needs_restart or self._constants.rules_out(test, wanted)
 
 
 def _lines(statement: ast.stmt) -> range:
@@ -175,7 +179,7 @@ def _effects(roots: Sequence[ast.AST]) -> set[str]:
     symbols = set[str]().union(*map(_stored, roots))
     for node in (node for root in roots for node in ast.walk(root)):
         if isinstance(node, ast.Call | ast.Return | ast.Assign):
-            symbols |= {symbol for symbol in _words([node]) if symbol[:1].isupper()}
+            symbols |= {symbol for symbol in _symbols([node]) if symbol[:1].isupper()}
             symbols |= {
                 part.value for part in ast.walk(node) if isinstance(part, ast.Constant) and isinstance(part.value, str)
             }
@@ -184,7 +188,7 @@ def _effects(roots: Sequence[ast.AST]) -> set[str]:
     return symbols
 
 
-def _words(roots: Iterable[ast.AST]) -> set[str]:
+def _symbols(roots: Iterable[ast.AST]) -> set[str]:
     """Return the attributes, capitalized names and strings in code, which name methods, messages and timers."""
     symbols: set[str] = set()
     for node in (node for root in roots for node in ast.walk(root)):

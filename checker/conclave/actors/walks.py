@@ -9,109 +9,111 @@ from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from random import Random
 
-from conclave.actors.actor import defines
-from conclave.actors.local import Behavior, Local, Outcome
-from conclave.actors.process import Clock, Event, Kind, Message
+from conclave.actors.actor import overrides
+from conclave.actors.local import Behavior, LocalState, MoveOutcome
+from conclave.actors.process import ActorEvent, Clock, EventKind, InternedMessage
 from conclave.language.network import ANY
 
-STEPS = 60
-_FAULT = 0.04
+RUN_LENGTH = 60
+_FAULT_PROBABILITY = 0.04
 """Per step and kind of fault, while its budget lasts."""
 
 
-class Walk:
+class ActorWalk:
     """One random run. Iteration yields each outcome with its source state."""
 
-    def __init__(self, behavior: Behavior, initial: Sequence[Local], random: Random) -> None:
+    def __init__(self, behavior: Behavior, initial: Sequence[LocalState], random: Random) -> None:
         self._behavior, self._random, self._states = behavior, random, list(initial)
-        self._values = values = behavior.cast.values
-        self._left = {name: values[name] for name in ("crashes", "restarts", "losses", "duplicates", "delays")}
-        self._links: defaultdict[tuple[int, int], list[Message]] = defaultdict(list)
+        self._values = values = behavior.config.values
+        self._budgets = {name: values[name] for name in ("crashes", "restarts", "losses", "duplicates", "delays")}
+        self._links: defaultdict[tuple[int, int], list[InternedMessage]] = defaultdict(list)
         self._ticks: dict[tuple[int, Hashable], int] = {}
         self._down: set[int] = set()
         self._speeds = [random.choice((1, 1, 6, 40)) for _ in initial]  # messages pile up before a slow actor
         self.longest = 0
         """The most messages that any link has held."""
 
-    def __iter__(self) -> Iterator[tuple[Local, Outcome]]:
-        for _ in range(STEPS):
-            scheduled = self._fault() or self._next()
+    def __iter__(self) -> Iterator[tuple[LocalState, MoveOutcome]]:
+        for _ in range(RUN_LENGTH):
+            scheduled = self._fault() or self._next_event()
             if scheduled is None:
                 continue
             me, event = scheduled
             local = self._states[me]
-            if event.kind is not Kind.CRASH:
+            if event.kind is not EventKind.CRASH:
                 now = self._values["last_tick"] + 1 - self._ticks[me, Clock.clock] if Clock.clock in local.timers else 0
                 event = event._replace(suspected=sum(1 << j for j in self._down - {me}), now=now)
             step = self._behavior.step(local, event)
-            is_cut = step.cuts and me < self._behavior.cast.n and self._happens("crashes", 0.3)
+            is_cut = step.cuts and me < self._behavior.config.n and self._try_fault("crashes", 0.3)
             outcome = self._random.choice(step.cuts if is_cut else step.outcomes)
             if outcome.move is not None:
                 yield local, outcome
             if outcome.after is None or not self._apply(outcome.after, outcome):
                 return
 
-    def _happens(self, fault: str, probability: float = _FAULT) -> bool:
-        if not self._left[fault] or self._random.random() >= probability:
+    def _try_fault(self, fault: str, probability: float = _FAULT_PROBABILITY) -> bool:
+        if not self._budgets[fault] or self._random.random() >= probability:
             return False
-        self._left[fault] -= 1
+        self._budgets[fault] -= 1
         return True
 
-    def _fault(self) -> tuple[int, Event] | None:
-        up = [i for i in range(self._behavior.cast.n) if i not in self._down]
-        if up and self._happens("crashes"):
-            return self._random.choice(up), Event(Kind.CRASH)
-        if self._down and self._happens("restarts", 5 * _FAULT):
+    def _fault(self) -> tuple[int, ActorEvent] | None:
+        up = [i for i in range(self._behavior.config.n) if i not in self._down]
+        if up and self._try_fault("crashes"):
+            return self._random.choice(up), ActorEvent(EventKind.CRASH)
+        if self._down and self._try_fault("restarts", 5 * _FAULT_PROBABILITY):
             self._down.remove(self._random.choice(sorted(self._down)))
         if links := [link for link in self._links.values() if link]:
             link = self._random.choice(links)
-            if self._happens("duplicates"):
+            if self._try_fault("duplicates"):
                 link.insert(0, link[0])
-            elif self._happens("losses", 2 * _FAULT):
+            elif self._try_fault("losses", 2 * _FAULT_PROBABILITY):
                 link.pop(0)
         return None
 
-    def _next(self) -> tuple[int, Event] | None:
+    def _next_event(self) -> tuple[int, ActorEvent] | None:
         """Pick an enabled event. Return None if time passes or nothing is enabled."""
-        urgent: list[tuple[int, Event]] = []
-        untimed: list[tuple[int, Event]] = []
+        urgent: list[tuple[int, ActorEvent]] = []
+        untimed: list[tuple[int, ActorEvent]] = []
         for me, local in enumerate(self._states):
             if not local.is_running and me not in self._down:
-                urgent.append((me, Event(Kind.START)))
+                urgent.append((me, ActorEvent(EventKind.START)))
             for timer, counts_ticks in local.timers.items():
                 if not self._ticks.get((me, timer)) and not self._is_held(local, timer):
-                    (urgent if counts_ticks else untimed).append((me, Event(Kind.TIMEOUT, timer)))
+                    (urgent if counts_ticks else untimed).append((me, ActorEvent(EventKind.TIMEOUT, timer)))
         arrivals = [
             (
                 target,
-                Event(Kind.MESSAGE, self._random.choice(link) if self._values["order"] is ANY else link[0], source),
+                ActorEvent(
+                    EventKind.MESSAGE, self._random.choice(link) if self._values["order"] is ANY else link[0], source
+                ),
             )
             for (source, target), link in self._links.items()
             if link and self._states[target].is_running
         ]
-        may_tick = not urgent and any(self._ticks.values()) and (not arrivals or self._happens("delays", 0.2))
+        may_tick = not urgent and any(self._ticks.values()) and (not arrivals or self._try_fault("delays", 0.2))
         events = urgent + arrivals + untimed
         if may_tick and (not events or self._random.random() < 0.7):
             self._ticks = {timer: max(left - 1, 0) for timer, left in self._ticks.items()}
         elif events:
             [(me, event)] = self._random.choices(events, [self._speeds[me] for me, _ in events])
-            if isinstance(event.what, Message):
-                self._links[event.sender, me].remove(event.what)
+            if isinstance(event.payload, InternedMessage):
+                self._links[event.sender, me].remove(event.payload)
             return me, event
         return None
 
-    def _is_held(self, local: Local, timer: Hashable) -> bool:
-        behavior, cls = self._behavior, self._behavior.cast.kinds[local.me]
-        if defines(cls, "awaits_actor") and any(behavior.awaits(local, timer, peer) for peer in self._states):
+    def _is_held(self, local: LocalState, timer: Hashable) -> bool:
+        behavior, cls = self._behavior, self._behavior.config.classes[local.me]
+        if overrides(cls, "awaits_actor") and any(behavior.awaits(local, timer, peer) for peer in self._states):
             return True
-        return defines(cls, "awaits_message") and any(
+        return overrides(cls, "awaits_message") and any(
             behavior.awaits(local, timer, (*ends, message))
             for ends, link in self._links.items()
             if local.me in ends
             for message in link
         )
 
-    def _apply(self, after: Local, outcome: Outcome) -> bool:
+    def _apply(self, after: LocalState, outcome: MoveOutcome) -> bool:
         """Apply a move, and return whether the run can continue."""
         me, capacity = after.me, self._values["room"]
         self._states[me] = after

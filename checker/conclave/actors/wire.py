@@ -17,7 +17,7 @@ from typing import Any
 from conclave.actors.runtime import Reply, Request
 
 _COLLECTIONS: dict[str, Any] = {cls.__name__: cls for cls in (tuple, set, frozenset, deque)}
-_DEEPEST = 50
+_MAX_DEPTH = 50
 
 
 class Malformed(ValueError):
@@ -43,28 +43,28 @@ class Codec:
 
     def encode(self, value: Any) -> bytes:
         """Return one line of JSON. Raise ``TypeError`` for an unsupported value."""
-        return json.dumps(self._plain(value), separators=(",", ":")).encode() + b"\n"
+        return json.dumps(self._to_json(value), separators=(",", ":")).encode() + b"\n"
 
     def decode(self, line: bytes) -> Any:
         try:
-            return self._value(json.loads(line), _DEEPEST)
+            return self._from_json(json.loads(line), _MAX_DEPTH)
         except (ValueError, TypeError, KeyError, AttributeError, RecursionError) as error:
             raise Malformed(f"{type(error).__name__}: {str(error)[:100]!r}") from None
 
-    def _plain(self, value: Any) -> Any:
+    def _to_json(self, value: Any) -> Any:
         cls = type(value)
         if value is None or cls in (bool, int, float, str):
             return value
         if cls is list:
-            return list(map(self._plain, value))
+            return list(map(self._to_json, value))
         if cls is dict and all(type(key) is str and not key.startswith("$") for key in value):
-            return {key: self._plain(item) for key, item in value.items()}
+            return {key: self._to_json(item) for key, item in value.items()}
         if cls is dict:
-            return {"$dict": [[self._plain(key), self._plain(item)] for key, item in value.items()]}
+            return {"$dict": [[self._to_json(key), self._to_json(item)] for key, item in value.items()]}
         if cls is bytes:
             return {"$bytes": base64.b64encode(value).decode()}
         if cls in _COLLECTIONS.values():
-            return {f"${cls.__name__}": list(map(self._plain, value))}
+            return {f"${cls.__name__}": list(map(self._to_json, value))}
         if cls not in self._names:
             raise TypeError(
                 f"a {cls.__name__} cannot be written as JSON: use plain data, or an enum, a dataclass or a named "
@@ -72,19 +72,19 @@ class Codec:
             )
         if isinstance(value, Enum):
             return {f"${self._names[cls]}": value.name}
-        return {f"${self._names[cls]}": {name: self._plain(getattr(value, name)) for name in _fields(cls)}}
+        return {f"${self._names[cls]}": {name: self._to_json(getattr(value, name)) for name in _fields(cls)}}
 
-    def _value(self, plain: Any, depth: int) -> Any:
+    def _from_json(self, plain: Any, depth: int) -> Any:
         if depth == 0:
             raise ValueError("it is nested too deeply")
         if isinstance(plain, list):
-            return [self._value(item, depth - 1) for item in plain]
+            return [self._from_json(item, depth - 1) for item in plain]
         if not isinstance(plain, dict):
             return plain
         if not any(key.startswith("$") for key in plain):
-            return {key: self._value(item, depth - 1) for key, item in plain.items()}
+            return {key: self._from_json(item, depth - 1) for key, item in plain.items()}
         [(tag, inner)] = plain.items()
-        name, content = tag[1:], self._value(inner, depth - 1)
+        name, content = tag[1:], self._from_json(inner, depth - 1)
         if name == "bytes":
             return base64.b64decode(content, validate=True)
         if name == "dict" or name in _COLLECTIONS:

@@ -9,16 +9,16 @@ from math import gcd
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.audit.comparison import Comparison, budget, instance_arguments, value_of
+from conclave.audit.comparison import StateComparison, instance_arguments, time_budget, value_of
 from conclave.audit.random_runs import RandomRunAudit
 from conclave.compiler.execution_log import RuleExecution
-from conclave.compiler.system import Block, CellState, Predicate
+from conclave.compiler.system import CellState, LabelBlock, Predicate
+from conclave.language.bytecode import is_user_class
 from conclave.language.model import State
-from conclave.language.names_read import names_reached
-from conclave.language.own_code import is_authors
+from conclave.language.referenced_names import reachable_names
 from conclave.language.steps import Step
 from conclave.native.kernels.structs import PER_CHECK
-from conclave.native.predicates import FAULT
+from conclave.native.predicates import ERROR_BIT
 from conclave.native.probes import Sample
 from conclave.native.successors import successors
 from conclave.runs.coverage import UnreachedLines
@@ -35,17 +35,17 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     samples = list(exploration.native.samples(exploration.search.remote_records()))
     audit = _SearchAudit(exploration)
     for sample in samples:
-        audit.sample(sample)
-    has_time = budget(exploration.seconds)
-    if exploration.has_numbers:
+        audit.check_sample(sample)
+    has_time = time_budget(exploration.seconds)
+    if exploration.has_random_access:
         for state in _in_random_order(exploration):
-            audit.whole_state(state)
+            audit.check_state(state)
             if not has_time():
                 break
     else:
         RandomRunAudit(exploration.system, ()).confirm((), exploration.seconds)
-    is_resumed = exploration.long is not None and exploration.long.resumed is not None
-    if is_resumed or not is_authors(type(exploration.model)):
+    is_resumed = exploration.persistent is not None and exploration.persistent.resumed is not None
+    if is_resumed or not is_user_class(type(exploration.model)):
         return ()
     from conclave.audit.unreached import unreached_lines
 
@@ -67,22 +67,22 @@ class _SearchAudit:
 
     def __init__(self, exploration: Exploration) -> None:
         self._native, self._system = exploration.native, exploration.system
-        self._comparison = Comparison(self._system)
+        self._comparison = StateComparison(self._system)
         self._step = self._native.step
         self._check = ctypes.CFUNCTYPE(ctypes.c_uint64, ctypes.c_void_p, ctypes.c_uint64)(self._native.check)
         self._kinds = np.zeros(self._system.labels + 1, np.uint32)
         model = type(self._system.model)
-        self._has_bounds = bool(self._system.horizon) or "within" in names_reached(model, model.rule_names)
-        self._later = {predicate.python: predicate for predicate in self._system.later_predicates}
+        self._has_bounds = bool(self._system.horizon) or "within" in reachable_names(model, model.rule_names)
+        self._later_predicates = {predicate.python: predicate for predicate in self._system.later_predicates}
 
-    def sample(self, sample: Sample) -> None:
+    def check_sample(self, sample: Sample) -> None:
         """Compare the subject of a sample: some instances of a rule, or one predicate."""
         subject, cells = sample.subjects[0], self._native.layout.unpack(sample.state)
         state = self._system.decode(cells)
         if isinstance(subject, Predicate):
-            self._predicates(sample.state, cells, state, subject)
+            self._check_predicates(sample.state, cells, state, subject)
         elif subject.rule >= len(self._system.model.rules):  # the state is at the horizon
-            self._all_steps(sample.state, cells, state)
+            self._check_all_steps(sample.state, cells, state)
         else:
             rule = self._system.rules[subject.rule]
             wanted = {instance.arguments for instance in sample.subjects if not isinstance(instance, Predicate)}
@@ -91,22 +91,29 @@ class _SearchAudit:
             else:
                 steps = list(self._comparison.interpreter.steps(state, [rule]))
                 steps = [step for step in steps if instance_arguments(rule, step) in wanted]
-            self._steps(sample.state, cells, state, steps, lambda b: b.rule == subject.rule and b.arguments in wanted)
+            self._check_steps(
+                sample.state, cells, state, steps, lambda b: b.rule == subject.rule and b.arguments in wanted
+            )
 
-    def whole_state(self, words: Words) -> None:
+    def check_state(self, words: Words) -> None:
         """Compare all steps and all predicates."""
         cells = self._native.layout.unpack(words)
         state = self._system.decode(cells)
-        self._all_steps(words, cells, state)
-        self._predicates(words, cells, state, None)
+        self._check_all_steps(words, cells, state)
+        self._check_predicates(words, cells, state, None)
 
-    def _all_steps(self, words: Words, cells: CellState, state: State) -> None:
+    def _check_all_steps(self, words: Words, cells: CellState, state: State) -> None:
         steps = list(self._comparison.interpreter.steps(state))
-        if self._steps(words, cells, state, steps, lambda block: True):
-            self._comparison.some_beyond(state, cells, steps)
+        if self._check_steps(words, cells, state, steps, lambda block: True):
+            self._comparison.check_at_horizon(state, cells, steps)
 
-    def _steps(
-        self, words: Words, cells: CellState, state: State, steps: Sequence[Step], is_wanted: Callable[[Block], bool]
+    def _check_steps(
+        self,
+        words: Words,
+        cells: CellState,
+        state: State,
+        steps: Sequence[Step],
+        is_wanted: Callable[[LabelBlock], bool],
     ) -> bool:
         """Compare Python's ``steps`` with the compiled ones of some blocks; True if the state is at the horizon."""
         transitions = successors(self._step, words, self._native.fanout, self._kinds.ctypes.data)
@@ -119,17 +126,19 @@ class _SearchAudit:
                 is_at_horizon = True
             elif is_wanted(block):
                 compiled[system.step(label, cells)] = self._native.layout.unpack(after)
-        self._comparison.steps(state, cells, steps, compiled)
+        self._comparison.check_steps(state, cells, steps, compiled)
         if self._has_bounds and not is_at_horizon:
-            self._comparison.none_beyond(state, (step for step in steps if step not in compiled))
+            self._comparison.check_not_at_horizon(state, (step for step in steps if step not in compiled))
         return is_at_horizon
 
-    def _predicates(self, words: Words, cells: CellState, state: State, only: Predicate | None) -> None:
+    def _check_predicates(self, words: Words, cells: CellState, state: State, only: Predicate | None) -> None:
         for index, predicate in enumerate(self._system.predicates):
             if only is None or predicate is only:
                 violated = self._check(words.ctypes.data, index // PER_CHECK)
-                compiled = value_of(predicate, cells) if violated >> FAULT else not violated >> index % PER_CHECK & 1
-                self._comparison.predicate(state, predicate, compiled)
-        for python, predicate in self._later.items():
+                compiled = (
+                    value_of(predicate, cells) if violated >> ERROR_BIT else not violated >> index % PER_CHECK & 1
+                )
+                self._comparison.check_predicate(state, predicate, compiled)
+        for python, predicate in self._later_predicates.items():
             if only is None or python is only.python:
-                self._comparison.predicate(state, predicate, value_of(predicate, cells))
+                self._comparison.check_predicate(state, predicate, value_of(predicate, cells))

@@ -13,20 +13,20 @@ from conclave.language.model import Rule, State
 from conclave.language.steps import Argument, Step
 from conclave.runs.interpreter import Interpreter, StepOutcome
 
-_LEAST_SECONDS = 0.004
-_SHARE = 0.01
+_MIN_SECONDS = 0.004
+_TIME_FRACTION = 0.01
 
 
-def budget(seconds_so_far: float, minimum: float = _LEAST_SECONDS) -> Callable[[], bool]:
+def time_budget(seconds_so_far: float, minimum: float = _MIN_SECONDS) -> Callable[[], bool]:
     """Return a test of whether time remains for random comparisons: ``minimum`` plus 1 % of the engine's time.
 
     It measures processor time, so a busy machine compares as much as an idle one.
     """
-    end = time.thread_time() + minimum + _SHARE * seconds_so_far
+    end = time.thread_time() + minimum + _TIME_FRACTION * seconds_so_far
     return lambda: time.thread_time() < end
 
 
-class Comparison:
+class StateComparison:
     """Each method raises ``AuditError`` if the two sides differ."""
 
     def __init__(self, system: TransitionSystem) -> None:
@@ -37,7 +37,7 @@ class Comparison:
             for value_type, numbers in system.places.values()
         ]
 
-    def steps(
+    def check_steps(
         self, state: State, before: CellState, steps: Iterable[Step], compiled: Mapping[Step, CellState | None]
     ) -> list[StepOutcome]:
         """Compare some steps out of a state, and return the outcomes of those that Python enables.
@@ -50,24 +50,24 @@ class Comparison:
         outcomes = {outcome.step: outcome for outcome in attempts if outcome is not None}
         for step in {**outcomes, **compiled}:
             outcome, cells = outcomes.get(step), compiled.get(step)
-            after = None if cells is None else self._decoded(cells, state, before)
+            after = None if cells is None else self._decode(cells, state, before)
             if outcome is None or step not in compiled or outcome.state != after:
                 raise step_discrepancy(self.system, state, step, outcome, compiled)
         return list(outcomes.values())
 
-    def none_beyond(self, state: State, disabled: Iterable[Step]) -> None:
+    def check_not_at_horizon(self, state: State, disabled: Iterable[Step]) -> None:
         """Confirm that no bound cuts off these steps, which the compiled model disables."""
         beyond = next((step for step in disabled if isinstance(self.interpreter.obstacle(state, step), Beyond)), None)
         if beyond is not None:
             raise step_discrepancy(self.system, state, beyond, None, {})
 
-    def some_beyond(self, state: State, cells: CellState, steps: Iterable[Step]) -> None:
+    def check_at_horizon(self, state: State, cells: CellState, steps: Iterable[Step]) -> None:
         """Confirm that a bound cuts off one of these steps, as it does in the compiled model."""
         if not any(isinstance(self.interpreter.obstacle(state, step), Beyond) for step in steps):
-            cut_off = next(beyond for beyond in self.system.beyond if evaluate([beyond.condition], cells)[0])
+            cut_off = next(beyond for beyond in self.system.cut_off if evaluate([beyond.condition], cells)[0])
             raise horizon_discrepancy(self.system.model, state, self.system.rules[cut_off.block.rule])
 
-    def predicate(self, state: State, predicate: Predicate, compiled: bool | None) -> None:
+    def check_predicate(self, state: State, predicate: Predicate, compiled: bool | None) -> None:
         """Compare the value of a predicate, which is None where evaluating it is a model error."""
         assert predicate.python is not None
         try:
@@ -77,7 +77,7 @@ class Comparison:
         if (None if isinstance(python, ModelFault) else python) is not compiled:
             raise predicate_discrepancy(self.system, state, predicate, python, compiled)
 
-    def _decoded(self, cells: CellState, state: State, before: CellState) -> State:
+    def _decode(self, cells: CellState, state: State, before: CellState) -> State:
         """Decode ``cells``, reusing the values of ``state`` for the variables whose cells are as in ``before``."""
         return tuple(
             value if cells[span] == before[span] else value_type.join(cells[span])
@@ -87,11 +87,11 @@ class Comparison:
 
 def instance_arguments(rule: Rule, step: Step) -> tuple[Argument, ...]:
     """Return the arguments of a step without the message, which a compiled instance reads from its link."""
-    has_message = rule.network is not None and not rule.may_never_come
+    has_message = rule.network is not None and not rule.is_delivery_optional
     return (*step.arguments[:2], *step.arguments[3:]) if has_message else step.arguments
 
 
 def value_of(predicate: Predicate, cells: CellState) -> bool | None:
     """Return the compiled value of a predicate, or None on a model error."""
-    value, is_error = evaluate([predicate.value, predicate.fault], cells)
+    value, is_error = evaluate([predicate.value, predicate.error], cells)
     return None if is_error else bool(value)

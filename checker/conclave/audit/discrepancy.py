@@ -16,11 +16,17 @@ from conclave.compiler.execution_log import ExecutionLog, Reached, ReachedCall
 from conclave.compiler.system import CellState, Predicate, TransitionSystem
 from conclave.frontend import core
 from conclave.language.model import Model, Rule, State
-from conclave.language.source_places import LIBRARIES, SHIPPED, is_environment, is_tool, place_in
+from conclave.language.source_positions import (
+    LIBRARY_DIRS,
+    SHIPPED_DIRS,
+    exception_position,
+    is_checker_file,
+    is_environment_file,
+)
 from conclave.language.steps import Step
 from conclave.runs.interpreter import Interpreter, StepOutcome
 
-_MOST_SHOWN = 600
+_MAX_STATE_CHARACTERS = 600
 
 
 class AuditError(ConclaveError):
@@ -47,7 +53,7 @@ def step_discrepancy(
     model, cells = system.model, system.encode(state)
     interpreter = Interpreter(model, keeps_frames=True)
     obstacle = interpreter.obstacle(state, step)
-    python_lines = _lines_run(lambda: interpreter.obstacle(state, step))
+    python_lines = _executed_lines(lambda: interpreter.obstacle(state, step))
     executions = [
         execution
         for execution in system.executions
@@ -62,7 +68,7 @@ def step_discrepancy(
         python_result = (
             disabled if outcome is None or outcome.fault is None else f"model error: {outcome.fault.problem}"
         )
-        suspects = [_line(None if obstacle is None else place_in(obstacle))]
+        suspects = [_line(None if obstacle is None else exception_position(obstacle))]
         suspects += [line for line in python_lines if isinstance(obstacle, Beyond) and "within(" in line.text]
     if step not in compiled:
         compiled_result = "the step is disabled"
@@ -72,13 +78,16 @@ def step_discrepancy(
     elif outcome is not None and outcome.state is not None:
         compiled_state = system.decode(after)
         names = [name for name, a, b in zip(model.variables, outcome.state, compiled_state, strict=True) if a != b]
-        python_result, compiled_result = _shown(model, outcome.state, names), _shown(model, compiled_state, names)
+        python_result, compiled_result = (
+            _format_state(model, outcome.state, names),
+            _format_state(model, compiled_state, names),
+        )
         named = re.compile(rf"\.({'|'.join(names)})\b")
         writing = [line for line in python_lines if named.search(line.text)]
         suspects = sorted(writing, key=lambda line: bool(re.match(r"(if|elif|for|while|when)\b", line.text)))[:1]
     rule = next(rule for rule in model.rules if rule.name == step.rule)
-    line = next(filter(None, [_parting(python_lines, reached), *suspects, _line(rule.position)]), None)
-    return _error(line, f"the step {step}", _shown(model, state), python_result, compiled_result)
+    line = next(filter(None, [_first_divergence(python_lines, reached), *suspects, _line(rule.position)]), None)
+    return _error(line, f"the step {step}", _format_state(model, state), python_result, compiled_result)
 
 
 def predicate_discrepancy(
@@ -86,7 +95,7 @@ def predicate_discrepancy(
 ) -> AuditError:
     """Return the error for a predicate. ``compiled`` is None for a model error."""
     assert predicate.python is not None
-    divergence = _parting(
+    divergence = _first_divergence(
         _lines_of_predicate(system.model, predicate.python, state),
         list(_reached_in(predicate.log, system.encode(state))),
     )
@@ -108,23 +117,25 @@ def property_discrepancy(
     """Return the error for a property whose value in Python contradicts an engine's result."""
     python_result = f"model error: {python.problem}" if isinstance(python, ModelFault) else str(python)
     line = line or next(reversed(_lines_of_predicate(model, function, state)), None)
-    return _error(line, f"the property {name}", _shown(model, state), python_result, compiled_result)
+    return _error(line, f"the property {name}", _format_state(model, state), python_result, compiled_result)
 
 
 def error_discrepancy(model: Model, state: State, step: Step, error: ModelFault) -> AuditError:
     """Return the error for a step that fails in Python, although an engine has proved that none does."""
     python_result = f"model error: {error.problem}"
-    return _error(_line(error.position), f"the step {step}", _shown(model, state), python_result, "no model error")
+    return _error(
+        _line(error.position), f"the step {step}", _format_state(model, state), python_result, "no model error"
+    )
 
 
 def horizon_discrepancy(model: Model, state: State, rule: Rule) -> AuditError:
     """Return the error for a rule that a bound cuts off only in the compiled model."""
     results = "no bound cuts off a step", "a bound cuts off a step"
-    return _error(_line(rule.position), f"the rule {rule.name}", _shown(model, state), *results)
+    return _error(_line(rule.position), f"the rule {rule.name}", _format_state(model, state), *results)
 
 
 def _lines_of_predicate(model: Model, function: Callable[[Model], Any], state: State) -> list[Line]:
-    return _lines_run(lambda: Interpreter(model).evaluate(function, state))
+    return _executed_lines(lambda: Interpreter(model).evaluate(function, state))
 
 
 def _error(line: Line | None, subject: str, state: str, python_result: str, compiled_result: str) -> AuditError:
@@ -140,7 +151,7 @@ def _error(line: Line | None, subject: str, state: str, python_result: str, comp
     return AuditError("\n    ".join(rows))
 
 
-def _shown(model: Model, state: State, names: Sequence[str] | None = None) -> str:
+def _format_state(model: Model, state: State, names: Sequence[str] | None = None) -> str:
     """Format the variables ``names``; by default, all that can have more than one value."""
     variables = zip(model.variables.items(), state, strict=True)
     text = ", ".join(
@@ -148,21 +159,21 @@ def _shown(model: Model, state: State, names: Sequence[str] | None = None) -> st
         for (name, value_type), value in variables
         if (value_type.size > 1 if names is None else name in names)
     )
-    return text if len(text) <= _MOST_SHOWN else f"{text[:_MOST_SHOWN]} ..."
+    return text if len(text) <= _MAX_STATE_CHARACTERS else f"{text[:_MAX_STATE_CHARACTERS]} ..."
 
 
 def _line(position: Position | None) -> Line | None:
     return None if position is None else Line(position.file, position.line)
 
 
-def _lines_run(action: Callable[[], object]) -> list[Line]:
+def _executed_lines(action: Callable[[], object]) -> list[Line]:
     """Return the lines of the model's code that ``action`` executes, in order."""
     lines: list[Line] = []
 
     def trace(frame: FrameType, event: str, argument: object) -> Any:
         file = frame.f_code.co_filename
-        is_library = file.startswith((*LIBRARIES, "<frozen", "<string>")) and not file.startswith(SHIPPED)
-        if is_tool(file) or is_environment(file) or is_library:
+        is_library = file.startswith((*LIBRARY_DIRS, "<frozen", "<string>")) and not file.startswith(SHIPPED_DIRS)
+        if is_checker_file(file) or is_environment_file(file) or is_library:
             return None
         if event == "line":
             lines.append(Line(file, frame.f_lineno))
@@ -185,7 +196,7 @@ def _reached_in(log: ExecutionLog, cells: CellState) -> Iterator[Reached]:
         if is_on_path and is_enabled:
             if isinstance(entry, ReachedCall):
                 yield from _reached_in(entry.log, cells)
-            elif not is_environment(entry.node.at.file):
+            elif not is_environment_file(entry.node.at.file):
                 yield entry
 
 
@@ -194,7 +205,7 @@ def _is_failed_guard(entry: Reached, cells: CellState) -> bool:
     return is_guard and entry.value is not None and not evaluate([entry.value], cells)[0]
 
 
-def _parting(python_lines: Sequence[Line], reached: Sequence[Reached]) -> Line | None:
+def _first_divergence(python_lines: Sequence[Line], reached: Sequence[Reached]) -> Line | None:
     """Return the line of the first ``if`` at which the compiled model and Python take different branches."""
     ran, compiled = set(python_lines), {entry.node for entry in reached}
     for entry in reached:

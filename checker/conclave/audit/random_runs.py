@@ -11,20 +11,20 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from random import Random
 
-from conclave.audit.comparison import Comparison, budget, instance_arguments, value_of
+from conclave.audit.comparison import StateComparison, instance_arguments, time_budget, value_of
 from conclave.audit.discrepancy import AuditError, error_discrepancy, property_discrepancy
 from conclave.base.errors import ModelFault
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.system import CellState, Instance, TransitionSystem
 from conclave.language.model import Model, Rule, State
-from conclave.language.properties import NO_MODEL_ERROR, Property, is_asked_beside
-from conclave.language.sizes import Overflow, roomy
+from conclave.language.properties import NO_MODEL_ERROR, Property, is_checked_if_enabled
+from conclave.language.sizes import Overflow, with_large_sizes
 from conclave.language.steps import Argument, Step
 from conclave.runs.interpreter import Interpreter, StepOutcome
 from conclave.runs.random_states import random_initial_state
 
-_LEAST_SECONDS = 0.025
-_MOST_STEPS = 200
+_MIN_SECONDS = 0.025
+_MAX_RUN_LENGTH = 200
 _PREDICATES_EVERY = 8
 """Steps between two comparisons of the predicates that are not state properties, such as atoms of formulas."""
 
@@ -48,12 +48,12 @@ class RandomRunAudit:
         The runs take a share of ``seconds_so_far``, the time of the engine.
         """
         if self._contradictions is None:
-            has_time, random = budget(seconds_so_far, _LEAST_SECONDS), Random(0)
+            has_time, random = time_budget(seconds_so_far, _MIN_SECONDS), Random(0)
             contradictions: dict[str, Callable[[], AuditError]] = {}
             runs = _RandomRuns(self._model, self._system, self._properties, random, contradictions)
             while has_time():
                 if runs.run(has_time) and runs.model is self._model:  # a proof may be for every size
-                    runs = _RandomRuns(roomy(self._model), None, self._properties, random, contradictions)
+                    runs = _RandomRuns(with_large_sizes(self._model), None, self._properties, random, contradictions)
             self._contradictions = contradictions
         for name in names:
             if name in self._contradictions:
@@ -72,7 +72,7 @@ class _RandomRuns:
         contradictions: dict[str, Callable[[], AuditError]],
     ) -> None:
         self.model, self._random, self._contradictions = model, random, contradictions
-        self._comparison = None if system is None else Comparison(system)
+        self._comparison = None if system is None else StateComparison(system)
         self._interpreter = Interpreter(model)
         self._properties = [prop for prop in properties if prop.name != NO_MODEL_ERROR.name]
         self._instances: defaultdict[tuple[str, tuple[Argument, ...]], list[Instance]] = defaultdict(list)
@@ -84,14 +84,14 @@ class _RandomRuns:
         """Simulate one run, and return whether it ends because an open size is too small."""
         random, state = self._random, random_initial_state(self.model, self._random)
         weights = {rule.name: 10 ** random.uniform(-1.5, 1.5) for rule in self.model.rules}
-        for length in range(_MOST_STEPS):
+        for length in range(_MAX_RUN_LENGTH):
             rules = sorted(self.model.rules, key=lambda rule: random.expovariate(weights[rule.name]))
             rule, outcome = self._enabled_step(state, rules)
             self._check_properties(state, rule)
             if self._comparison is not None and length % _PREDICATES_EVERY == _PREDICATES_EVERY // 2:
                 cells = self._comparison.system.encode(state)
                 for predicate in self._comparison.system.later_predicates:
-                    self._comparison.predicate(state, predicate, value_of(predicate, cells))
+                    self._comparison.check_predicate(state, predicate, value_of(predicate, cells))
             if outcome is None or not has_time():
                 break
             if isinstance(outcome.fault, Overflow) and outcome.fault.size.is_open:
@@ -113,19 +113,19 @@ class _RandomRuns:
                 if self._comparison is None:
                     outcome = self._interpreter.perform(state, step)
                 else:
-                    compiled = self._compiled(self._comparison.system, rule, step, cells)
-                    outcome = next(iter(self._comparison.steps(state, cells, [step], compiled)), None)
+                    compiled = self._compiled_outcome(self._comparison.system, rule, step, cells)
+                    outcome = next(iter(self._comparison.check_steps(state, cells, [step], compiled)), None)
                 if outcome is not None:
                     return rule, outcome
         return None, None
 
-    def _compiled(
+    def _compiled_outcome(
         self, system: TransitionSystem, rule: Rule, step: Step, cells: CellState
     ) -> dict[Step, CellState | None]:
         """Evaluate a step in the compiled model, in the form that ``StateComparison.check_steps`` takes."""
         for instance in self._instances.get((rule.name, instance_arguments(rule, step)), ()):
             code = [] if instance.message_code is None else [instance.message_code]
-            is_enabled, is_error, *message = evaluate([instance.guard, instance.fault, *code], cells)
+            is_enabled, is_error, *message = evaluate([instance.guard, instance.error, *code], cells)
             if (is_enabled or is_error) and system.step(instance.label + sum(message), cells) == step:
                 if is_error:
                     return {step: None}
@@ -136,19 +136,21 @@ class _RandomRuns:
 
     def _check_properties(self, state: State, enabled_rule: Rule | None) -> None:
         for prop in self._properties:
-            is_out_of_scope = enabled_rule is not None and not is_asked_beside(enabled_rule, prop.scope)
+            is_out_of_scope = enabled_rule is not None and not is_checked_if_enabled(enabled_rule, prop.scope)
             if is_out_of_scope or prop.name in self._contradictions:
                 continue
             try:
                 value: bool | ModelFault = bool(self._interpreter.evaluate(prop.function, state))
             except ModelFault as error:
                 value = error
-            if value is not True and not isinstance(value, Overflow) and self._is_asked(prop, state):
+            if value is not True and not isinstance(value, Overflow) and self._is_in_scope(prop, state):
                 self._contradictions[prop.name] = partial(
                     property_discrepancy, self.model, state, prop.name, prop.function, value, "True in every state"
                 )
 
-    def _is_asked(self, prop: Property, state: State) -> bool:
+    def _is_in_scope(self, prop: Property, state: State) -> bool:
         """Return whether a state is in the scope of a property, such as the quiescent states."""
         rules = {rule.name: rule for rule in self.model.rules}
-        return all(is_asked_beside(rules[step.rule], prop.scope) for step in self._interpreter.possible(state))
+        return all(
+            is_checked_if_enabled(rules[step.rule], prop.scope) for step in self._interpreter.enabled_steps(state)
+        )

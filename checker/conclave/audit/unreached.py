@@ -13,12 +13,12 @@ from functools import cached_property
 from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.compiler.branches import Branches
+from conclave.compiler.branches import BranchFinder
 from conclave.compiler.system import TransitionSystem
 from conclave.frontend import core
 from conclave.frontend.lowering import lower
-from conclave.language.names_read import names_reached
-from conclave.language.own_code import functions_of, is_environment_class
+from conclave.language.bytecode import functions_of, is_environment_class
+from conclave.language.referenced_names import reachable_names
 from conclave.runs.coverage import UnreachedLines
 
 
@@ -81,7 +81,7 @@ class _Coverage:
     @cached_property
     def _compiled(self) -> set[core.Node | None]:
         """The syntax nodes that the compiler visited. Constant conditions hide the others from it."""
-        branches = Branches()
+        branches = BranchFinder()
         logs = [*(execution.log for execution in self._system.executions), *(p.log for p in self._system.predicates)]
         return {node for log in logs for on_path in branches.paths_in(log).values() for node, _ in on_path}
 
@@ -108,7 +108,7 @@ class _Coverage:
                 nodes += core.walk(
                     *(assignment.value for assignment in assignments if node.name in core.assigned(assignment))
                 )
-        return names_reached(type(self._model), [node.name for node in nodes if isinstance(node, core.Attribute)])
+        return reachable_names(type(self._model), [node.name for node in nodes if isinstance(node, core.Attribute)])
 
 
 def _lowered(classes: Iterable[type]) -> list[core.Function]:

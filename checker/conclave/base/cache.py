@@ -10,7 +10,7 @@ from pathlib import Path
 
 from conclave.base.replace_file import replace_file
 
-_DIGEST = hashlib.sha256().digest_size
+_DIGEST_BYTES = hashlib.sha256().digest_size
 
 
 def cache_directory() -> Path:
@@ -21,29 +21,29 @@ def cache_directory() -> Path:
     base = os.environ.get("XDG_CACHE_HOME")
     with contextlib.suppress(RuntimeError):  # a user without a home
         return (Path(base) if base else Path.home() / ".cache") / "conclave"
-    return _temporary()
+    return _fallback_directory()
 
 
-def _temporary() -> Path:
+def _fallback_directory() -> Path:
     return Path(tempfile.gettempdir()) / f"conclave-{os.getuid()}"
 
 
-def cache_places(path: Path) -> list[Path]:
+def cache_locations(path: Path) -> list[Path]:
     """Return a path in the cache, followed by its fallback for when the cache is not writable."""
     try:
-        return list(dict.fromkeys([path, _temporary() / path.relative_to(cache_directory())]))
+        return list(dict.fromkeys([path, _fallback_directory() / path.relative_to(cache_directory())]))
     except OSError:  # there is no directory for temporary files
         return [path]
 
 
-def read_kept(path: Path) -> bytes | None:
+def read_cached(path: Path) -> bytes | None:
     """Return the cached content, or None unless it is intact and owned by this user."""
-    return next((content for content in map(_read, cache_places(path)) if content is not None), None)
+    return next((content for content in map(_read, cache_locations(path)) if content is not None), None)
 
 
-def keep(path: Path, content: bytes) -> bool:
+def write_cached(path: Path, content: bytes) -> bool:
     """Cache ``content`` atomically, and return whether that succeeded."""
-    return any(_write(location, content) for location in cache_places(path))
+    return any(_write(location, content) for location in cache_locations(path))
 
 
 def _read(path: Path) -> bytes | None:
@@ -54,7 +54,7 @@ def _read(path: Path) -> bytes | None:
             content = file.read()
     except OSError:
         return None
-    digest, payload = content[:_DIGEST], content[_DIGEST:]
+    digest, payload = content[:_DIGEST_BYTES], content[_DIGEST_BYTES:]
     return payload if payload and hashlib.sha256(payload).digest() == digest else None
 
 

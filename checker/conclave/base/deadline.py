@@ -30,7 +30,7 @@ class NoProcessor(GaveUp):
     """The deadline passed before a cluster had a free processor."""
 
 
-_EVER = 1e9
+_MAX_SECONDS = 1e9
 """Longer limits count as no limit, since timers cannot represent them."""
 
 
@@ -41,7 +41,7 @@ class Deadline:
     seconds: float | None = None
     started: float = field(default_factory=time.perf_counter)
     is_interrupted: bool = False
-    is_told: bool = False
+    is_reported: bool = False
     """Whether the interrupt has been raised."""
 
     def __post_init__(self) -> None:
@@ -49,7 +49,7 @@ class Deadline:
             return
         if not isinstance(self.seconds, int | float) or not self.seconds >= 0:
             raise UsageError(f"--seconds takes a number of at least 0, not {self.seconds!r}")
-        if self.seconds > _EVER:
+        if self.seconds > _MAX_SECONDS:
             self.seconds = None
 
     @property
@@ -57,7 +57,7 @@ class Deadline:
         return time.perf_counter() - self.started
 
     @property
-    def left(self) -> float | None:
+    def remaining(self) -> float | None:
         """Seconds until the deadline, at least 0; None without a limit."""
         return None if self.seconds is None else max(0.0, self.seconds - self.elapsed)
 
@@ -71,7 +71,7 @@ class Deadline:
     def check_time(self) -> None:
         """Raise ``Interrupted`` after an interrupt, or ``GaveUp`` if the time is up."""
         if self.is_interrupted:
-            self.is_told = True
+            self.is_reported = True
             raise Interrupted(f"interrupted after {self.elapsed:.0f} s")
         if self.seconds is not None and self.elapsed > self.seconds:
             raise GaveUp(f"out of time after {self.elapsed:.0f} s")
@@ -81,14 +81,14 @@ _deadlines: ContextVar[tuple[Deadline, ...]] = ContextVar("deadlines", default=(
 """The active deadlines, outermost first."""
 
 
-def keep_going() -> None:
+def check_deadlines() -> None:
     """Call ``check_time`` on every active deadline. Every loop that may take long must call this."""
     for deadline in _deadlines.get():
         deadline.check_time()
 
 
 @contextmanager
-def within(deadline: Deadline) -> Iterator[None]:
+def deadline_scope(deadline: Deadline) -> Iterator[None]:
     """Activate ``deadline`` for the block, without changing how Ctrl-C is handled."""
     outer = _deadlines.get()
     try:
@@ -101,20 +101,20 @@ def within(deadline: Deadline) -> Iterator[None]:
 
 
 @contextmanager
-def until(deadline: Deadline) -> Iterator[None]:
+def interruptible(deadline: Deadline) -> Iterator[None]:
     """Activate ``deadline`` for the block, and let Ctrl-C interrupt it.
 
     Raises ``Interrupted`` on exit if an interrupt was recorded but never polled.
     """
     deadline.is_interrupted |= any(active.is_interrupted for active in _deadlines.get())
-    with within(deadline), _noting_interrupts():
+    with deadline_scope(deadline), _recording_interrupts():
         yield
-    if deadline.is_interrupted and not deadline.is_told:
+    if deadline.is_interrupted and not deadline.is_reported:
         deadline.check_time()
 
 
 @contextmanager
-def _noting_interrupts() -> Iterator[None]:
+def _recording_interrupts() -> Iterator[None]:
     can_install = (
         threading.current_thread() is threading.main_thread()
         and signal.getsignal(signal.SIGINT) is signal.default_int_handler
@@ -122,14 +122,14 @@ def _noting_interrupts() -> Iterator[None]:
     if not can_install:  # respect a custom handler, or the one of an outer deadline
         yield
         return
-    signal.signal(signal.SIGINT, _note)
+    signal.signal(signal.SIGINT, _on_interrupt)
     try:
         yield
     finally:
         signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
-def _note(signum: int, frame: FrameType | None) -> None:
+def _on_interrupt(signum: int, frame: FrameType | None) -> None:
     deadlines = _deadlines.get()
     if all(active.is_interrupted for active in deadlines):
         raise KeyboardInterrupt
@@ -150,7 +150,7 @@ def uninterrupted() -> Iterator[None]:
         signal.pthread_sigmask(signal.SIG_SETMASK, old_mask)
 
 
-GRACE = 0.3
+GRACE_SECONDS = 0.3
 """Time after a deadline in which work may still stop by itself."""
 
 
@@ -159,8 +159,8 @@ class _Alarm(Deadline):
     """Emulates SIGALRM outside the main thread, where it can only fire in ``check_deadlines``."""
 
     def check_time(self) -> None:
-        if self.left == 0:
-            self.seconds = self.elapsed + GRACE
+        if self.remaining == 0:
+            self.seconds = self.elapsed + GRACE_SECONDS
             raise KeyboardInterrupt
 
 
@@ -169,13 +169,17 @@ def time_limit(deadline: Deadline) -> Iterator[None]:
     """Interrupt the block like Ctrl-C when the time is up, and raise ``GaveUp`` unless it handles that. Limits nest."""
     outer, is_main = _deadlines.get(), threading.current_thread() is threading.main_thread()
     try:
-        if deadline.left is None:
+        if deadline.remaining is None:
             yield
             return
-        with _signalled(deadline.left + GRACE) if is_main else within(_Alarm(deadline.left + GRACE)):
+        with (
+            _alarm_after(deadline.remaining + GRACE_SECONDS)
+            if is_main
+            else deadline_scope(_Alarm(deadline.remaining + GRACE_SECONDS))
+        ):
             yield
     except KeyboardInterrupt:
-        if deadline.left != 0:
+        if deadline.remaining != 0:
             raise
         raise GaveUp(f"out of time after {deadline.elapsed:.0f} s") from None
     finally:
@@ -183,10 +187,10 @@ def time_limit(deadline: Deadline) -> Iterator[None]:
 
 
 @contextmanager
-def _signalled(seconds: float) -> Iterator[None]:
+def _alarm_after(seconds: float) -> Iterator[None]:
     started = time.perf_counter()
-    old_handler = signal.signal(signal.SIGALRM, _time_is_up)
-    outer_delay, outer_interval = signal.setitimer(signal.ITIMER_REAL, seconds, GRACE)
+    old_handler = signal.signal(signal.SIGALRM, _on_alarm)
+    outer_delay, outer_interval = signal.setitimer(signal.ITIMER_REAL, seconds, GRACE_SECONDS)
     try:
         yield
     finally:
@@ -195,10 +199,13 @@ def _signalled(seconds: float) -> Iterator[None]:
         signal.signal(signal.SIGALRM, old_handler)
 
 
-_BORDERS = {type(within(Deadline())).__enter__.__code__, type(within(Deadline())).__exit__.__code__}
+_CONTEXT_MANAGER_CODE = {
+    type(deadline_scope(Deadline())).__enter__.__code__,
+    type(deadline_scope(Deadline())).__exit__.__code__,
+}
 
 
-def _time_is_up(signum: int, frame: FrameType | None) -> None:
+def _on_alarm(signum: int, frame: FrameType | None) -> None:
     """Interrupt the work, unless that is unsafe at this point.
 
     In a finalizer, Python would print and drop the exception. While a context manager is entered or exited, its
@@ -207,13 +214,13 @@ def _time_is_up(signum: int, frame: FrameType | None) -> None:
     caller = frame
     while caller is not None:
         code = caller.f_code
-        if code.co_name == "__del__" or code in _BORDERS:
+        if code.co_name == "__del__" or code in _CONTEXT_MANAGER_CODE:
             return  # the alarm repeats
         caller = caller.f_back
-    _as_interrupt(signum, frame)
+    _simulate_interrupt(signum, frame)
 
 
-def end_alarm() -> None:
+def cancel_alarm() -> None:
     """Cancel the innermost time limit, so that a short remainder of the work can finish."""
     if threading.current_thread() is threading.main_thread():
         signal.setitimer(signal.ITIMER_REAL, 0)
@@ -221,7 +228,7 @@ def end_alarm() -> None:
         alarm.seconds = None
 
 
-def _as_interrupt(signum: int, frame: FrameType | None) -> None:
+def _simulate_interrupt(signum: int, frame: FrameType | None) -> None:
     """Act like Ctrl-C, even if the shell has set SIGINT to be ignored."""
     handler = signal.getsignal(signal.SIGINT)
     if callable(handler):
@@ -230,6 +237,6 @@ def _as_interrupt(signum: int, frame: FrameType | None) -> None:
         raise KeyboardInterrupt
 
 
-def heed_termination() -> None:
+def handle_sigterm() -> None:
     """Treat SIGTERM like Ctrl-C, so that partial results are reported."""
-    signal.signal(signal.SIGTERM, _as_interrupt)
+    signal.signal(signal.SIGTERM, _simulate_interrupt)

@@ -9,7 +9,7 @@ import threading
 import time
 from pathlib import Path
 
-_PAUSE = 0.5
+_POLL_SECONDS = 0.5
 
 
 def end_with_parent(parent: int, memory: int | None = None) -> None:
@@ -18,12 +18,12 @@ def end_with_parent(parent: int, memory: int | None = None) -> None:
 
 
 def _watch(parent: int, memory: int | None) -> None:
-    while os.getppid() == parent and (memory is None or _memory_taken() <= memory):
-        time.sleep(_PAUSE)
+    while os.getppid() == parent and (memory is None or _peak_memory() <= memory):
+        time.sleep(_POLL_SECONDS)
     os._exit(1)
 
 
-def _memory_taken() -> int:
+def _peak_memory() -> int:
     """Return the peak resident set size in bytes."""
     status = Path("/proc/self/status")
     if status.exists():  # on Linux, ru_maxrss includes the parent's memory at the time of the fork

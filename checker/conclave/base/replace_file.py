@@ -9,7 +9,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-_MOST_LINKS = 40
+_MAX_SYMLINKS = 40
 """The operating system's limit for one path."""
 
 
@@ -20,7 +20,7 @@ def replace_file(path: Path, content: str | bytes) -> None:
     they lead, and GitHub's step summary.
     """
     data = content.encode() if isinstance(content, str) else content
-    descriptor = _stream_of(path)
+    descriptor = _descriptor_of(path)
     if descriptor is not None:
         sys.stdout.flush()
         sys.stderr.flush()
@@ -43,7 +43,7 @@ def replace_file(path: Path, content: str | bytes) -> None:
         with os.fdopen(handle, "wb") as new:
             new.write(data)
         if path.exists():
-            _keep_owner(path.stat(), temporary)
+            _copy_owner(path.stat(), temporary)
             os.chmod(temporary, path.stat().st_mode & 0o777)
         else:
             os.chmod(temporary, 0o644)
@@ -53,11 +53,11 @@ def replace_file(path: Path, content: str | bytes) -> None:
         raise
 
 
-def _stream_of(path: Path) -> int | None:
+def _descriptor_of(path: Path) -> int | None:
     """Return the file descriptor that ``path`` names, or 1 or 2 if that stream is redirected to it."""
     fd_directories = {Path("/dev/fd").resolve(), Path("/proc/self/fd").resolve()}
     link = path
-    for _ in range(_MOST_LINKS):
+    for _ in range(_MAX_SYMLINKS):
         if link.name.isdecimal() and link.parent.resolve() in fd_directories:
             return int(link.name)
         if not link.is_symlink():
@@ -70,7 +70,7 @@ def _stream_of(path: Path) -> int | None:
     return None
 
 
-def _keep_owner(original: os.stat_result, path: str) -> None:
+def _copy_owner(original: os.stat_result, path: str) -> None:
     """Preserve the owner if permitted: root may write another user's file, such as one mounted in a container."""
     with contextlib.suppress(OSError):
         os.chown(path, original.st_uid, original.st_gid)

@@ -22,7 +22,7 @@ class SentFiles:
     package: Path = PACKAGE
 
     @contextmanager
-    def at_hand(self) -> Iterator[None]:
+    def mounted(self) -> Iterator[None]:
         """Make the sender's paths resolve to these files during the block."""
         import shutil
 
@@ -41,10 +41,10 @@ class SentFiles:
         """Write the files below ``_root`` and change to the sender's working directory there."""
         _root().mkdir(mode=0o700)
         for path, content in self.content.items():
-            here(path).parent.mkdir(parents=True, exist_ok=True)
-            here(path).write_bytes(content)
-        here(self.folder).mkdir(parents=True, exist_ok=True)
-        os.chdir(here(self.folder))
+            local_path(path).parent.mkdir(parents=True, exist_ok=True)
+            local_path(path).write_bytes(content)
+        local_path(self.folder).mkdir(parents=True, exist_ok=True)
+        os.chdir(local_path(self.folder))
 
 
 _sent: SentFiles | None = None
@@ -58,7 +58,7 @@ def _root() -> Path:
     return Path(tempfile.gettempdir()) / f"conclave-{os.getpid()}-{os.urandom(4).hex()}"
 
 
-def here(path: Path) -> Path:
+def local_path(path: Path) -> Path:
     """Return where the sender's ``path`` is on this machine. Without sent files, that is ``path`` itself."""
     if _sent is None or not path.is_absolute() or path.is_relative_to(_root()):
         return path
@@ -67,6 +67,6 @@ def here(path: Path) -> Path:
     return _root() / path.relative_to(path.anchor)
 
 
-def as_sent(text: str) -> str:
+def restore_paths(text: str) -> str:
     """Replace the local paths in ``text`` with the sender's."""
     return text if _sent is None else text.replace(str(_root()), "")

@@ -9,16 +9,16 @@ from typing import TypeVar
 
 T = TypeVar("T")
 
-_FOR_A_WHILE, _FOR_GOOD = 7_000, 8_000
+_TEMPORARY_LIMIT, _PERMANENT_LIMIT = 7_000, 8_000
 """In frames. Python's default is 1000."""
 
 
-def make_room() -> None:
+def raise_recursion_limit() -> None:
     """Raise the limit permanently, since any later code may traverse deep syntax trees and formulas."""
-    sys.setrecursionlimit(max(sys.getrecursionlimit(), _FOR_GOOD))
+    sys.setrecursionlimit(max(sys.getrecursionlimit(), _PERMANENT_LIMIT))
 
 
-def in_one_piece(work: Callable[[], T]) -> T:
+def call_on_large_stack(work: Callable[[], T]) -> T:
     """Call ``work`` with all its frames in one chunk of memory.
 
     CPython stores frames in 16 kB chunks, and allocates and frees one whenever calls cross a chunk boundary, which the
@@ -27,16 +27,16 @@ def in_one_piece(work: Callable[[], T]) -> T:
     return work()
 
 
-in_one_piece.__code__ = in_one_piece.__code__.replace(co_stacksize=1 << 16)
+call_on_large_stack.__code__ = call_on_large_stack.__code__.replace(co_stacksize=1 << 16)
 
 
 @contextmanager
 def deep_stack() -> Iterator[None]:
     """Raise the recursion limit during the block."""
     old_limit = sys.getrecursionlimit()
-    sys.setrecursionlimit(max(old_limit, _FOR_A_WHILE))
+    sys.setrecursionlimit(max(old_limit, _TEMPORARY_LIMIT))
     try:
         yield
     finally:
-        if sys.getrecursionlimit() == _FOR_A_WHILE:
+        if sys.getrecursionlimit() == _TEMPORARY_LIMIT:
             sys.setrecursionlimit(old_limit)

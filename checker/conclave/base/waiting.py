@@ -10,31 +10,31 @@ from itertools import islice
 from threading import Thread
 from typing import TypeVar
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 
 T = TypeVar("T")
 
-LOOK = 0.05
+POLL_SECONDS = 0.05
 
 
-def result_of(work: Future[T], stop: Callable[[], object] | None = None) -> T:
+def await_result(work: Future[T], stop: Callable[[], object] | None = None) -> T:
     """Wait for ``work`` and return its result. Raises its exception, or like ``check_deadlines``.
 
     stop: cancels the work, which is then awaited. Without it, the work is left to finish by itself.
     """
     try:
-        while not wait([work], LOOK).done:
-            keep_going()
+        while not wait([work], POLL_SECONDS).done:
+            check_deadlines()
     except BaseException:
         while stop is not None and not work.done():  # repeatedly, since the work may only just have started
             with suppress(KeyboardInterrupt):
                 stop()
-                wait([work], LOOK)
+                wait([work], POLL_SECONDS)
         raise
     return work.result()
 
 
-def aside(items: Iterator[T]) -> Iterator[T]:
+def iterate_in_thread(items: Iterator[T]) -> Iterator[T]:
     """Iterate in another thread, for native code that cannot be stopped. Raises like ``check_deadlines``.
 
     The thread is then abandoned, and runs until it checks the deadlines itself or the process exits.
@@ -49,6 +49,6 @@ def aside(items: Iterator[T]) -> Iterator[T]:
     while True:
         future: Future[list[T]] = Future()
         Thread(target=copy_context().run, args=(fetch, future), daemon=True).start()
-        if not result_of(future):
+        if not await_result(future):
             return
         yield from future.result()

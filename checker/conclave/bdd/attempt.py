@@ -6,12 +6,12 @@ from collections.abc import Callable, Sequence
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.claims import BadRuns, Claim
-from conclave.bdd.duties import duties
-from conclave.bdd.encoding import Encoding, Step
+from conclave.bdd.encoding import EncodedStep, Encoding
+from conclave.bdd.fairness import fairness_constraints
 from conclave.bdd.proof import Argument, Proof, Rank
+from conclave.bdd.properties import BadRuns, NegatedProperty
 from conclave.bdd.ranking import Ranking
-from conclave.bdd.reachable import Reachable
+from conclave.bdd.reachable import ReachabilitySearch
 from conclave.compiler.expr import Expr
 
 
@@ -23,22 +23,22 @@ class Attempt:
     """A proof attempt with at most ``max_nodes`` BDD nodes. It calls ``on_progress`` regularly."""
 
     def __init__(self, encoding: Encoding, is_lossy: bool, max_nodes: int, on_progress: Callable[[], None]) -> None:
-        self.encoding, self.is_lossy, self._tell = encoding, is_lossy, on_progress
-        self.search = Reachable(encoding, is_lossy, max_nodes)
-        self._general: dict[frozenset[Step], tuple[Rank, ...] | None] = {}
+        self.encoding, self.is_lossy, self._on_progress = encoding, is_lossy, on_progress
+        self.search = ReachabilitySearch(encoding, is_lossy, max_nodes)
+        self._general_ranks: dict[frozenset[EncodedStep], tuple[Rank, ...] | None] = {}
 
     def has_state(self, parts: Sequence[Expr], among: Bdd | None = None) -> bool:
         """Return whether some state found so far (or in ``among``) satisfies all conditions in ``parts``."""
-        return self.search.diagrams.where(self.search.states if among is None else among, parts).satisfiable()
+        return self.search.diagrams.restrict(self.search.states if among is None else among, parts).satisfiable()
 
-    def goes_wrong(self) -> bool:
-        return any(self.has_state([step.fault, step.there]) for step in self.encoding.steps)
+    def has_model_error(self) -> bool:
+        return any(self.has_state([step.error, step.precondition]) for step in self.encoding.steps)
 
     def meets_horizon(self) -> bool:
         """Return whether a step from a state found so far exceeds a bound of the model."""
-        return any(self.has_state([step.guard, step.there]) for step in self.encoding.horizon)
+        return any(self.has_state([step.guard, step.precondition]) for step in self.encoding.horizon)
 
-    def obstacle(self, prop: Claim) -> str:
+    def obstacle(self, prop: NegatedProperty) -> str:
         """Describe why the states found so far rule out a proof. The text is empty if they do not."""
         encoding = self.encoding
         if self.has_state(prop.bad_states(encoding)):
@@ -53,49 +53,49 @@ class Attempt:
                 return "a run may end without it"
         return ""
 
-    def arguments(self, prop: Claim) -> list[Argument]:
+    def arguments(self, prop: NegatedProperty) -> list[Argument]:
         """Prove that no bad run exists. The search must be complete. Raises ``NotProved``."""
-        return [self._argument(shape) for shape in prop.runs]
+        return [self._refute_runs(shape) for shape in prop.runs]
 
     def proof(self, arguments: dict[str, list[Argument]]) -> Proof:
         cells = self.encoding.system.cells
         alphabets = {cells[link].name: messages for link, messages in self.encoding.alphabets.items()}
-        return Proof(alphabets, self.search.diagrams.exported(self.search.states), arguments)
+        return Proof(alphabets, self.search.diagrams.export_diagram(self.search.states), arguments)
 
-    def _argument(self, shape: BadRuns) -> Argument:
-        encoding, diagrams, steps = self.encoding, self.search.diagrams, shape.last_steps(self.encoding)
+    def _refute_runs(self, shape: BadRuns) -> Argument:
+        encoding, diagrams, steps = self.encoding, self.search.diagrams, shape.loop_steps(self.encoding)
         end, region = shape.end(encoding), None
-        general = self._all_runs_end(steps)
+        general = self._termination_ranks(steps)
         if general is None or self.has_state(end):
             region = self._region(shape)
             if self.has_state(end, region):
                 raise NotProved("a run may end without it")
-        exported = None if region is None else diagrams.exported(region)
+        exported = None if region is None else diagrams.export_diagram(region)
         if general is not None:
             return Argument(exported, general, is_general=True)
         states = self.search.states if region is None else region
-        states = diagrams.where(states, map(encoding.condition, (*shape.within, *shape.lasting)))
-        ranking = Ranking(self.search, states, steps, self._tell)
-        if not ranking.by_closures(duties(encoding, shape)):
-            rules = ", ".join(dict.fromkeys(step.rule.name for step in ranking.left))
+        states = diagrams.restrict(states, map(encoding.condition, (*shape.within, *shape.lasting)))
+        ranking = Ranking(self.search, states, steps, self._on_progress)
+        if not ranking.prune(fairness_constraints(encoding, shape)):
+            rules = ", ".join(dict.fromkeys(step.rule.name for step in ranking.remaining))
             raise NotProved(f"a fair run may go on forever without it, by {rules}")
         return Argument(exported, tuple(ranking.ranks), is_general=False)
 
-    def _all_runs_end(self, steps: list[Step]) -> tuple[Rank, ...] | None:
+    def _termination_ranks(self, steps: list[EncodedStep]) -> tuple[Rank, ...] | None:
         """Return ranks showing that all runs of ``steps`` are finite, or None. They are shared by all properties."""
         key = frozenset(steps)
-        for cached_steps, ranks in self._general.items():
+        for cached_steps, ranks in self._general_ranks.items():
             if key <= cached_steps and (ranks is not None or key == cached_steps):
                 return ranks
-        ranking = Ranking(self.search, self.search.states, steps, self._tell)
-        self._general[key] = tuple(ranking.ranks) if ranking.by_closures({}) else None
-        return self._general[key]
+        ranking = Ranking(self.search, self.search.states, steps, self._on_progress)
+        self._general_ranks[key] = tuple(ranking.ranks) if ranking.prune({}) else None
+        return self._general_ranks[key]
 
     def _region(self, shape: BadRuns) -> Bdd | None:
         """Compute the states of bad runs from their trigger on, as a fixpoint. None stands for all reachable states."""
         search, diagrams, encoding = self.search, self.search.diagrams, self.encoding
         start = search.initial() if shape.from_start else search.states
-        states = diagrams.where(start, map(encoding.condition, shape.trigger)).exists(diagrams.inputs())
+        states = diagrams.restrict(start, map(encoding.condition, shape.trigger)).exists(diagrams.inputs())
         constraints = [encoding.condition(expr) for expr in shape.within]
         if shape.from_start and not shape.trigger and not constraints:
             return None
@@ -103,7 +103,7 @@ class Attempt:
         while states != before:
             before = states
             for step in steps:
-                diagrams.tidy()
-                self._tell()
-                states |= search.relation(step).image(diagrams.where(states, constraints).exists(diagrams.inputs()))
+                diagrams.collect_garbage()
+                self._on_progress()
+                states |= search.relation(step).image(diagrams.restrict(states, constraints).exists(diagrams.inputs()))
         return states

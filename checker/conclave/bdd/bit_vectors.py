@@ -10,9 +10,9 @@ from typing import Any
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.bdd.variables import Unsupported
-from conclave.compiler.expr import Expr, Kind, Op
+from conclave.compiler.expr import Expr, Op, Sort
 
 _BITWISE = {Op.BITAND: and_, Op.BITOR: or_, Op.BITXOR: xor}
 _BY_CASES: dict[Op, Callable[[int, int], int]] = {
@@ -23,7 +23,7 @@ _BY_CASES: dict[Op, Callable[[int, int], int]] = {
 
 
 @dataclass(frozen=True)
-class Number:
+class BitVector:
     """The integer ``low`` plus an unsigned offset, least significant bit first."""
 
     bits: tuple[Bdd, ...]
@@ -36,10 +36,10 @@ class Arithmetic:
     def __init__(self, true: Bdd) -> None:
         self._true, self._false = true, ~true
 
-    def apply(self, expr: Expr, args: list[Any]) -> Bdd | Number:
-        if expr.kind is Kind.BOOL:
+    def apply(self, expr: Expr, args: list[Any]) -> Bdd | BitVector:
+        if expr.kind is Sort.BOOL:
             return self._truth(expr, args)
-        return Number(tuple(self._bits(expr, args, (expr.high - expr.low).bit_length())), expr.low)
+        return BitVector(tuple(self._bits(expr, args, (expr.high - expr.low).bit_length())), expr.low)
 
     def _truth(self, expr: Expr, args: list[Any]) -> Bdd:
         match expr.op:
@@ -55,7 +55,7 @@ class Arithmetic:
                 return Bdd.ite(*args)
             case Op.PICK:
                 return self._pick(args[0], [[item] for item in args[1:]])[0]
-            case Op.EQ if expr.args[0].kind is Kind.BOOL:
+            case Op.EQ if expr.args[0].kind is Sort.BOOL:
                 return Bdd.equiv(*args)
             case Op.EQ:
                 return reduce(and_, map(Bdd.equiv, *self._aligned(*args)), self._true)
@@ -71,11 +71,11 @@ class Arithmetic:
         if op in _BITWISE:
             size = max(arg.high for arg in expr.args).bit_length()
             masks = (self.rebased(arg, 0, size) for arg in args)
-            return self.rebased(Number(tuple(map(_BITWISE[op], *masks)), 0), low, width)
+            return self.rebased(BitVector(tuple(map(_BITWISE[op], *masks)), 0), low, width)
         if op in _BY_CASES:
             right = list(self.cases(args[1]))
             pairs = ((_BY_CASES[op](x, y), p & q) for x, p in self.cases(args[0]) for y, q in right)
-            return self._of_cases(pairs, low, width)
+            return self._from_cases(pairs, low, width)
         match op:
             case Op.CONST:
                 return ()
@@ -93,7 +93,7 @@ class Arithmetic:
                 negated = [~bit for bit in self.rebased(args[1], 0, width)]
                 return self._sum(self.rebased(args[0], low, width), negated, self._true)
             case Op.BIT:
-                return self._of_cases(((1 << k, p) for k, p in self.cases(args[0]) if 0 <= k < 62), low, width)
+                return self._from_cases(((1 << k, p) for k, p in self.cases(args[0]) if 0 <= k < 62), low, width)
             case Op.POPCOUNT:
                 total = self._constant(-low, width)
                 for bit in self.rebased(args[0], 0, expr.args[0].high.bit_length()):
@@ -105,18 +105,18 @@ class Arithmetic:
                 return [bit for arg, size in zip(args, expr.data, strict=True) for bit in self.rebased(arg, 0, size)]
         raise Unsupported(f"the operator {op.value}")
 
-    def rebased(self, number: Number, low: int, width: int) -> Sequence[Bdd]:
+    def rebased(self, number: BitVector, low: int, width: int) -> Sequence[Bdd]:
         """Return the bits of ``number - low``, modulo ``2 ** width``."""
         if not number.bits:
             return self._constant(number.low - low, width)
         bits = [*number.bits[:width], *[self._false] * (width - len(number.bits))]
         return bits if number.low == low else self._sum(bits, self._constant(number.low - low, width), self._false)
 
-    def cases(self, number: Number, care_set: Bdd | None = None) -> Iterator[tuple[int, Bdd]]:
+    def cases(self, number: BitVector, care_set: Bdd | None = None) -> Iterator[tuple[int, Bdd]]:
         """Yield each value that ``number`` takes in ``care_set``, with the condition under which it does."""
         stack = [(number.low, 0, self._true if care_set is None else care_set)]
         while stack:
-            keep_going()
+            check_deadlines()
             value, k, cond = stack.pop()
             if not cond.satisfiable():
                 continue
@@ -128,7 +128,7 @@ class Arithmetic:
     def _constant(self, value: int, width: int) -> list[Bdd]:
         return [self._true if value >> k & 1 else self._false for k in range(width)]
 
-    def _aligned(self, a: Number, b: Number) -> tuple[Sequence[Bdd], Sequence[Bdd]]:
+    def _aligned(self, a: BitVector, b: BitVector) -> tuple[Sequence[Bdd], Sequence[Bdd]]:
         low = min(a.low, b.low)
         width = max(operand.low + (1 << len(operand.bits)) - 1 - low for operand in (a, b)).bit_length()
         return self.rebased(a, low, width), self.rebased(b, low, width)
@@ -140,16 +140,16 @@ class Arithmetic:
             carry = (x ^ y).ite(carry, x)
         return bits
 
-    def _pick(self, index: Number, items: list[Sequence[Bdd]]) -> Sequence[Bdd]:
+    def _pick(self, index: BitVector, items: list[Sequence[Bdd]]) -> Sequence[Bdd]:
         bits = items[0]
         for k, condition in self.cases(index):
             if 0 < k < len(items):
                 bits = [condition.ite(x, y) for x, y in zip(items[k], bits, strict=True)]
         return bits
 
-    def _of_cases(self, cases: Iterator[tuple[int, Bdd]], low: int, width: int) -> list[Bdd]:
+    def _from_cases(self, cases: Iterator[tuple[int, Bdd]], low: int, width: int) -> list[Bdd]:
         bits = self._constant(0, width)
         for value, condition in cases:
-            keep_going()
+            check_deadlines()
             bits = [bit | condition if value - low >> k & 1 else bit for k, bit in enumerate(bits)]
         return bits

@@ -6,120 +6,126 @@ import json
 from typing import Any
 
 from conclave.base.cores import usable_cores
+from conclave.bdd.discharge import Confirmation, discharge
 from conclave.bdd.encoding import Encoding
 from conclave.bdd.obligations import Obligations
-from conclave.bdd.proof import TITLE, Argument, Diagram, Kind, Proof, Rank
-from conclave.bdd.questions import Confirmation, ask
-from conclave.bdd.simulation import Simulation, leaves_invariant
-from conclave.bdd.subject import Subject
+from conclave.bdd.proof import TITLE, Argument, Diagram, Proof, Rank, RankKind
+from conclave.bdd.simulation import Simulation, find_escaping_step
+from conclave.bdd.subject import ProofSubject
 from conclave.bdd.variables import Unsupported
-from conclave.language.sizes import enlarged
-from conclave.smt.certificate import Origin, header
+from conclave.language.sizes import size_overrides
+from conclave.smt.certificate import CertificateSubject, header
 from conclave.smt.limits import Limits
 from conclave.smt.script import Obligation, ProofScript, Refused, Undecided, certificate_check
-from conclave.smt.smtlib import NotSmtLib, words
+from conclave.smt.smtlib import NotSmtLib, tokenize
 from conclave.smt.solvers import session
 
-_PROOF = "; proof: "
+_PROOF_PREFIX = "; proof: "
 
 
-class Script:
+class ConfirmationScript:
     """All obligations of a proof. Raises ``LookupError`` if the proof names something that the model lacks."""
 
-    def __init__(self, subject: Subject, proof: Proof) -> None:
+    def __init__(self, subject: ProofSubject, proof: Proof) -> None:
         self._subject, self._proof = subject, proof
         self.encoding = encoding = Encoding(subject.system, subject.has_sets)
         cells = {subject.system.cells[link].name: link for link in encoding.alphabets}
         encoding.admit([(cells[name], m) for name, messages in proof.alphabets.items() for m in messages])
-        props = [subject.claims[name] for name in proof.arguments]
+        props = [subject.properties[name] for name in proof.arguments]
         with session():
-            obligations = Obligations(encoding, proof, props, subject.room is not None)
+            obligations = Obligations(encoding, proof, props, subject.counter_limit is not None)
             simulation = Simulation(encoding)
             self.preamble = [*obligations.preamble(), *simulation.preamble()]
-        subject.demand_any_capacity(encoding)
-        self.questions = [*simulation.questions, *obligations.questions]
+        subject.require_capacity_independence(encoding)
+        self.obligations = [*simulation.obligations, *obligations.obligations]
 
-    def confirmed(self, limits: Limits, threads: int | None = None) -> Confirmation:
+    def confirm(self, limits: Limits, threads: int | None = None) -> Confirmation:
         """Test the invariant on random runs, then check all obligations with Z3, by default on all cores."""
-        step = leaves_invariant(self.encoding, self._proof.invariant)
+        step = find_escaping_step(self.encoding, self._proof.invariant)
         if step:
-            return Confirmation(0, len(self.questions), f"a random run, at {step}")
-        return ask(self.preamble, self.questions, limits, threads or usable_cores())
+            return Confirmation(0, len(self.obligations), f"a random run, at {step}")
+        return discharge(self.preamble, self.obligations, limits, threads or usable_cores())
 
-    def certificate(self, origin: Origin) -> str:
+    def certificate(self, origin: CertificateSubject) -> str:
         """Return the script as text. It also embeds the proof as JSON, from which it can be regenerated."""
-        config = {"room": self._subject.room, "sizes": dict(enlarged(self._subject.system.model))}
-        data = json.dumps({**config, **_plain(self._proof)}, separators=(",", ":"))
-        return self.smtlib.text([*header(TITLE, origin), _PROOF + data])
+        config = {"room": self._subject.counter_limit, "sizes": dict(size_overrides(self._subject.system.model))}
+        data = json.dumps({**config, **_to_json(self._proof)}, separators=(",", ":"))
+        return self.smtlib.text([*header(TITLE, origin), _PROOF_PREFIX + data])
 
     @property
     def smtlib(self) -> ProofScript:
         preamble = ["(set-logic QF_BV)", *self.preamble, "; what is to be shown: unsat throughout"]
-        return ProofScript(preamble, self.questions)
+        return ProofScript(preamble, self.obligations)
 
 
 # Reading certificates.
 
 
-def proof_in(text: str) -> tuple[Proof, int | None, dict[str, int]]:
+def read_proof(text: str) -> tuple[Proof, int | None, dict[str, int]]:
     """Return a certificate's proof, counter limit and open sizes. Raises ``NotSmtLib``."""
     try:
-        data = json.loads(next(line for line in text.splitlines() if line.startswith(_PROOF)).removeprefix(_PROOF))
-        arguments = {name: [_argument(entry) for entry in given] for name, given in data["arguments"].items()}
+        data = json.loads(
+            next(line for line in text.splitlines() if line.startswith(_PROOF_PREFIX)).removeprefix(_PROOF_PREFIX)
+        )
+        arguments = {name: [_parse_argument(entry) for entry in given] for name, given in data["arguments"].items()}
         alphabets = {name: [int(m) for m in messages] for name, messages in data["alphabets"].items()}
         sizes = {name: int(size) for name, size in data["sizes"].items()}
-        return Proof(alphabets, _diagram(data["invariant"]), arguments), data["room"] and int(data["room"]), sizes
+        return Proof(alphabets, _parse_diagram(data["invariant"]), arguments), data["room"] and int(data["room"]), sizes
     except (StopIteration, ValueError, LookupError, TypeError, AttributeError):
-        raise NotSmtLib(f"its line '{_PROOF.strip()}' is missing or damaged") from None
+        raise NotSmtLib(f"its line '{_PROOF_PREFIX.strip()}' is missing or damaged") from None
 
 
 @certificate_check
-def verify(text: str, subject: Subject, proof: Proof, limits: Limits) -> str:
+def verify(text: str, subject: ProofSubject, proof: Proof, limits: Limits) -> str:
     """Check that ``proof`` proves the subject's properties, and that all obligations in ``text`` hold."""
     try:
-        if proof.arguments.keys() != subject.claims.keys():
-            raise LookupError(", ".join(subject.claims))
-        script, stored = Script(subject, proof), ProofScript.read(text)
-        _demand_proved(script.confirmed(limits))
+        if proof.arguments.keys() != subject.properties.keys():
+            raise LookupError(", ".join(subject.properties))
+        script, stored = ConfirmationScript(subject, proof), ProofScript.read(text)
+        _require_proved(script.confirm(limits))
     except (LookupError, Unsupported) as error:
         raise Refused(f"the proof does not fit the model: {error}") from None
     # Another version may compile a step to other terms, so the stored script may differ from the regenerated one.
     if stored != ProofScript.read(script.smtlib.text()):
-        preamble = [command for command in stored.preamble if "set-logic" not in words(command)[:2]]
+        preamble = [command for command in stored.preamble if "set-logic" not in tokenize(command)[:2]]
         numbered = [
             Obligation(f"{obligation.name} (question {k} of the script)".lstrip(), obligation.parts)
             for k, obligation in enumerate(stored.obligations, 1)
         ]
-        _demand_proved(ask(preamble, numbered, limits, usable_cores()))
+        _require_proved(discharge(preamble, numbered, limits, usable_cores()))
     sets = ", for links without a capacity" if proof.alphabets else ""
     try:
         return script.smtlib.check_with_cvc5(limits) + sets
     except Undecided as error:  # cvc5 takes several times as long on diagrams, and a limit may suit Z3 alone
         if limits.is_interrupted:
             raise
-        return f"{len(script.questions)} obligations proved by Z3{sets}; {error}"
+        return f"{len(script.obligations)} obligations proved by Z3{sets}; {error}"
 
 
-def _demand_proved(confirmation: Confirmation) -> None:
+def _require_proved(confirmation: Confirmation) -> None:
     if confirmation.stopped is not None:
         raise confirmation.stopped
     if confirmation.refuted or not confirmation.count:
         raise Refused(f"an obligation fails: {confirmation.refuted or 'the script has none'}")
 
 
-def _plain(value: Any) -> Any:
+def _to_json(value: Any) -> Any:
     if isinstance(value, Diagram):
         return [value.root, value.nodes]
     if isinstance(value, Proof | Argument | Rank):
-        return {name: _plain(part) for name, part in vars(value).items()}
+        return {name: _to_json(part) for name, part in vars(value).items()}
     if isinstance(value, dict):
-        return {name: _plain(part) for name, part in value.items()}
+        return {name: _to_json(part) for name, part in value.items()}
     return (
-        value.value if isinstance(value, Kind) else [*map(_plain, value)] if isinstance(value, list | tuple) else value
+        value.value
+        if isinstance(value, RankKind)
+        else [*map(_to_json, value)]
+        if isinstance(value, list | tuple)
+        else value
     )
 
 
-def _diagram(data: Any) -> Diagram:
+def _parse_diagram(data: Any) -> Diagram:
     root, nodes = int(data[0]), tuple((str(name), int(k), int(a), int(b)) for name, k, a, b in data[1])
     is_ordered = all(0 <= child < index for index, node in enumerate(nodes, start=2) for child in node[2:])
     if not is_ordered or not 0 <= root < len(nodes) + 2:
@@ -127,9 +133,11 @@ def _diagram(data: Any) -> Diagram:
     return Diagram(nodes, root)
 
 
-def _argument(data: Any) -> Argument:
+def _parse_argument(data: Any) -> Argument:
     ranks = (
-        Rank(Kind(r["kind"]), _diagram(r["where"]), r["states"] and _diagram(r["states"]), str(r["name"]))
+        Rank(
+            RankKind(r["kind"]), _parse_diagram(r["where"]), r["states"] and _parse_diagram(r["states"]), str(r["name"])
+        )
         for r in data["ranks"]
     )
-    return Argument(data["region"] and _diagram(data["region"]), tuple(ranks), bool(data["is_general"]))
+    return Argument(data["region"] and _parse_diagram(data["region"]), tuple(ranks), bool(data["is_general"]))

@@ -10,18 +10,18 @@ from oxidd.bcdd import BCDDFunction as Bdd
 from oxidd.bcdd import BCDDManager
 from oxidd.util import BooleanOperator
 
-from conclave.base.deadline import keep_going
-from conclave.bdd.bit_vectors import Arithmetic, Number
-from conclave.bdd.order import Order, place_of
+from conclave.base.deadline import check_deadlines
+from conclave.bdd.bit_vectors import Arithmetic, BitVector
+from conclave.bdd.order import Order, sort_key
 from conclave.bdd.proof import Diagram
-from conclave.bdd.variables import Role, Variable, Variables
-from conclave.compiler.expr import Expr, Kind, Op, descend
+from conclave.bdd.variables import EncodedVariable, Role, VariableTable
+from conclave.compiler.expr import Expr, Op, Sort, postorder
 
 AND = BooleanOperator.AND
 
 
 @dataclass(frozen=True)
-class Relation:
+class TransitionRelation:
     """The transition relation of one step, over only the bits that it writes.
 
     ``pairs``: relates the state and the inputs to the next values of the written bits.
@@ -31,16 +31,16 @@ class Relation:
     """
 
     pairs: Bdd
-    gone: Bdd
+    quantified: Bdd
     before: Bdd
     after: Bdd
     same: Bdd
     written: frozenset[int]
 
     def image(self, states: Bdd) -> Bdd:
-        return states.apply_exists(AND, self.pairs, self.gone).apply_exists(AND, self.same, self.after)
+        return states.apply_exists(AND, self.pairs, self.quantified).apply_exists(AND, self.same, self.after)
 
-    def leads_into(self, states: Bdd) -> Bdd:
+    def preimage(self, states: Bdd) -> Bdd:
         """Return the states and inputs from which the step leads into ``states``."""
         return states.apply_exists(AND, self.same, self.before).apply_exists(AND, self.pairs, self.after)
 
@@ -51,28 +51,28 @@ class Diagrams:
     Operations raise ``MemoryError`` beyond ``max_nodes`` nodes.
     """
 
-    def __init__(self, variables: Variables, order: Order, max_nodes: int) -> None:
+    def __init__(self, variables: VariableTable, order: Order, max_nodes: int) -> None:
         self.manager = BCDDManager(max_nodes, min(max_nodes, 1 << 20), 1)
         self.true, self.false = self.manager.true(), self.manager.false()
         self.arithmetic = Arithmetic(self.true)
         self.variables, self.order = variables, order
-        self.bits: dict[Variable, range] = {}
-        self._known: dict[Expr, Any] = {}
-        self._relations: dict[object, Relation] = {}
+        self.bits: dict[EncodedVariable, range] = {}
+        self._cache: dict[Expr, Any] = {}
+        self._relations: dict[object, TransitionRelation] = {}
         self._collect_at = self._spare = min(max_nodes // 4, 1 << 21)
 
-    def declare(self, variables: Iterable[Variable]) -> None:
+    def declare(self, variables: Iterable[EncodedVariable]) -> None:
         """Allocate bits for new variables, and update the variable order."""
         new = [var for var in variables if var not in self.bits]
         for var in new:
             self.bits[var] = self.manager.add_vars(2 * var.width)[::2]
         if new:
-            ordered = sorted(self.bits, key=lambda var: place_of(self.order, var))
+            ordered = sorted(self.bits, key=lambda var: sort_key(self.order, var))
             self.manager.set_var_order([k for var in ordered for bit in self.bits[var][::-1] for k in (bit, bit + 1)])
 
-    def tidy(self) -> None:
+    def collect_garbage(self) -> None:
         """Check the deadline, and free unused nodes if there may be many."""
-        keep_going()
+        check_deadlines()
         if self.manager.approx_num_inner_nodes() > self._collect_at:
             self.manager.gc()
             self._collect_at = self.manager.approx_num_inner_nodes() + self._spare
@@ -83,11 +83,11 @@ class Diagrams:
         value: Bdd = self._value(expr)
         return value
 
-    def number(self, expr: Expr) -> Number:
-        value: Number = self._value(expr)
+    def number(self, expr: Expr) -> BitVector:
+        value: BitVector = self._value(expr)
         return value
 
-    def where(self, states: Bdd, parts: Iterable[Expr]) -> Bdd:
+    def restrict(self, states: Bdd, parts: Iterable[Expr]) -> Bdd:
         """Intersect ``states`` with each condition in turn, since their conjunction alone may be far larger."""
         for expr in parts:
             for part in expr.args if expr.op is Op.AND else (expr,):
@@ -96,40 +96,42 @@ class Diagrams:
         return states
 
     def _value(self, root: Expr) -> Any:
-        cache = self._known
-        for expr in descend([root], cache):
+        cache = self._cache
+        for expr in postorder([root], cache):
             if expr.op is Op.CELL:
                 variable = self.variables[expr.data]
                 self.declare([variable])
                 bits = tuple(map(self.manager.var, self.bits[variable]))
-                cache[expr] = bits[0] if expr.kind is Kind.BOOL else Number(bits, expr.low)
+                cache[expr] = bits[0] if expr.kind is Sort.BOOL else BitVector(bits, expr.low)
             else:
-                self.tidy()
+                self.collect_garbage()
                 cache[expr] = self.arithmetic.apply(expr, [cache[arg] for arg in expr.args])
         return cache[root]
 
     # Steps.
 
-    def relation(self, guard: Expr, updates: Mapping[Variable, Expr], is_lossy: bool = False) -> Relation:
+    def relation(
+        self, guard: Expr, updates: Mapping[EncodedVariable, Expr], is_lossy: bool = False
+    ) -> TransitionRelation:
         """Return the relation of a step. If ``is_lossy``, a message that it sends or leaves on a link may be lost."""
         key = (guard, is_lossy, *updates.items())
         if key not in self._relations:
             self._relations[key] = self._relation(guard, updates, is_lossy)
         return self._relations[key]
 
-    def _relation(self, guard: Expr, updates: Mapping[Variable, Expr], is_lossy: bool) -> Relation:
+    def _relation(self, guard: Expr, updates: Mapping[EncodedVariable, Expr], is_lossy: bool) -> TransitionRelation:
         var, read = self.manager.var, self.variables.read_by([guard, *updates.values()])
         self.declare([*read, *updates])
         taken, same, written = self.truth(guard), self.true, []
         # Build one part per cell first: the whole relation is far too large to rebuild for each bit.
         by_cell = dict.fromkeys((var.cell for var in updates), taken)
-        for target in sorted(updates, key=lambda target: place_of(self.order, target), reverse=True):
+        for target in sorted(updates, key=lambda target: sort_key(self.order, target), reverse=True):
             new = self._value(updates[target])
             values: Sequence[Bdd] = (
                 [new] if isinstance(new, Bdd) else self.arithmetic.rebased(new, target.expr.low, target.width)
             )
             for bit, value in zip(self.bits[target], values, strict=True):
-                self.tidy()
+                self.collect_garbage()
                 if (taken & (var(bit) ^ value)).satisfiable():
                     may_be_lost = is_lossy and target.role is Role.HAS
                     by_cell[target.cell] &= var(bit + 1).imp(value) if may_be_lost else var(bit + 1).equiv(value)
@@ -137,10 +139,10 @@ class Diagrams:
                     written.append(bit)
         pairs = taken
         for part in by_cell.values():
-            self.tidy()
+            self.collect_garbage()
             pairs &= part
         before, after = self.cube(written), self.cube(bit + 1 for bit in written)
-        return Relation(pairs, before & self.inputs(read), before, after, same, frozenset(written))
+        return TransitionRelation(pairs, before & self.inputs(read), before, after, same, frozenset(written))
 
     def cube(self, bits: Iterable[int]) -> Bdd:
         """Return the conjunction of ``bits``, which OxiDD needs for quantification."""
@@ -149,7 +151,7 @@ class Diagrams:
             cube &= self.manager.var(bit)
         return cube
 
-    def inputs(self, among: Iterable[Variable] | None = None) -> Bdd:
+    def inputs(self, among: Iterable[EncodedVariable] | None = None) -> Bdd:
         """Return the cube of all input bits, or of those in ``among``."""
         return self.cube(
             bit for var in (self.bits if among is None else among) if var.is_input for bit in self.bits[var]
@@ -157,7 +159,7 @@ class Diagrams:
 
     # Conversion to and from plain data.
 
-    def exported(self, states: Bdd) -> Diagram:
+    def export_diagram(self, states: Bdd) -> Diagram:
         names = {bit: (var.name, k) for var, bits in self.bits.items() for k, bit in enumerate(bits)}
         numbers, nodes, stack = {self.false: 0, self.true: 1}, [], [states]
         while stack:
@@ -173,11 +175,11 @@ class Diagrams:
                 numbers[node] = len(numbers)
         return Diagram(tuple(nodes), numbers[states])
 
-    def imported(self, diagram: Diagram) -> Bdd:
+    def import_diagram(self, diagram: Diagram) -> Bdd:
         """Rebuild a BDD from plain data. Its variables must be declared."""
         bits = {var.name: bits for var, bits in self.bits.items()}
         nodes = [self.false, self.true]
         for name, k, high, low in diagram.nodes:
-            keep_going()
+            check_deadlines()
             nodes.append(self.manager.var(bits[name][k]).ite(nodes[high], nodes[low]))
         return nodes[diagram.root]

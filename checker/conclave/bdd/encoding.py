@@ -10,23 +10,23 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 
-from conclave.base.deadline import keep_going
-from conclave.bdd.queues import Entry, Lowering, Members, contains, entries_of
-from conclave.bdd.variables import Role, Unsupported, Variable, Variables
-from conclave.compiler.expr import Expr, Kind, Op, Terms
-from conclave.compiler.system import Block, Check, Instance, TransitionSystem
+from conclave.base.deadline import check_deadlines
+from conclave.bdd.queues import Entry, MessageSet, QueueFlattener, contains, entries_of
+from conclave.bdd.variables import EncodedVariable, Role, Unsupported, VariableTable
+from conclave.compiler.expr import Expr, Op, Sort, Terms
+from conclave.compiler.system import Check, Instance, LabelBlock, TransitionSystem
 from conclave.language.model import Rule
 from conclave.language.types import FifoLeaf
 from conclave.runs.horizon import HORIZONS
 
-MOST_INITIAL = 50_000
+MAX_INITIAL_VALUES = 50_000
 """Maximum number of initial values of one variable, since they are enumerated."""
-MOST_MESSAGES = 1_000
+MAX_MESSAGES = 1_000
 """Maximum number of distinct messages on an abstracted link, since each gets its own step."""
 
 
 @dataclass(frozen=True, eq=False)
-class Step:
+class EncodedStep:
     """An instance of a rule. One that receives from an abstracted link is specialized to a single message.
 
     ``instance``: for a step beyond the horizon, an instance that changes nothing.
@@ -39,12 +39,12 @@ class Step:
     name: str
     instance: Instance
     rule: Rule
-    block: Block
+    block: LabelBlock
     head: int | None
-    there: Expr
+    precondition: Expr
     guard: Expr
-    fault: Expr
-    updates: Mapping[Variable, Expr] = field(default_factory=dict)
+    error: Expr
+    updates: Mapping[EncodedVariable, Expr] = field(default_factory=dict)
     sends: Mapping[int, list[Entry]] = field(default_factory=dict)
 
     @property
@@ -53,14 +53,14 @@ class Step:
         return None if self.head is None else self.block.queue
 
     @property
-    def is_owed(self) -> bool:
+    def is_fair(self) -> bool:
         return self.rule.is_fair
 
 
 def links_of(system: TransitionSystem) -> list[int]:
     """Return the cells that can be abstracted to sets: the FIFO links."""
     cells = (system.cells[number] for number in system.variable_cells)
-    return [cell.number for cell in cells if cell.kind is Kind.FIFO and cell.variable in system.model.networks]
+    return [cell.number for cell in cells if cell.kind is Sort.FIFO and cell.variable in system.model.networks]
 
 
 class Encoding:
@@ -73,10 +73,10 @@ class Encoding:
 
     def __init__(self, system: TransitionSystem, has_sets: bool) -> None:
         self.system, self.terms = system, Terms()
-        self.variables = Variables(system, self.terms)
+        self.variables = VariableTable(system, self.terms)
         self.alphabets: dict[int, list[int]] = {link: [] for link in links_of(system)} if has_sets else {}
-        self.steps: list[Step] = []
-        self.horizon: list[Step] = []
+        self.steps: list[EncodedStep] = []
+        self.horizon: list[EncodedStep] = []
         self.conditions: dict[Expr, Expr] = {}
         self.starts = list(self._initial_values())
         messages = [
@@ -92,29 +92,29 @@ class Encoding:
         """Add messages to the alphabets of their links, and translate the steps again."""
         for link, message in messages:
             self.alphabets[link] = sorted({*self.alphabets[link], message})
-            if len(self.alphabets[link]) > MOST_MESSAGES:
-                raise Unsupported(f"a link carries more than {MOST_MESSAGES} different messages")
+            if len(self.alphabets[link]) > MAX_MESSAGES:
+                raise Unsupported(f"a link carries more than {MAX_MESSAGES} different messages")
         self.conditions.clear()
-        self._lowering = Lowering(self.terms, self.variables, self.alphabets)
+        self._flattener = QueueFlattener(self.terms, self.variables, self.alphabets)
         system = self.system
         real = [(i, system.block_of(i.label)) for i in system.instances if system.rules[i.rule] not in HORIZONS]
         self.steps = [step for instance, block in real for step in self._steps(instance, block)]
         never, zero = self.terms.false, self.terms.int(0)
         self.horizon = [
             step
-            for cut in system.beyond
+            for cut in system.cut_off
             for step in self._steps(
                 Instance(cut.block.rule, 0, cut.block.arguments, cut.condition, (), never, {}, zero), cut.block
             )
         ]
 
     @property
-    def state(self) -> list[Variable]:
+    def state(self) -> list[EncodedVariable]:
         """The state variables, without inputs."""
         return [var for cell in self.system.variable_cells for var in self.variables_of(cell)]
 
-    def variables_of(self, cell: int) -> list[Variable]:
-        variable, leaf = self.variables.of, self.system.cells[cell].leaf
+    def variables_of(self, cell: int) -> list[EncodedVariable]:
+        variable, leaf = self.variables.intern, self.system.cells[cell].leaf
         if cell in self.alphabets:
             return [variable(Role.HAS, cell, message) for message in self.alphabets[cell]]
         if isinstance(leaf, FifoLeaf):
@@ -122,10 +122,10 @@ class Encoding:
             return [variable(role, cell, k) for k in range(leaf.capacity) for role in roles]
         return [variable(Role.SCALAR, cell)]
 
-    def values(self, cell: int, value: int | tuple[int, ...]) -> dict[Variable, int]:
+    def values(self, cell: int, value: int | tuple[int, ...]) -> dict[EncodedVariable, int]:
         """Return the assignment of a cell's variables that represents ``value``."""
         if not isinstance(value, tuple):
-            return {self.variables.of(Role.SCALAR, cell): int(value)}
+            return {self.variables.intern(Role.SCALAR, cell): int(value)}
         assignment = {}
         for var in self.variables_of(cell):
             is_used = var.index < len(value)
@@ -140,16 +140,16 @@ class Encoding:
     def condition(self, expr: Expr) -> Expr:
         """Translate a condition of the model. It may hold wherever the result holds for some inputs."""
         if expr not in self.conditions:
-            flat = self._lowering.scalar(expr)
-            self.conditions[expr] = self.terms.and_(flat, self._lowering.constraint([flat]))
+            flat = self._flattener.scalar(expr)
+            self.conditions[expr] = self.terms.and_(flat, self._flattener.constraint([flat]))
         return self.conditions[expr]
 
     def _initial_values(self) -> Iterator[list[dict[int, tuple[int, ...]]]]:
         """For each variable of the model, yield the initial assignments of its cells."""
         for name, (typ, cells) in self.system.places.items():
             values, varying = self.system.model.initial_values[name], set(cells) - self.system.constants.keys()
-            if varying and values.count > MOST_INITIAL:
-                raise Unsupported(f"{name} has more than {MOST_INITIAL} initial values")
+            if varying and values.count > MAX_INITIAL_VALUES:
+                raise Unsupported(f"{name} has more than {MAX_INITIAL_VALUES} initial values")
             if varying:
                 yield [{c: v for c, v in zip(cells, typ.split(x), strict=True) if c in varying} for x in values]
 
@@ -161,19 +161,19 @@ class Encoding:
             cases = ([self.equals(*pair) for kv in opt.items() for pair in self.values(*kv).items()] for opt in opts)
             parts.append(terms.or_(*(terms.and_(*opt) for opt in cases)))
         start = self.system.start
-        return parts if start is None else [*parts, self.condition(Terms().or_(start.value, start.fault))]
+        return parts if start is None else [*parts, self.condition(Terms().or_(start.value, start.error))]
 
-    def equals(self, variable: Variable, value: int) -> Expr:
+    def equals(self, variable: EncodedVariable, value: int) -> Expr:
         terms, expr = self.terms, variable.expr
-        return terms.eq(expr, terms.bool(bool(value)) if expr.kind is Kind.BOOL else terms.int(value))
+        return terms.eq(expr, terms.bool(bool(value)) if expr.kind is Sort.BOOL else terms.int(value))
 
-    def idle(self, is_selected: Callable[[Step], bool]) -> list[Expr]:
+    def all_disabled(self, is_selected: Callable[[EncodedStep], bool]) -> list[Expr]:
         """Return conditions stating that no selected step is enabled or exceeds the horizon."""
         terms = self.terms
         parts: list[Expr] = []
         by_head: dict[int, dict[int | None, list[Expr]]] = defaultdict(lambda: defaultdict(list))
         for step in filter(is_selected, (*self.steps, *self.horizon)):
-            disabled = terms.and_(step.there, terms.not_(step.guard))
+            disabled = terms.and_(step.precondition, terms.not_(step.guard))
             (parts if step.link is None else by_head[step.link][step.head]).append(disabled)
         for link, heads in by_head.items():
             is_empty = terms.not_(terms.or_(*(var.expr for var in self.variables_of(link))))
@@ -182,11 +182,11 @@ class Encoding:
 
     # Steps.
 
-    def fits(self, step: Step) -> Expr:
+    def fits(self, step: EncodedStep) -> Expr:
         """Return the condition that all messages sent by ``step`` are in the alphabets."""
-        return self.terms.not_(self.terms.or_(*(is_new for _, is_new, _ in self.strangers(step))))
+        return self.terms.not_(self.terms.or_(*(is_new for _, is_new, _ in self.unknown_messages(step))))
 
-    def strangers(self, step: Step) -> Iterator[tuple[int, Expr, Expr]]:
+    def unknown_messages(self, step: EncodedStep) -> Iterator[tuple[int, Expr, Expr]]:
         """Yield (link, condition, message) for each send that may fall outside the link's alphabet."""
         terms = self.terms
         for link, sent in step.sends.items():
@@ -197,17 +197,17 @@ class Encoding:
                 elif message.data not in self.alphabets[link]:
                     yield link, when, message
 
-    def _steps(self, instance: Instance, block: Block) -> Iterator[Step]:
+    def _steps(self, instance: Instance, block: LabelBlock) -> Iterator[EncodedStep]:
         terms, rule = self.terms, self.system.rules[instance.rule]
         name = f"{rule.name}({', '.join(map(str, instance.arguments))})"
-        checks = [check for check in instance.checks if not self.is_about_capacity(check)]
+        checks = [check for check in instance.checks if not self.is_capacity_check(check)]
         link = block.queue if block.queue in self.alphabets else None
         for head in [None] if link is None else self.alphabets[link]:
-            keep_going()
-            flattener, precondition = self._lowering, terms.true
+            check_deadlines()
+            flattener, precondition = self._flattener, terms.true
             if link is not None and head is not None:
-                flattener = Lowering(terms, self.variables, self.alphabets, (link, head))
-                precondition = self.variables.of(Role.HAS, link, head).expr
+                flattener = QueueFlattener(terms, self.variables, self.alphabets, (link, head))
+                precondition = self.variables.intern(Role.HAS, link, head).expr
             scalar = flattener.scalar
             guard = scalar(instance.guard)
             error = terms.or_(
@@ -217,15 +217,17 @@ class Encoding:
             sent = [part for entries in sends.values() for entry in entries for part in entry]
             precondition = terms.and_(precondition, flattener.constraint([guard, error, *updates.values(), *sent]))
             title = name if head is None else f"{name} of message {head}"
-            yield Step(title, instance, rule, block, head, precondition, guard, error, updates, sends)
+            yield EncodedStep(title, instance, rule, block, head, precondition, guard, error, updates, sends)
 
-    def _updates(self, instance: Instance, flattener: Lowering) -> tuple[dict[Variable, Expr], dict[int, list[Entry]]]:
+    def _updates(
+        self, instance: Instance, flattener: QueueFlattener
+    ) -> tuple[dict[EncodedVariable, Expr], dict[int, list[Entry]]]:
         terms = self.terms
-        updates: dict[Variable, Expr] = {}
+        updates: dict[EncodedVariable, Expr] = {}
         sends: dict[int, list[Entry]] = {}
         for cell, expr in instance.updates.items():
             variables = self.variables_of(cell)
-            if expr.kind is not Kind.FIFO:
+            if expr.kind is not Sort.FIFO:
                 updates[variables[0]] = flattener.scalar(expr)
             elif cell in self.alphabets:
                 entries = dict(entries_of(flattener.queue(expr)))
@@ -233,15 +235,15 @@ class Encoding:
                 sends[cell] = sent = [entry for entry in entries.values() if entry[0] is not terms.false]
                 for var, stays in kept.items():
                     updates[var] = terms.or_(stays, contains(terms, sent, terms.int(var.index))) if sent else stays
-            elif isinstance(slots := flattener.queue(expr), Members):
+            elif isinstance(slots := flattener.queue(expr), MessageSet):
                 raise Unsupported("a step copies a link into a queue")
             else:
                 updates |= {var: slots[var.index][var.role is Role.ITEM] for var in variables}
         return {var: new for var, new in updates.items() if new is not var.expr}, sends
 
-    def is_about_capacity(self, check: Check) -> bool:
+    def is_capacity_check(self, check: Check) -> bool:
         """Return whether ``check`` is the compiler's test for a free slot on an abstracted link."""
-        queues = () if check.room_in is None else spine(check.room_in)
+        queues = () if check.capacity_of is None else spine(check.capacity_of)
         return any(queue.op is Op.FIFO_CELL and queue.data[0] in self.alphabets for queue in queues)
 
 
@@ -249,5 +251,5 @@ def spine(queue: Expr) -> list[Expr]:
     """Return a queue expression and all queue expressions that it is built from."""
     queues = [queue]
     for expr in queues:
-        queues += [arg for arg in expr.args if arg.kind is Kind.FIFO and arg not in queues]
+        queues += [arg for arg in expr.args if arg.kind is Sort.FIFO and arg not in queues]
     return queues

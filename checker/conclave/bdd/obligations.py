@@ -13,13 +13,13 @@ from typing import Any
 
 import z3
 
-from conclave.base.deadline import keep_going
-from conclave.bdd.claims import BadRuns, Claim
-from conclave.bdd.duties import Duty, duties
-from conclave.bdd.encoding import Encoding, Step
-from conclave.bdd.proof import Argument, Diagram, Kind, Proof, Rank
+from conclave.base.deadline import check_deadlines
+from conclave.bdd.encoding import EncodedStep, Encoding
+from conclave.bdd.fairness import FairnessConstraint, fairness_constraints
+from conclave.bdd.proof import Argument, Diagram, Proof, Rank, RankKind
+from conclave.bdd.properties import BadRuns, NegatedProperty
 from conclave.bdd.queues import contains
-from conclave.bdd.variables import Variable
+from conclave.bdd.variables import EncodedVariable
 from conclave.compiler import expr as expressions
 from conclave.compiler.expr import Expr
 from conclave.smt.numbers import Number, rebase
@@ -27,11 +27,11 @@ from conclave.smt.script import Obligation
 from conclave.smt.smtlib import symbol
 from conclave.smt.translate import Translator
 
-CLOSURES = "consecution of"
+CONSECUTION_PREFIX = "consecution of"
 """Name prefix of the obligations stating that a set is closed under a step."""
 
 
-class _Constants(dict[int, Any]):
+class _LazyConstants(dict[int, Any]):
     """The Z3 constants for the variables of an encoding, created on first use."""
 
     def __init__(self, encoding: Encoding) -> None:
@@ -39,7 +39,7 @@ class _Constants(dict[int, Any]):
 
     def __missing__(self, number: int) -> Any:
         var = self._variables[number]
-        if var.expr.kind is expressions.Kind.BOOL:
+        if var.expr.kind is expressions.Sort.BOOL:
             self[number] = z3.Bool(f"v{number}")
         else:
             self[number] = Number(
@@ -54,24 +54,26 @@ class Obligations:
     ``needs_no_horizon``: the encoding is faithful only as long as no step exceeds its bounds.
     """
 
-    def __init__(self, encoding: Encoding, proof: Proof, props: Sequence[Claim], needs_no_horizon: bool) -> None:
+    def __init__(
+        self, encoding: Encoding, proof: Proof, props: Sequence[NegatedProperty], needs_no_horizon: bool
+    ) -> None:
         self._encoding, self._terms = encoding, encoding.terms
-        self._constants = _Constants(encoding)
+        self._constants = _LazyConstants(encoding)
         self._translator = Translator(self._constants)
         self._named = {var.name: var for var in encoding.state}
         self._definitions: list[str] = []
         self._names: dict[object, str] = {}
-        self._sets: dict[int, tuple[str, list[Variable]]] = {}
+        self._sets: dict[int, tuple[str, list[EncodedVariable]]] = {}
         self._invariant = proof.invariant
-        obligations = [*self._of_invariant(needs_no_horizon or any(prop.runs for prop in props))]
+        obligations = [*self._invariant_obligations(needs_no_horizon or any(prop.runs for prop in props))]
         for prop in props:
             obligations.append(self._excluded(f"{prop.name}: no bad state", prop.bad_states(encoding)))
             arguments = proof.arguments[prop.name]
             if len(arguments) != len(prop.runs):
                 raise LookupError(f"{len(prop.runs)} arguments about the runs that violate {prop.name}")
             for shape, argument in zip(prop.runs, arguments, strict=True):
-                obligations += self._of_runs(prop.name, shape, argument)
-        self.questions = list({obligation.parts: obligation for obligation in reversed(obligations)}.values())[::-1]
+                obligations += self._run_obligations(prop.name, shape, argument)
+        self.obligations = list({obligation.parts: obligation for obligation in reversed(obligations)}.values())[::-1]
 
     def preamble(self) -> list[str]:
         variables = [self._encoding.variables[number] for number in sorted(self._constants)]
@@ -80,66 +82,70 @@ class Obligations:
 
     # The invariant.
 
-    def _of_invariant(self, has_no_horizon: bool) -> Iterator[Obligation]:
-        encoding, invariant = self._encoding, self._in(self._invariant)
+    def _invariant_obligations(self, has_no_horizon: bool) -> Iterator[Obligation]:
+        encoding, invariant = self._encoding, self._member(self._invariant)
         yield Obligation("initiation", (*self._all(encoding.initial()), _not(invariant)))
         for step in encoding.steps:
-            keep_going()
-            taken = self._terms.and_(step.there, step.guard)
-            error = self._terms.or_(step.fault, self._terms.and_(step.guard, self._terms.not_(encoding.fits(step))))
+            check_deadlines()
+            taken = self._terms.and_(step.precondition, step.guard)
+            error = self._terms.or_(step.error, self._terms.and_(step.guard, self._terms.not_(encoding.fits(step))))
             if error is not self._terms.false:
-                yield self._excluded(f"{step.name} is no model error", [step.there, error])
+                yield self._excluded(f"{step.name} is no model error", [step.precondition, error])
             if step.updates:
-                leaves = (self._truth(taken), _not(self._applied(self._invariant, step)))
-                yield Obligation(f"{CLOSURES} {step.name}", (invariant, *leaves))
+                leaves = (self._truth(taken), _not(self._inline_member(self._invariant, step)))
+                yield Obligation(f"{CONSECUTION_PREFIX} {step.name}", (invariant, *leaves))
         for step in encoding.horizon if has_no_horizon else ():
-            yield self._excluded(f"{step.name} stays before the horizon", [step.there, step.guard])
+            yield self._excluded(f"{step.name} stays before the horizon", [step.precondition, step.guard])
 
     def _excluded(self, name: str, parts: Iterable[Expr]) -> Obligation:
-        return Obligation(name, (self._in(self._invariant), *self._all(parts)))
+        return Obligation(name, (self._member(self._invariant), *self._all(parts)))
 
     # Runs.
 
-    def _of_runs(self, name: str, shape: BadRuns, argument: Argument) -> Iterator[Obligation]:
-        encoding, region, inv = self._encoding, argument.region, self._in(self._invariant)
+    def _run_obligations(self, name: str, shape: BadRuns, argument: Argument) -> Iterator[Obligation]:
+        encoding, region, inv = self._encoding, argument.region, self._member(self._invariant)
         within = self._all(map(encoding.condition, shape.within))
-        inside = [] if region is None else [self._in(region)]
+        inside = [] if region is None else [self._member(region)]
         if region is not None:
             start = self._all(encoding.initial()) if shape.from_start else ()
             trigger = self._all(map(encoding.condition, shape.trigger))
             yield Obligation(f"{name}: bad runs begin in their region", (inv, *start, *trigger, _not(inside[0])))
             for step in shape.steps(encoding):
-                leaves = (*self._all([step.there, step.guard]), _not(self._applied(region, step)))
-                yield Obligation(f"{CLOSURES} {step.name} in a region of {name}", (inv, *inside, *within, *leaves))
+                leaves = (*self._all([step.precondition, step.guard]), _not(self._inline_member(region, step)))
+                yield Obligation(
+                    f"{CONSECUTION_PREFIX} {step.name} in a region of {name}", (inv, *inside, *within, *leaves)
+                )
         yield Obligation(f"{name}: no bad run ends", (inv, *inside, *self._all(shape.end(encoding))))
         lasting = () if argument.is_general else (*inside, *within, *self._all(map(encoding.condition, shape.lasting)))
-        fairness = duties(encoding, shape) if any(rank.kind is Kind.FAIR for rank in argument.ranks) else {}
-        for step in shape.last_steps(encoding):
-            keep_going()
+        fairness = (
+            fairness_constraints(encoding, shape) if any(rank.kind is RankKind.FAIR for rank in argument.ranks) else {}
+        )
+        for step in shape.loop_steps(encoding):
+            check_deadlines()
             fails = "true"  # if no rank decreases
             for rank in reversed(argument.ranks):
                 rises, falls = self._effect(rank, step, fairness)
                 fails = _or(rises, _and(_not(falls), fails))
-            taken = self._all([step.there, step.guard])
+            taken = self._all([step.precondition, step.guard])
             yield Obligation(f"{name}: {step.name} lowers a rank", (inv, *lasting, *taken, fails))
 
-    def _effect(self, rank: Rank, step: Step, fairness: Mapping[str, Duty]) -> tuple[str, str]:
+    def _effect(self, rank: Rank, step: EncodedStep, fairness: Mapping[str, FairnessConstraint]) -> tuple[str, str]:
         """Return the conditions under which ``step`` violates ``rank``, and under which it decreases it."""
         terms = self._terms
-        if rank.kind is Kind.DRAINS:
+        if rank.kind is RankKind.DRAINS:
             has = self._named[rank.name]
             rises = self._truth(contains(terms, step.sends.get(has.cell, ()), terms.int(has.index)))
             falls = "true" if (step.link, step.head) == (has.cell, has.index) else "false"
         elif rank.states is None:
             raise LookupError("the set of a rank")
         else:
-            now, after = self._in(rank.states), self._in(rank.states, step)
+            now, after = self._member(rank.states), self._member(rank.states, step)
             rises, falls = ("false", "false") if now == after else (_and(now, _not(after)), _and(_not(now), after))
-            if rank.kind is Kind.FAIR:
+            if rank.kind is RankKind.FAIR:
                 fair = fairness[rank.name]
                 done = _and(self._truth(fair.steps.get(step, terms.false)), _not(after))
                 rises, falls = _or(rises, _or(done, _and(self._truth(fair.excused), _not(now)))), _not(now)
-        applies, applies_after = self._in(rank.where), self._in(rank.where, step)
+        applies, applies_after = self._member(rank.where), self._member(rank.where, step)
         crosses = "false" if applies == applies_after else f"(xor {applies} {applies_after})"
         return _or(crosses, _and(applies, rises)), _and(applies, falls)
 
@@ -151,9 +157,9 @@ class Obligations:
     def _truth(self, expr: Expr) -> str:
         if expr.is_const:
             return "true" if expr.data else "false"
-        return self._defined(expr, "Bool", lambda: self._translator.truth(expr).sexpr())
+        return self._define(expr, "Bool", lambda: self._translator.truth(expr).sexpr())
 
-    def _defined(self, key: object, sort: str, text: Any) -> str:
+    def _define(self, key: object, sort: str, text: Any) -> str:
         """Return the name of a term, defining it on first use."""
         if key not in self._names:
             body, name = text(), f"t{len(self._names)}"
@@ -161,25 +167,25 @@ class Obligations:
             self._definitions.append(f"(define-fun {name} () {sort} {body})")
         return self._names[key]
 
-    def _value(self, variable: Variable, step: Step | None) -> str:
+    def _value(self, variable: EncodedVariable, step: EncodedStep | None) -> str:
         """Return the value of ``variable`` after ``step``, or its current value if ``step`` is None."""
         if step is None or variable not in step.updates:
             self._constants[variable.expr.data]
             return _name(variable)
         new = step.updates[variable]
-        if variable.expr.kind is expressions.Kind.BOOL:
+        if variable.expr.kind is expressions.Sort.BOOL:
             return self._truth(new)
         low, width = variable.expr.low, variable.width
-        return self._defined(
+        return self._define(
             (new, low, width), _sort(variable), lambda: rebase(self._translator.value(new), low, width).sexpr()
         )
 
-    def _in(self, states: Diagram, after: Step | None = None) -> str:
+    def _member(self, states: Diagram, after: EncodedStep | None = None) -> str:
         """Return a named formula stating that the state, or its successor under ``after``, is in ``states``."""
-        text = self._applied(states, after)
-        return text if states.root < 2 else self._defined(text, "Bool", lambda: text)
+        text = self._inline_member(states, after)
+        return text if states.root < 2 else self._define(text, "Bool", lambda: text)
 
-    def _applied(self, states: Diagram, after: Step | None) -> str:
+    def _inline_member(self, states: Diagram, after: EncodedStep | None) -> str:
         """Like ``_member``, but unnamed, for a single query: a solver retains named terms, and this is a whole BDD."""
         if states.root < 2:
             return "true" if states.root else "false"
@@ -198,7 +204,7 @@ class Obligations:
             var = self._named[name]
             if not 0 <= k < var.width or min(high, low) < 0:
                 raise LookupError(f"bit {k} of {name}")
-            is_bool = var.expr.kind is expressions.Kind.BOOL
+            is_bool = var.expr.kind is expressions.Sort.BOOL
             bit = _name(var) if is_bool else f"(= ((_ extract {k} {k}) {_name(var)}) #b1)"
             heights.append(1 + max(heights[high], heights[low]))
             layers[heights[-1]].append(f"(n{len(names)} (ite {bit} {names[high]} {names[low]}))")
@@ -207,12 +213,12 @@ class Obligations:
         return f"{lets} {names[states.root]}{')' * len(layers)}"
 
 
-def _name(variable: Variable) -> str:
+def _name(variable: EncodedVariable) -> str:
     return f"v{variable.expr.data}"
 
 
-def _sort(variable: Variable) -> str:
-    return "Bool" if variable.expr.kind is expressions.Kind.BOOL else f"(_ BitVec {variable.width})"
+def _sort(variable: EncodedVariable) -> str:
+    return "Bool" if variable.expr.kind is expressions.Sort.BOOL else f"(_ BitVec {variable.width})"
 
 
 def _not(a: str) -> str:

@@ -8,16 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 
-from conclave.bdd.variables import Role, Variable
+from conclave.bdd.variables import EncodedVariable, Role
 from conclave.compiler.system import TransitionSystem
 from conclave.language.rules import RuleKind
 from conclave.language.types import MapType, Type
 
-Place = tuple[int, ...]
-Order = Mapping[int, Place]
+SortKey = tuple[int, ...]
+Order = Mapping[int, SortKey]
 """The sort key of each cell."""
 
-_LINK_PLACES: tuple[Callable[[int, int], Place], ...] = (
+_LINK_KEYS: tuple[Callable[[int, int], SortKey], ...] = (
     lambda i, j: (min(i, j), 1, max(i, j), i),  # both directions side by side, after the earlier node
     lambda i, j: (i, 1, j),  # after the sender
     lambda i, j: (max(i, j), -1, min(i, j), i),  # side by side, before the later node
@@ -26,15 +26,15 @@ _LINK_PLACES: tuple[Callable[[int, int], Place], ...] = (
 """Sort keys for the link from i to j, where the cells of node i have the key (i, 0)."""
 
 
-def orders(system: TransitionSystem) -> list[Order]:
+def candidate_orders(system: TransitionSystem) -> list[Order]:
     written: dict[bool, set[int]] = {False: set(), True: set()}
     for instance in system.instances:
         written[system.rules[instance.rule].kind is RuleKind.FAULT] |= instance.updates.keys()
     keys = {cell: key for typ, cells in system.places.values() for cell, key in zip(cells, _keys(typ), strict=True)}
     distinct: dict[tuple[int, ...], Order] = {}
     for sign in (1, -1):
-        for link in _LINK_PLACES:
-            order: dict[int, Place] = {}
+        for link in _LINK_KEYS:
+            order: dict[int, SortKey] = {}
             for cell in system.variable_cells:
                 nodes = [sign * key for key in keys[cell]]
                 if not nodes or cell in written[True] - written[False]:
@@ -49,14 +49,14 @@ def orders(system: TransitionSystem) -> list[Order]:
     return list(distinct.values())
 
 
-def place_of(order: Order, variable: Variable) -> tuple[Place, Place]:
+def sort_key(order: Order, variable: EncodedVariable) -> tuple[SortKey, SortKey]:
     """Return a variable's sort key. Within a cell, inputs come first, then the slots or messages in order."""
     return order[variable.cell], (not variable.is_input, variable.index, variable.role is Role.ITEM, variable.expr.data)
 
 
-def _keys(value_type: Type) -> Iterator[Place]:
+def _keys(value_type: Type) -> Iterator[SortKey]:
     """For each leaf of a type, yield its indices in the enclosing maps."""
     if not isinstance(value_type, MapType):
         return iter([()] * len(value_type.leaves))
-    inner = list(_keys(value_type.of))
+    inner = list(_keys(value_type.element_type))
     return ((k, *rest) for k in range(len(value_type.keys)) for rest in inner)

@@ -22,7 +22,7 @@ class Diagram:
     root: int
 
 
-class Kind(Enum):
+class RankKind(Enum):
     """The reason why some steps are taken only finitely often."""
 
     ENTERS = "enters"  # they enter a set that no step leaves
@@ -39,7 +39,7 @@ class Rank:
     ``name``: the variable of the message, or the fairness constraint.
     """
 
-    kind: Kind
+    kind: RankKind
     where: Diagram
     states: Diagram | None = None
     name: str = ""

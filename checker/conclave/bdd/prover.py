@@ -16,16 +16,16 @@ from typing import Any
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.base.deadline import Deadline, GaveUp, keep_going, within
-from conclave.base.waiting import aside
+from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope
+from conclave.base.waiting import iterate_in_thread
 from conclave.bdd.attempt import Attempt, NotProved
 from conclave.bdd.encoding import Encoding
 from conclave.bdd.proof import Argument, Proof
-from conclave.bdd.reachable import Reachable
-from conclave.bdd.subject import Subject
+from conclave.bdd.reachable import ReachabilitySearch
+from conclave.bdd.subject import ProofSubject
 from conclave.bdd.variables import Role, Unsupported
-from conclave.compiler.evaluate_expr import Evaluation
-from conclave.compiler.expr import Expr, Kind
+from conclave.compiler.evaluate_expr import StepEvaluator
+from conclave.compiler.expr import Expr, Sort
 from conclave.compiler.system import CellState
 from conclave.language.model import State
 from conclave.language.properties import NO_MODEL_ERROR
@@ -35,17 +35,17 @@ BYTES_PER_NODE = 40
 """Memory of an OxiDD node, including its share of the tables."""
 HEAD_START = 1_000_000_000
 """Work (in visited nodes, about a minute) before the exact encoding starts. One exact step may take as long."""
-BULKY = 8
+NON_COMPACT_PENALTY = 8
 """Factor on the work of a set abstraction while its BDD is not compact."""
-POSTPONED = 300_000_000
+LOSSY_DELAY = 300_000_000
 """Work by which lossy sets fall behind plain sets once they can prove less."""
-GLANCE, GLANCE_NODES, GLANCE_SECONDS = 15_000_000, 1 << 22, 8.0
+PROBE_WORK, PROBE_NODES, PROBE_SECONDS = 15_000_000, 1 << 22, 8.0
 """Limits for the exact encoding when it only probes whether a link can be full."""
 EXACT_SHARE = 4
 """The set abstractions get this many times the work of the exact encoding."""
-FIRST_LOOK = 20_000
+FIRST_CHECK_WORK = 20_000
 """Work after which an attempt is first checked for obstacles. The check repeats whenever the work doubles."""
-WEIGHINGS = 8
+COMPACTNESS_CHECK_RATE = 8
 """Compactness is tested again whenever the work has grown by the reciprocal of this."""
 
 FULL_LINK = "no step goes wrong if links have no capacity; whether one can be full is not checked"
@@ -55,7 +55,7 @@ FULL_LINK = "no step goes wrong if links have no capacity; whether one can be fu
 class Proved:
     """The properties of ``proof`` hold; only up to the horizon if ``meets_horizon``."""
 
-    subject: Subject
+    subject: ProofSubject
     proof: Proof
     meets_horizon: bool
     vacuous: frozenset[str]
@@ -72,16 +72,16 @@ class Refuted:
 
 
 @dataclass
-class _Turn:
+class _ScheduledAttempt:
     """An attempt and its scheduling state. The attempt is created in its first time slice."""
 
-    subject: Subject
+    subject: ProofSubject
     is_lossy: bool
-    waits: int
+    delay: int
     attempt: Attempt | None = None
     search: Iterator[None] | None = None
-    look_at: int = FIRST_LOOK
-    weigh_at: int = 0
+    next_check: int = FIRST_CHECK_WORK
+    next_compactness_check: int = 0
     is_compact: bool = False
     ruled_out: set[str] = field(default_factory=set)
 
@@ -98,7 +98,7 @@ class _Turn:
         return 0 if self.attempt is None else self.attempt.search.work
 
 
-class Prover:
+class BddProver:
     """Proves or refutes the ``open`` properties. The caller removes those it accepts; ``reasons`` explains the rest.
 
     ``memory``: the limit in bytes.
@@ -106,109 +106,122 @@ class Prover:
     """
 
     def __init__(
-        self, subjects: Sequence[Subject], names: Sequence[str], memory: int, notify: Callable[[bool, bool, int], None]
+        self,
+        subjects: Sequence[ProofSubject],
+        names: Sequence[str],
+        memory: int,
+        notify: Callable[[bool, bool, int], None],
     ):
-        self.open, self.why = list(names), dict[str, str]()
-        self._tell = notify
+        self.open, self.reasons = list(names), dict[str, str]()
+        self._on_progress = notify
         sets = [subject for subject in subjects if subject.has_sets]
-        self._turns = [_Turn(subject, is_lossy, 0) for subject in sets for is_lossy in (False, True)]
-        self._turns += [_Turn(s, False, HEAD_START if sets else 0) for s in subjects if not s.has_sets]
-        for task in self._turns:
+        self._tasks = [_ScheduledAttempt(subject, is_lossy, 0) for subject in sets for is_lossy in (False, True)]
+        self._tasks += [_ScheduledAttempt(s, False, HEAD_START if sets else 0) for s in subjects if not s.has_sets]
+        for task in self._tasks:
             for name, reason in task.subject.refused.items():
                 self._rule_out(task, [name], reason)
-        self._nodes = min(max(memory // BYTES_PER_NODE // len(self._turns), 1 << 12), 1 << 30)
+        self._max_nodes = min(max(memory // BYTES_PER_NODE // len(self._tasks), 1 << 12), 1 << 30)
 
     def findings(self) -> Iterator[Proved | Refuted]:
-        while tasks := [task for task in self._turns if self._wanted(task)]:
-            task = min(tasks, key=self._due)
+        while tasks := [task for task in self._tasks if self._undecided(task)]:
+            task = min(tasks, key=self._virtual_time)
             try:
-                yield from self._glance(task) if self._is_glance(task) else aside(self._take(task))
+                yield from self._probe(task) if self._is_probe(task) else iterate_in_thread(self._run_slice(task))
             except Unsupported as error:
-                self._rule_out(task, self._wanted(task), f"not with {task.title}: {error}")
+                self._rule_out(task, self._undecided(task), f"not with {task.title}: {error}")
             except MemoryError:
-                self._rule_out(task, self._wanted(task), f"out of memory with {task.title}; give more with --memory")
-            for peer in self._turns:
-                if not self._wanted(peer):
+                self._rule_out(task, self._undecided(task), f"out of memory with {task.title}; give more with --memory")
+            for peer in self._tasks:
+                if not self._undecided(peer):
                     peer.attempt = peer.search = None
 
     def given_up(self) -> list[str]:
         """Return the open properties that no attempt works on, or that lack only the check for full links."""
-        wanted = {name for task in self._turns for name in self._wanted(task)}
-        return [name for name in self.open if name not in wanted or self.why.get(name) == FULL_LINK]
+        wanted = {name for task in self._tasks for name in self._undecided(task)}
+        return [name for name in self.open if name not in wanted or self.reasons.get(name) == FULL_LINK]
 
     def stop(self, reason: str) -> None:
-        self.why = dict.fromkeys(self.open, reason)
-        self._turns = []
+        self.reasons = dict.fromkeys(self.open, reason)
+        self._tasks = []
 
-    def _wanted(self, task: _Turn) -> list[str]:
+    def _undecided(self, task: _ScheduledAttempt) -> list[str]:
         """Return the properties that an attempt may still decide."""
         names = [name for name in self.open if name not in task.ruled_out]
-        if names == [NO_MODEL_ERROR.name] and self.why.get(names[0]) == FULL_LINK:
-            return [] if task.has_sets or task.work > GLANCE else names
+        if names == [NO_MODEL_ERROR.name] and self.reasons.get(names[0]) == FULL_LINK:
+            return [] if task.has_sets or task.work > PROBE_WORK else names
         return names
 
-    def _due(self, task: _Turn) -> int:
+    def _virtual_time(self, task: _ScheduledAttempt) -> int:
         """Return the weighted work of an attempt. The attempt with the least runs next."""
-        if task.waits:
-            return task.waits + task.work * EXACT_SHARE
-        sets = (peer for peer in self._turns if peer.subject is task.subject and not peer.is_lossy)
-        proves_less = task.is_lossy and any(len(self._wanted(peer)) > len(self._wanted(task)) for peer in sets)
-        return task.work * (1 if task.is_compact else BULKY) + (POSTPONED if proves_less else 0)
+        if task.delay:
+            return task.delay + task.work * EXACT_SHARE
+        sets = (peer for peer in self._tasks if peer.subject is task.subject and not peer.is_lossy)
+        proves_less = task.is_lossy and any(len(self._undecided(peer)) > len(self._undecided(task)) for peer in sets)
+        return task.work * (1 if task.is_compact else NON_COMPACT_PENALTY) + (LOSSY_DELAY if proves_less else 0)
 
-    def _rule_out(self, task: _Turn, names: Sequence[str], reason: str) -> None:
+    def _rule_out(self, task: _ScheduledAttempt, names: Sequence[str], reason: str) -> None:
         task.ruled_out.update(names)
         for name in names:
-            if not task.is_lossy and self.why.get(name) != FULL_LINK:
-                self.why[name] = reason
+            if not task.is_lossy and self.reasons.get(name) != FULL_LINK:
+                self.reasons[name] = reason
 
-    def _is_glance(self, task: _Turn) -> bool:
-        return all(self.why.get(name) == FULL_LINK for name in self._wanted(task))
+    def _is_probe(self, task: _ScheduledAttempt) -> bool:
+        return all(self.reasons.get(name) == FULL_LINK for name in self._undecided(task))
 
-    def _glance(self, task: _Turn) -> list[Proved | Refuted]:
+    def _probe(self, task: _ScheduledAttempt) -> list[Proved | Refuted]:
         """Run an attempt under a short deadline, since work is counted between steps and one may take minutes."""
         results: list[Proved | Refuted] = []
         try:
-            with within(Deadline(GLANCE_SECONDS)):
-                while not results and self._wanted(task):
-                    results += aside(self._take(task))
+            with deadline_scope(Deadline(PROBE_SECONDS)):
+                while not results and self._undecided(task):
+                    results += iterate_in_thread(self._run_slice(task))
         except GaveUp:
-            keep_going()  # re-raises unless only the probe's deadline expired
+            check_deadlines()  # re-raises unless only the probe's deadline expired
         task.ruled_out.update(self.open)
         return results
 
-    def _take(self, task: _Turn) -> Iterator[Proved | Refuted]:
+    def _run_slice(self, task: _ScheduledAttempt) -> Iterator[Proved | Refuted]:
         def report() -> None:
-            started = [(peer, peer.attempt.search.diagrams.manager) for peer in self._turns if peer.attempt is not None]
+            started = [(peer, peer.attempt.search.diagrams.manager) for peer in self._tasks if peer.attempt is not None]
             has_sets = any(peer.has_sets for peer, _ in started)
-            self._tell(has_sets, task.is_compact, sum(manager.approx_num_inner_nodes() for _, manager in started))
+            self._on_progress(
+                has_sets, task.is_compact, sum(manager.approx_num_inner_nodes() for _, manager in started)
+            )
 
         if task.attempt is None or task.search is None:
-            nodes = min(self._nodes, GLANCE_NODES) if self._is_glance(task) else self._nodes
+            nodes = min(self._max_nodes, PROBE_NODES) if self._is_probe(task) else self._max_nodes
             task.attempt = Attempt(Encoding(task.subject.system, task.has_sets), task.is_lossy, nodes, report)
             task.search = task.attempt.search.search()
         is_complete = next(task.search, True)
-        if task.work > task.weigh_at:
-            task.weigh_at, task.is_compact = task.work + task.work // WEIGHINGS, task.attempt.search.is_compact()
-        vtime = self._due(task)
+        if task.work > task.next_compactness_check:
+            task.next_compactness_check, task.is_compact = (
+                task.work + task.work // COMPACTNESS_CHECK_RATE,
+                task.attempt.search.is_compact(),
+            )
+        vtime = self._virtual_time(task)
         report()
-        if is_complete or task.work > task.look_at:
-            task.look_at = 2 * task.work
-            yield from self._look(task, task.attempt, report)
-        if is_complete and self._wanted(task) and self._due(task) <= vtime:  # otherwise a better attempt comes first
+        if is_complete or task.work > task.next_check:
+            task.next_check = 2 * task.work
+            yield from self._check_obstacles(task, task.attempt, report)
+        if (
+            is_complete and self._undecided(task) and self._virtual_time(task) <= vtime
+        ):  # otherwise a better attempt comes first
             yield from self._conclude(task, task.attempt)
 
-    def _look(self, task: _Turn, attempt: Attempt, on_progress: Callable[[], None]) -> Iterator[Refuted]:
+    def _check_obstacles(
+        self, task: _ScheduledAttempt, attempt: Attempt, on_progress: Callable[[], None]
+    ) -> Iterator[Refuted]:
         """Rule out the properties that the states found so far prevent, and refute them if the encoding is exact."""
         subject = task.subject
-        refutes = not task.has_sets and subject.room is None
-        if attempt.goes_wrong():
+        refutes = not task.has_sets and subject.counter_limit is None
+        if attempt.has_model_error():
             if refutes:
                 yield Refuted(NO_MODEL_ERROR.name, *shortest_run(attempt.search, None, on_progress)[:2])
             self._rule_out(task, self.open, f"with {task.title}, a step may be a model error")
-        elif subject.room is not None and attempt.meets_horizon():
-            self._rule_out(task, self.open, f"with {task.title}, a counter may pass {subject.room} or a bound")
-        for name in self._wanted(task):
-            prop = subject.claims.get(name)
+        elif subject.counter_limit is not None and attempt.meets_horizon():
+            self._rule_out(task, self.open, f"with {task.title}, a counter may pass {subject.counter_limit} or a bound")
+        for name in self._undecided(task):
+            prop = subject.properties.get(name)
             obstacle = "" if prop is None else attempt.obstacle(prop)
             if prop is not None and obstacle:
                 bad = prop.bad_states(attempt.encoding)
@@ -217,22 +230,22 @@ class Prover:
                     yield Refuted(NO_MODEL_ERROR.name if is_error else name, initial, steps)
                 self._rule_out(task, [name], f"with {task.title}, {obstacle}")
 
-    def _conclude(self, task: _Turn, attempt: Attempt) -> Iterator[Proved]:
+    def _conclude(self, task: _ScheduledAttempt, attempt: Attempt) -> Iterator[Proved]:
         """Prove the remaining properties from the complete set of reachable states."""
-        props, arguments = task.subject.claims, dict[str, list[Argument]]()
-        names = [name for name in self._wanted(task) if name in props]
+        props, arguments = task.subject.properties, dict[str, list[Argument]]()
+        names = [name for name in self._undecided(task) if name in props]
         for name in names:
             try:
                 arguments[name] = attempt.arguments(props[name])
             except NotProved as error:
                 self._rule_out(task, [name], f"with {task.title}, {error}")
-        task.subject.demand_any_capacity(attempt.encoding)
+        task.subject.require_capacity_independence(attempt.encoding)
         if task.subject.may_overflow:
-            self.why[NO_MODEL_ERROR.name] = FULL_LINK
+            self.reasons[NO_MODEL_ERROR.name] = FULL_LINK
         if arguments or (not task.subject.may_overflow and NO_MODEL_ERROR.name in self.open):
-            vacuous = (name for name in arguments if not attempt.has_state(props[name].asked(attempt.encoding)))
+            vacuous = (name for name in arguments if not attempt.has_state(props[name].in_scope(attempt.encoding)))
             yield Proved(task.subject, attempt.proof(arguments), attempt.meets_horizon(), frozenset(vacuous))
-        for peer in self._turns:  # lossy sets include all states of plain sets, so they prove no more
+        for peer in self._tasks:  # lossy sets include all states of plain sets, so they prove no more
             if peer is task or (peer.is_lossy and task.has_sets):
                 peer.ruled_out.update(self.open)
 
@@ -241,7 +254,7 @@ class Prover:
 
 
 def shortest_run(
-    search: Reachable, bad: Sequence[Expr] | None, on_progress: Callable[[], None]
+    search: ReachabilitySearch, bad: Sequence[Expr] | None, on_progress: Callable[[], None]
 ) -> tuple[State, list[Step], bool]:
     """Return an initial state, the steps to a bad state or a model error, and whether it is an error.
 
@@ -251,24 +264,24 @@ def shortest_run(
     relations = [search.relation(step) for step in encoding.steps if step.updates]
     layers = [seen := search.initial()]
     while True:
-        violating = diagrams.false if bad is None else diagrams.where(layers[-1], bad)
-        errors = (diagrams.where(layers[-1], [step.fault]) for step in encoding.steps)
+        violating = diagrams.false if bad is None else diagrams.restrict(layers[-1], bad)
+        errors = (diagrams.restrict(layers[-1], [step.error]) for step in encoding.steps)
         failing = next((states for states in errors if states.satisfiable()), None)
         if violating.satisfiable() or failing is not None:
             break
         image = diagrams.false
         for relation in relations:
-            diagrams.tidy()
+            diagrams.collect_garbage()
             on_progress()
             image |= relation.image(layers[-1])
         layers.append(image & ~seen)
         assert layers[-1].satisfiable()
         seen |= image
-    run = [_one_of(search, violating if failing is None else failing)]
+    run = [_pick_state(search, violating if failing is None else failing)]
     for layer in layers[-2::-1]:
-        diagrams.tidy()
-        run.append(_one_of(search, reduce(or_, (layer & relation.leads_into(run[-1][1]) for relation in relations))))
-    states, successors = [cells for cells, _ in reversed(run)], Evaluation(system).successors
+        diagrams.collect_garbage()
+        run.append(_pick_state(search, reduce(or_, (layer & relation.preimage(run[-1][1]) for relation in relations))))
+    states, successors = [cells for cells, _ in reversed(run)], StepEvaluator(system).successors
     moves: list[tuple[CellState, CellState | None]] = [
         *pairwise(states),
         *([] if failing is None else [(states[-1], None)]),
@@ -277,7 +290,7 @@ def shortest_run(
     return system.decode(states[0]), steps, failing is not None
 
 
-def _one_of(search: Reachable, states: Bdd) -> tuple[CellState, Bdd]:
+def _pick_state(search: ReachabilitySearch, states: Bdd) -> tuple[CellState, Bdd]:
     """Return the cells of one state in ``states``, and the BDD of that state alone."""
     diagrams, encoding, system = search.diagrams, search.encoding, search.encoding.system
     bits = states.pick_cube()
@@ -291,6 +304,6 @@ def _one_of(search: Reachable, states: Bdd) -> tuple[CellState, Bdd]:
         variables = encoding.variables_of(cell)
         items = {var.index: values[var] for var in variables if var.role is Role.ITEM}
         queue = tuple(items.get(var.index, 0) for var in variables if var.role is Role.USED and values[var])
-        cells[cell] = queue if system.cells[cell].kind is Kind.FIFO else values[variables[0]]
-    singleton = diagrams.where(diagrams.true, [encoding.equals(*pair) for pair in values.items()])
+        cells[cell] = queue if system.cells[cell].kind is Sort.FIFO else values[variables[0]]
+    singleton = diagrams.restrict(diagrams.true, [encoding.equals(*pair) for pair in values.items()])
     return tuple(cells[cell.number] for cell in system.cells), singleton

@@ -6,13 +6,13 @@ from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from conclave.bdd.variables import Role, Unsupported, Variable, Variables
-from conclave.compiler.expr import Expr, Kind, Op, Terms, all_below, descend
-from conclave.compiler.rebuild import made_of
+from conclave.bdd.variables import EncodedVariable, Role, Unsupported, VariableTable
+from conclave.compiler.expr import Expr, Op, Sort, Terms, postorder, subterms
+from conclave.compiler.substitution import with_args
 
 UNBOUNDED = 2**61
 """Upper bound on the length of a link without a capacity. Such a length can only be compared with a constant."""
-COUNTS = "the model counts the messages on a link without a capacity, or looks at their order"
+COUNTING_UNSUPPORTED = "the model counts the messages on a link without a capacity, or looks at their order"
 
 Entry = tuple[Expr, Expr]
 """The condition that an element is present, and the packed element."""
@@ -22,14 +22,14 @@ Slots = list[Entry]
 
 
 @dataclass(frozen=True)
-class Members:
+class MessageSet:
     """An abstracted link. ``entries`` from before the step have keys ``(cell, message)``; other keys mark sends."""
 
     cell: int
     entries: Mapping[Hashable, Entry]
 
 
-class Lowering:
+class QueueFlattener:
     """Translates expressions to scalars, with memoization.
 
     ``alphabets``: the messages of each abstracted link, by cell.
@@ -39,38 +39,38 @@ class Lowering:
     def __init__(
         self,
         terms: Terms,
-        variables: Variables,
+        variables: VariableTable,
         alphabets: Mapping[int, Iterable[int]],
         head: tuple[int, int] | None = None,
     ) -> None:
         self._terms, self._variables, self._alphabets, self._head = terms, variables, alphabets, head
-        self._known: dict[Expr, Any] = {}
-        self._sources: dict[Variable, Members] = {}
+        self._cache: dict[Expr, Any] = {}
+        self._sources: dict[EncodedVariable, MessageSet] = {}
 
     def scalar(self, root: Expr) -> Expr:
-        value: Expr = self._value(root, self._known)
+        value: Expr = self._value(root, self._cache)
         return value
 
-    def queue(self, root: Expr) -> Slots | Members:
-        value: Slots | Members = self._value(root, self._known)
+    def queue(self, root: Expr) -> Slots | MessageSet:
+        value: Slots | MessageSet = self._value(root, self._cache)
         return value
 
     def constraint(self, roots: list[Expr]) -> Expr:
         """Constrain the inputs of translated expressions: a message that is peeked at is on its link."""
-        terms, facts = self._terms, dict[Variable, Expr]()
+        terms, facts = self._terms, dict[EncodedVariable, Expr]()
         while self._sources and (
             new := [v for v in self._variables.read_by(roots) if v in self._sources.keys() - facts]
         ):
             for peek in new:
                 link = self._sources[peek]
                 facts[peek] = terms.or_(
-                    terms.not_(some(terms, link)), contains(terms, link.entries.values(), peek.expr)
+                    terms.not_(is_nonempty(terms, link)), contains(terms, link.entries.values(), peek.expr)
                 )
             roots = [facts[peek] for peek in new]
         return terms.and_(*facts.values())
 
     def _value(self, root: Expr, cache: dict[Expr, Any]) -> Any:
-        for expr in descend([root], cache):
+        for expr in postorder([root], cache):
             cache[expr] = self._translate(expr, [cache[arg] for arg in expr.args])
         return cache[root]
 
@@ -79,24 +79,24 @@ class Lowering:
             return self._length_compared(expr)
         for arg, value in zip(expr.args, args, strict=True):
             if arg.op is Op.LENGTH and arg.high == UNBOUNDED and not value.is_const:
-                raise Unsupported(COUNTS)
-        if expr.kind is Kind.FIFO:
+                raise Unsupported(COUNTING_UNSUPPORTED)
+        if expr.kind is Sort.FIFO:
             return self._queue(expr, args)
         match expr.op:
             case Op.CELL:
-                return self._variables.of(Role.SCALAR, expr.data).expr
+                return self._variables.intern(Role.SCALAR, expr.data).expr
             case Op.LENGTH:
                 return self._length(expr.args[0], args[0])
             case Op.ITEM:
                 return self._item(expr, *args)
             case Op.AND | Op.OR if self._alphabets:
                 args = self._over_members(expr, args)
-        return made_of(self._terms, expr, args)
+        return with_args(self._terms, expr, args)
 
     # Queues.
 
-    def _queue(self, expr: Expr, args: list[Any]) -> Slots | Members:
-        terms, var = self._terms, self._variables.of
+    def _queue(self, expr: Expr, args: list[Any]) -> Slots | MessageSet:
+        terms, var = self._terms, self._variables.intern
         free = (terms.false, terms.int(0))
         if expr.op is Op.FIFO_EMPTY:
             return [free] * terms.shape(expr)[1]
@@ -104,18 +104,18 @@ class Lowering:
             cell, bits, capacity = expr.data
             if cell in self._alphabets:
                 alphabet = self._alphabets[cell]
-                return Members(cell, {(cell, m): (var(Role.HAS, cell, m).expr, terms.int(m)) for m in alphabet})
+                return MessageSet(cell, {(cell, m): (var(Role.HAS, cell, m).expr, terms.int(m)) for m in alphabet})
             return [
                 (var(Role.USED, cell, k).expr, var(Role.ITEM, cell, k).expr if bits else free[1])
                 for k in range(capacity)
             ]
         if expr.op is Op.ITE:
-            return self._either(*args)
+            return self._ite(*args)
         queue = args[0]
-        if isinstance(queue, Members):
+        if isinstance(queue, MessageSet):
             if expr.op is Op.POP:
                 return self._without_head(expr.args[0], queue)
-            return Members(queue.cell, {**queue.entries, expr: (terms.true, args[1])})
+            return MessageSet(queue.cell, {**queue.entries, expr: (terms.true, args[1])})
         if expr.op is Op.POP:
             return [*queue[1:], free]
         if expr.op is Op.PREPEND:
@@ -126,7 +126,7 @@ class Lowering:
             for before, (used, item) in zip(ahead, queue, strict=True)
         ]
 
-    def _either(self, condition: Expr, a: Slots | Members, b: Slots | Members) -> Slots | Members:
+    def _ite(self, condition: Expr, a: Slots | MessageSet, b: Slots | MessageSet) -> Slots | MessageSet:
         terms = self._terms
         if condition.is_const:
             return a if condition.data else b
@@ -139,10 +139,10 @@ class Lowering:
         for key, (_, message) in {**left, **right}.items():
             (p, x), (q, y) = (side.get(key, (terms.false, message)) for side in (left, right))
             merged[key] = (terms.ite(condition, p, q), terms.ite(condition, x, y))
-        return Members(next(queue.cell for queue in (a, b) if isinstance(queue, Members)), merged)
+        return MessageSet(next(queue.cell for queue in (a, b) if isinstance(queue, MessageSet)), merged)
 
-    def _without_head(self, source: Expr, queue: Members) -> Members:
-        terms, stays = self._terms, self._variables.of(Role.STAYS, queue.cell, about=source).expr
+    def _without_head(self, source: Expr, queue: MessageSet) -> MessageSet:
+        terms, stays = self._terms, self._variables.intern(Role.STAYS, queue.cell, source=source).expr
         head = self._known_head(source)
         if head is None:
             raise Unsupported("a step takes a message from a link other than by receiving it")
@@ -150,7 +150,7 @@ class Lowering:
             key: (terms.and_(present, terms.or_(terms.not_(terms.eq(message, head)), stays)), message)
             for key, (present, message) in queue.entries.items()
         }
-        return Members(queue.cell, entries)
+        return MessageSet(queue.cell, entries)
 
     def _known_head(self, queue: Expr) -> Expr | None:
         is_head_link = self._head is not None and queue.op is Op.FIFO_CELL and queue.data[0] == self._head[0]
@@ -158,12 +158,12 @@ class Lowering:
 
     # Queries on queues.
 
-    def _length(self, source: Expr, queue: Slots | Members) -> Expr:
+    def _length(self, source: Expr, queue: Slots | MessageSet) -> Expr:
         terms, result = self._terms, self._terms.int(0)
-        if isinstance(queue, Members):
-            length = self._variables.of(Role.LENGTH, queue.cell, about=source).expr
+        if isinstance(queue, MessageSet):
+            length = self._variables.intern(Role.LENGTH, queue.cell, source=source).expr
             positive = terms.ite(terms.lt(result, length), length, terms.int(1))
-            return terms.ite(some(terms, queue), positive, result)
+            return terms.ite(is_nonempty(terms, queue), positive, result)
         for k, (used, _) in enumerate(queue, start=1):
             result = terms.ite(used, terms.int(k), result)
         return result
@@ -181,19 +181,21 @@ class Lowering:
         terms, queue = self._terms, self.queue(src)
         if k <= 0:
             return terms.true
-        if not isinstance(queue, Members):
+        if not isinstance(queue, MessageSet):
             return queue[k - 1][0] if k <= len(queue) else terms.false
-        has_any = some(terms, queue) if self._known_head(src) is None else terms.true
-        return has_any if k == 1 else terms.and_(has_any, self._variables.of(Role.AT_LEAST, queue.cell, k, src).expr)
+        has_any = is_nonempty(terms, queue) if self._known_head(src) is None else terms.true
+        return (
+            has_any if k == 1 else terms.and_(has_any, self._variables.intern(Role.AT_LEAST, queue.cell, k, src).expr)
+        )
 
-    def _item(self, expr: Expr, queue: Slots | Members, index: Expr) -> Expr:
-        if not isinstance(queue, Members):
+    def _item(self, expr: Expr, queue: Slots | MessageSet, index: Expr) -> Expr:
+        if not isinstance(queue, MessageSet):
             items = [item for _, item in queue]
             return items[0] if index.is_const and not 0 <= index.data < len(items) else self._terms.pick(index, items)
         head = self._known_head(expr.args[0])
         if head is not None and index.is_const and index.data == 0:
             return head
-        seen = self._variables.of(Role.PEEK, queue.cell, about=expr)
+        seen = self._variables.intern(Role.PEEK, queue.cell, source=expr)
         self._sources[seen] = queue
         return seen.expr
 
@@ -202,8 +204,8 @@ class Lowering:
         terms, is_any = self._terms, expr.op is Op.OR
         quantifiers: dict[tuple[Expr, Expr], dict[int, int]] = {}
         for index, arg in enumerate(expr.args):
-            slot = _slot_asked(arg, is_any)
-            if slot is None or not isinstance(queue := self.queue(slot[1].args[0]), Members):
+            slot = _match_slot(arg, is_any)
+            if slot is None or not isinstance(queue := self.queue(slot[1].args[0]), MessageSet):
                 continue
             used, item = slot
             cases = []
@@ -211,8 +213,8 @@ class Lowering:
                 body = self._value(arg, {used: terms.bool(is_any), item: message})
                 cases.append(terms.and_(present, body) if is_any else terms.or_(terms.not_(present), body))
             whole = terms.or_(*cases) if is_any else terms.and_(*cases)
-            inputs = [var.about for var in self._variables.read_by([whole]) if var.about is not None]
-            if item not in all_below(inputs):  # such an input would differ from message to message
+            inputs = [var.source for var in self._variables.read_by([whole]) if var.source is not None]
+            if item not in subterms(inputs):  # such an input would differ from message to message
                 quantifiers.setdefault((item.args[0], whole), {})[item.args[1].data] = index
         for (source, whole), indices in quantifiers.items():
             if len(indices) == terms.shape(source)[1]:  # with fewer slots, the result would depend on the order
@@ -220,26 +222,26 @@ class Lowering:
         return args
 
 
-def _slot_asked(expr: Expr, is_any: bool) -> tuple[Expr, Expr] | None:
+def _match_slot(expr: Expr, is_any: bool) -> tuple[Expr, Expr] | None:
     """Match ``k < length(q) and p(item(q, k))`` or its dual, and return the comparison and the item."""
     for used in expr.args if expr.op is (Op.AND if is_any else Op.OR) else ():
         if used.op is (Op.LT if is_any else Op.LE):
             k, length = used.args if is_any else used.args[::-1]
             if k.is_const and length.op is Op.LENGTH:
-                items = (part for part in all_below([expr]) if part.op is Op.ITEM and part.args == (length.args[0], k))
+                items = (part for part in subterms([expr]) if part.op is Op.ITEM and part.args == (length.args[0], k))
                 if item := next(items, None):
                     return used, item
     return None
 
 
-def entries_of(queue: Slots | Members) -> Mapping[Hashable, Entry]:
+def entries_of(queue: Slots | MessageSet) -> Mapping[Hashable, Entry]:
     """Return the possible elements of a queue, in no particular order."""
-    if isinstance(queue, Members):
+    if isinstance(queue, MessageSet):
         return queue.entries
     return {k: entry for k, entry in enumerate(queue) if not entry[0].is_const or entry[0].data}
 
 
-def some(terms: Terms, queue: Members) -> Expr:
+def is_nonempty(terms: Terms, queue: MessageSet) -> Expr:
     return terms.or_(*(present for present, _ in queue.entries.values()))
 
 

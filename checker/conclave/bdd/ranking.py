@@ -15,64 +15,73 @@ from operator import or_
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.bdd.diagrams import AND
-from conclave.bdd.duties import Duty
-from conclave.bdd.encoding import Step
-from conclave.bdd.proof import Kind, Rank
+from conclave.bdd.encoding import EncodedStep
+from conclave.bdd.fairness import FairnessConstraint
+from conclave.bdd.proof import Rank, RankKind
 from conclave.bdd.queues import contains
-from conclave.bdd.reachable import Reachable
-from conclave.bdd.variables import Role, Variable
+from conclave.bdd.reachable import ReachabilitySearch
+from conclave.bdd.variables import EncodedVariable, Role
 from conclave.compiler.expr import Expr
 
-MOST_VALUES = 64
+MAX_THRESHOLD_VALUES = 64
 """For a variable with more values, only single bits are tried as ranks."""
 
-Moves = dict[Step, Bdd]
+Edges = dict[EncodedStep, Bdd]
 """A set of transitions: for each step, the states and inputs from which it is taken."""
 
 
 class Ranking:
     """Removes transitions that lie on no fair cycle, and records the ranks that justify each removal."""
 
-    def __init__(self, search: Reachable, states: Bdd, steps: list[Step], on_progress: Callable[[], None]) -> None:
-        self._search, self._diagrams, self._encoding, self._tell = search, search.diagrams, search.encoding, on_progress
+    def __init__(
+        self, search: ReachabilitySearch, states: Bdd, steps: list[EncodedStep], on_progress: Callable[[], None]
+    ) -> None:
+        self._search, self._diagrams, self._encoding, self._on_progress = (
+            search,
+            search.diagrams,
+            search.encoding,
+            on_progress,
+        )
         self._relations = {step: search.relation(step) for step in steps}
-        self.left: Moves = {}
-        self._keep({step: self._diagrams.where(states, [step.there, step.guard]) for step in steps})
+        self.remaining: Edges = {}
+        self._keep({step: self._diagrams.restrict(states, [step.precondition, step.guard]) for step in steps})
         self.ranks: list[Rank] = []
 
-    def by_small_sets(self) -> bool:
+    def prune_by_predicates(self) -> bool:
         """Prune with ranks from variables, guards and messages. Return whether no transition remains."""
-        candidates: list[tuple[Moves, Moves, Bdd | Variable]] = [*self._drains(), *self._flags()]
+        candidates: list[tuple[Edges, Edges, Bdd | EncodedVariable]] = [*self._drains(), *self._flags()]
         is_split = False
-        while self.left:
+        while self.remaining:
             varying = self._varying() if is_split else None
-            if sum(self._use(*candidate, varying) for candidate in candidates):
+            if sum(self._apply_rank(*candidate, varying) for candidate in candidates):
                 is_split = False
             elif is_split:
                 break
             else:
                 is_split = True
-        return not self.left
+        return not self.remaining
 
-    def by_closures(self, fairness: Mapping[str, Duty]) -> bool:
+    def prune(self, fairness: Mapping[str, FairnessConstraint]) -> bool:
         """Remove all transitions that are neither on nor after a fair cycle. Return whether none remains."""
-        while not self.by_small_sets():
-            if not self._exhaust_a_step() and not sum(self._demand(*item) for item in fairness.items() if self.left):
+        while not self.prune_by_predicates():
+            if not self._prune_by_step() and not sum(
+                self._prune_by_fairness(*item) for item in fairness.items() if self.remaining
+            ):
                 return False
         return True
 
-    def _keep(self, edges: Moves) -> None:
+    def _keep(self, edges: Edges) -> None:
         for step, states in edges.items():
             if states.satisfiable():
-                self.left[step] = states
+                self.remaining[step] = states
             else:
-                self.left.pop(step, None)
+                self.remaining.pop(step, None)
 
     # Ranks from simple predicates.
 
-    def _drains(self) -> Iterator[tuple[Moves, Moves, Variable]]:
+    def _drains(self) -> Iterator[tuple[Edges, Edges, EncodedVariable]]:
         """For each message, yield the transitions that send it and those that receive it."""
-        terms, steps = self._encoding.terms, list(self.left)
+        terms, steps = self._encoding.terms, list(self.remaining)
         for link in self._encoding.alphabets:
             sending = [step for step in steps if step.sends.get(link)]
             taking = [step for step in steps if step.link == link]
@@ -81,70 +90,74 @@ class Ranking:
                 rising = {step: self._diagrams.truth(when) for step, when in sends.items() if when is not terms.false}
                 yield rising, {step: self._diagrams.true for step in taking if step.head == has.index}, has
 
-    def _flags(self) -> Iterator[tuple[Moves, Moves, Bdd]]:
+    def _flags(self) -> Iterator[tuple[Edges, Edges, Bdd]]:
         """For each candidate set, yield the transitions that leave it and those that enter it."""
-        diagrams, writers = self._diagrams, defaultdict[Variable, list[Step]](list)
-        for step in self.left:
+        diagrams, writers = self._diagrams, defaultdict[EncodedVariable, list[EncodedStep]](list)
+        for step in self.remaining:
             for var in step.updates:
                 writers[var].append(step)
         seen = {diagrams.true, diagrams.false}
-        for flag, read in self._small_sets([var for var in writers if var.role is Role.SCALAR]):
+        for flag, read in self._candidate_sets([var for var in writers if var.role is Role.SCALAR]):
             if flag not in seen:
                 seen |= {flag, ~flag}
                 steps = dict.fromkeys(step for var in read for step in writers.get(var, ()))
-                leaving = {step: flag & self._relations[step].leads_into(~flag) for step in steps}
-                entering = {step: ~flag & self._relations[step].leads_into(flag) for step in steps}
+                leaving = {step: flag & self._relations[step].preimage(~flag) for step in steps}
+                entering = {step: ~flag & self._relations[step].preimage(flag) for step in steps}
                 yield leaving, entering, flag
                 yield dict(entering), dict(leaving), ~flag
 
-    def _small_sets(self, scalars: list[Variable]) -> Iterator[tuple[Bdd, list[Variable]]]:
+    def _candidate_sets(self, scalars: list[EncodedVariable]) -> Iterator[tuple[Bdd, list[EncodedVariable]]]:
         """Yield simple sets that may serve as ranks, each with the variables that it depends on."""
         diagrams, encoding, terms = self._diagrams, self._encoding, self._encoding.terms
         for var in scalars:
             yield from ((diagrams.manager.var(bit), [var]) for bit in diagrams.bits[var])
             low, high = var.expr.low, var.expr.high
-            for value in range(low, high + 1) if 1 < high - low < MOST_VALUES else ():
+            for value in range(low, high + 1) if 1 < high - low < MAX_THRESHOLD_VALUES else ():
                 yield diagrams.truth(terms.le(var.expr, terms.int(value))), [var]
                 if high - low < 8:
                     yield diagrams.truth(encoding.equals(var, value)), [var]
-        for guard in dict[Expr, None].fromkeys(step.guard for step in self.left):
+        for guard in dict[Expr, None].fromkeys(step.guard for step in self.remaining):
             read = encoding.variables.read_by([guard])
             if all(var.role is Role.SCALAR for var in read):
                 yield diagrams.truth(guard), read
 
     def _varying(self) -> Bdd:
         """Return the cube of all bits but those of scalars that no remaining step, and so no cycle, writes."""
-        written = frozenset[int]().union(*(self._relations[step].written for step in self.left))
+        written = frozenset[int]().union(*(self._relations[step].written for step in self.remaining))
         bits = self._diagrams.bits.items()
         return self._diagrams.cube(k for v, ids in bits for k in ids if k in written or v.role is not Role.SCALAR)
 
-    def _use(self, increasing: Moves, decreasing: Moves, target: Bdd | Variable, varying: Bdd | None) -> bool:
+    def _apply_rank(
+        self, increasing: Edges, decreasing: Edges, target: Bdd | EncodedVariable, varying: Bdd | None
+    ) -> bool:
         """Remove the transitions that decrease a rank wherever none increases it. Return whether any were removed.
 
         If ``varying`` is given, each valuation of the other bits is considered separately.
         """
         diagrams, applies = self._diagrams, self._diagrams.true
-        if not any(self._possible(decreasing)):
+        if not any(self._still_remaining(decreasing)):
             return False
-        for _, states in self._possible(increasing):
+        for _, states in self._still_remaining(increasing):
             if varying is None:
                 return False
             applies &= ~states.exists(varying)
-        pruned = {step: self.left[step] & ~(decreasing[step] & applies) for step, _ in self._possible(decreasing)}
-        if all(states == self.left[step] for step, states in pruned.items()):
+        pruned = {
+            step: self.remaining[step] & ~(decreasing[step] & applies) for step, _ in self._still_remaining(decreasing)
+        }
+        if all(states == self.remaining[step] for step, states in pruned.items()):
             return False
         self._keep(pruned)
-        if isinstance(target, Variable):
-            self.ranks.append(Rank(Kind.DRAINS, diagrams.exported(applies), name=target.name))
+        if isinstance(target, EncodedVariable):
+            self.ranks.append(Rank(RankKind.DRAINS, diagrams.export_diagram(applies), name=target.name))
         else:
-            self.ranks.append(Rank(Kind.ENTERS, diagrams.exported(applies), diagrams.exported(target)))
+            self.ranks.append(Rank(RankKind.ENTERS, diagrams.export_diagram(applies), diagrams.export_diagram(target)))
         return True
 
-    def _possible(self, edges: Moves) -> Iterator[tuple[Step, Bdd]]:
+    def _still_remaining(self, edges: Edges) -> Iterator[tuple[EncodedStep, Bdd]]:
         """Yield the part of ``edges`` that remains, and delete the rest, which can never return."""
         for step, states in list(edges.items()):
             self._pause()
-            common = self.left[step] & states if step in self.left else self._diagrams.false
+            common = self.remaining[step] & states if step in self.remaining else self._diagrams.false
             if common.satisfiable():
                 yield step, common
             else:
@@ -152,30 +165,38 @@ class Ranking:
 
     # Closures.
 
-    def _exhaust_a_step(self) -> bool:
+    def _prune_by_step(self) -> bool:
         """Use that a step lies on a cycle only in states reachable after it. Steps with small BDDs are tried first."""
         diagrams = self._diagrams
-        for step in sorted((step for step in self.left if step.link is None), key=lambda s: self.left[s].node_count()):
-            after = self._closure(self._relations[step].image(self.left[step]), self.left[step])
-            if (self.left[step] & ~after).satisfiable():
-                self._keep({s: self.left[s] & (after | self._relations[s].leads_into(~after)) for s in self.left})
-                self.ranks.append(Rank(Kind.ENTERS, diagrams.exported(diagrams.true), diagrams.exported(after)))
+        for step in sorted(
+            (step for step in self.remaining if step.link is None), key=lambda s: self.remaining[s].node_count()
+        ):
+            after = self._closure(self._relations[step].image(self.remaining[step]), self.remaining[step])
+            if (self.remaining[step] & ~after).satisfiable():
+                self._keep(
+                    {s: self.remaining[s] & (after | self._relations[s].preimage(~after)) for s in self.remaining}
+                )
+                self.ranks.append(
+                    Rank(RankKind.ENTERS, diagrams.export_diagram(diagrams.true), diagrams.export_diagram(after))
+                )
                 return True
         return False
 
-    def _demand(self, name: str, constraint: Duty) -> bool:
+    def _prune_by_fairness(self, name: str, constraint: FairnessConstraint) -> bool:
         """Use that a run which satisfies ``constraint`` infinitely often stays in the states reachable after that."""
         diagrams = self._diagrams
-        sources = reduce(or_, self.left.values())
+        sources = reduce(or_, self.remaining.values())
         seeds = sources.apply_exists(AND, diagrams.truth(constraint.excused), diagrams.inputs())
         for step, when in constraint.steps.items():
-            if step in self.left:
-                seeds |= self._relations[step].image(self.left[step] & diagrams.truth(when))
+            if step in self.remaining:
+                seeds |= self._relations[step].image(self.remaining[step] & diagrams.truth(when))
         after = self._closure(seeds, sources)
         if not (sources & ~after).satisfiable():
             return False
-        self._keep({step: states & after for step, states in self.left.items()})
-        self.ranks.append(Rank(Kind.FAIR, diagrams.exported(diagrams.true), diagrams.exported(after), name))
+        self._keep({step: states & after for step, states in self.remaining.items()})
+        self.ranks.append(
+            Rank(RankKind.FAIR, diagrams.export_diagram(diagrams.true), diagrams.export_diagram(after), name)
+        )
         return True
 
     def _closure(self, states: Bdd, enough: Bdd) -> Bdd:
@@ -183,11 +204,11 @@ class Ranking:
         before = self._diagrams.false
         while states != before and (enough & ~states).satisfiable():
             before = states
-            for step, sources in self.left.items():
+            for step, sources in self.remaining.items():
                 self._pause()
                 states |= self._relations[step].image(states & sources)
         return states
 
     def _pause(self) -> None:
-        self._diagrams.tidy()
-        self._tell()
+        self._diagrams.collect_garbage()
+        self._on_progress()

@@ -11,13 +11,13 @@ from contextlib import suppress
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.diagrams import Diagrams, Relation
-from conclave.bdd.encoding import Encoding, Step
-from conclave.bdd.order import orders
+from conclave.bdd.diagrams import Diagrams, TransitionRelation
+from conclave.bdd.encoding import EncodedStep, Encoding
+from conclave.bdd.order import candidate_orders
 
-FIRST_CHOICE, LAST_CHOICE = 1_000, 20_000
+FIRST_REORDER_NODES, LAST_REORDER_NODES = 1_000, 20_000
 """BDD sizes between which the order is reconsidered. A copy costs one Python call per node."""
-NEW_NODE = 4
+NEW_NODE_COST = 4
 """The work of creating a node, relative to visiting one."""
 COMPACT_NODES, COMPACT_STATES = 200_000, 1_000
 """A BDD is compact if it has fewer than ``COMPACT_NODES`` nodes, and more than ``COMPACT_STATES`` states per node.
@@ -26,7 +26,7 @@ The BDDs for Bully and Ring soon become compact and stay so. Those for Lamport's
 """
 
 
-class Reachable:
+class ReachabilitySearch:
     """A resumable fixpoint computation of the reachable states.
 
     ``is_lossy``: also add states with fewer messages. The result is still an invariant, and its BDD may be far smaller.
@@ -34,16 +34,16 @@ class Reachable:
     """
 
     def __init__(self, encoding: Encoding, is_lossy: bool, max_nodes: int) -> None:
-        self.encoding, self._is_lossy, self._nodes = encoding, is_lossy, max_nodes
-        self._orders = orders(encoding.system)
+        self.encoding, self._is_lossy, self._max_nodes = encoding, is_lossy, max_nodes
+        self._orders = candidate_orders(encoding.system)
         self.diagrams = Diagrams(encoding.variables, self._orders[0], max_nodes)
         self.diagrams.declare(encoding.state)
         self.states = self.initial()
-        self.size, self.work, self._choose_at = 1, 0, FIRST_CHOICE
+        self.size, self.work, self._choose_at = 1, 0, FIRST_REORDER_NODES
 
     def initial(self) -> Bdd:
         diagrams = self.diagrams
-        return diagrams.where(diagrams.true, self.encoding.initial()).exists(diagrams.inputs())
+        return diagrams.restrict(diagrams.true, self.encoding.initial()).exists(diagrams.inputs())
 
     def is_compact(self) -> bool:
         """Return whether the BDD is small, and far smaller than a list of its states."""
@@ -53,9 +53,9 @@ class Reachable:
         unused = bits - sum(var.width for var in self.encoding.state)
         return self.states.sat_count(bits) >> unused > COMPACT_STATES * self.size
 
-    def relation(self, step: Step, is_lossy: bool = False) -> Relation:
+    def relation(self, step: EncodedStep, is_lossy: bool = False) -> TransitionRelation:
         """Return the relation of ``step``, restricted to sending known messages."""
-        guard = self.encoding.terms.and_(step.there, step.guard, self.encoding.fits(step))
+        guard = self.encoding.terms.and_(step.precondition, step.guard, self.encoding.fits(step))
         return self.diagrams.relation(guard, step.updates, is_lossy)
 
     def search(self) -> Iterator[None]:
@@ -68,10 +68,12 @@ class Reachable:
                     states = self.states | self.relation(step, self._is_lossy).image(self.states)
                     if states != self.states:
                         has_grown, self.states, self.size = True, states, states.node_count()
-                    self.work += self.size + NEW_NODE * max(self.diagrams.manager.approx_num_inner_nodes() - count, 0)
-                    if self._choose_at < self.size and self._choose_at < LAST_CHOICE:
+                    self.work += self.size + NEW_NODE_COST * max(
+                        self.diagrams.manager.approx_num_inner_nodes() - count, 0
+                    )
+                    if self._choose_at < self.size and self._choose_at < LAST_REORDER_NODES:
                         self._choose_order()
-                    self.diagrams.tidy()
+                    self.diagrams.collect_garbage()
                     yield
             if not self._discover() and not has_grown:
                 return
@@ -80,12 +82,12 @@ class Reachable:
         """Add the messages sent from the states found so far to the alphabets. Return whether any was new."""
         encoding, diagrams, messages = self.encoding, self.diagrams, set[tuple[int, int]]()
         for step in encoding.steps:
-            for link, is_new, message in encoding.strangers(step):
+            for link, is_new, message in encoding.unknown_messages(step):
                 if not message.is_const or (link, message.data) not in messages:
-                    sending = self.states & diagrams.truth(encoding.terms.and_(step.there, step.guard, is_new))
+                    sending = self.states & diagrams.truth(encoding.terms.and_(step.precondition, step.guard, is_new))
                     messages |= {(link, m) for m, _ in diagrams.arithmetic.cases(diagrams.number(message), sending)}
                     self.work += self.size
-                    diagrams.tidy()
+                    diagrams.collect_garbage()
         if messages:
             old = set(encoding.state)
             encoding.admit(sorted(messages))
@@ -95,17 +97,17 @@ class Reachable:
         return bool(messages)
 
     def _choose_order(self) -> None:
-        copy, variables, best = self.diagrams.exported(self.states), self.encoding.variables, self.diagrams.order
+        copy, variables, best = self.diagrams.export_diagram(self.states), self.encoding.variables, self.diagrams.order
         for order in self._orders:
             if order is not self.diagrams.order:
                 trial = Diagrams(variables, order, 1 << 16 + (self.size // 1000).bit_length())
                 trial.declare(self.encoding.state)
                 with suppress(MemoryError):
-                    size = trial.imported(copy).node_count()
+                    size = trial.import_diagram(copy).node_count()
                     if size < 0.9 * self.size:
                         best, self.size = order, size
         if best is not self.diagrams.order:
-            self.diagrams = Diagrams(variables, best, self._nodes)
+            self.diagrams = Diagrams(variables, best, self._max_nodes)
             self.diagrams.declare(self.encoding.state)
-            self.states = self.diagrams.imported(copy)
+            self.states = self.diagrams.import_diagram(copy)
         self._choose_at = 4 * max(self.size, self._choose_at)

@@ -13,26 +13,26 @@ from typing import Any
 
 import z3
 
-from conclave.base.deadline import keep_going
-from conclave.bdd.encoding import Encoding, Step
+from conclave.base.deadline import check_deadlines
+from conclave.bdd.encoding import EncodedStep, Encoding
 from conclave.bdd.proof import Diagram
-from conclave.bdd.variables import Role, Variable
+from conclave.bdd.variables import EncodedVariable, Role
 from conclave.compiler.expr import Expr, cells_in
-from conclave.language.model import Action
+from conclave.language.model import RuleAction
 from conclave.language.rules import RuleKind
 from conclave.runs.interpreter import Interpreter
 from conclave.smt import numbers, queue_slots
 from conclave.smt.numbers import Number, Term
-from conclave.smt.queue_slots import Queue
+from conclave.smt.queue_slots import SlotQueue
 from conclave.smt.script import Obligation
-from conclave.smt.smtlib import sort_of, text_of
+from conclave.smt.smtlib import format_term, sort_of
 from conclave.smt.state_conditions import equals
 from conclave.smt.translate import Translator
 from conclave.smt.variables import state_vector
 
 RANDOM_STEPS, LONGEST_RUN = 120, 60
 """Number of steps in all random runs together, and in a single run."""
-SIMULATES = "the encoding has"
+SIMULATION_PREFIX = "the encoding has"
 """Name prefix of the simulation obligations."""
 
 
@@ -49,10 +49,14 @@ class Simulation(dict[int, Any]):
         self._definitions: list[str] = []
         self._functions: dict[str, Any] = {}
         self._typed: dict[int, str] = {}
-        by_instance: dict[int, list[Step]] = defaultdict(list)
+        by_instance: dict[int, list[EncodedStep]] = defaultdict(list)
         for step in (*encoding.steps, *encoding.horizon):
             by_instance[id(step.instance)].append(step)
-        self.questions = [self._of_start(), *map(self._of_instance, by_instance.values()), *self._of_conditions()]
+        self.obligations = [
+            self._initial_obligation(),
+            *map(self._step_obligation, by_instance.values()),
+            *self._condition_obligations(),
+        ]
 
     def preamble(self) -> list[str]:
         constants = [*self._state.terms, *self._message.values()]
@@ -64,7 +68,7 @@ class Simulation(dict[int, Any]):
         self[number] = self._meaning(self._encoding.variables[number])
         return self[number]
 
-    def _meaning(self, var: Variable) -> Any:
+    def _meaning(self, var: EncodedVariable) -> Any:
         value = self._state.values[var.cell]
         match var.role:
             case Role.SCALAR:
@@ -75,20 +79,20 @@ class Simulation(dict[int, Any]):
                 return queue_slots.item(value, numbers.constant(var.index))
             case Role.HAS:
                 return self._holds(value, z3.BitVecVal(var.index, self._bits(var.cell)))
-        assert var.about is not None
+        assert var.source is not None
         if var.role is Role.PEEK:
-            queue, index = self._model.values(var.about.args)
+            queue, index = self._model.values(var.source.args)
             is_there = z3.And(
                 numbers.at_most(numbers.constant(0), index), numbers.less(index, queue_slots.length(queue))
             )
             seen = (queue_slots.item(queue, k) for k in (index, numbers.constant(0)))
             return numbers.choose(is_there, next(seen), next(seen), var.expr.low, var.expr.high)
-        queue = self._model.value(var.about)
+        queue = self._model.value(var.source)
         if var.role is Role.STAYS:
             return self._holds(queue_slots.pop(queue), queue.items[0] if queue.items else z3.BitVecVal(0, 1))
         return queue_slots.length(queue) if var.role is Role.LENGTH else queue_slots.at_least(queue, var.index)
 
-    def _slots(self, queue: Queue, messages: list[int]) -> Iterator[tuple[str, str]]:
+    def _slots(self, queue: SlotQueue, messages: list[int]) -> Iterator[tuple[str, str]]:
         """For each slot, yield SMT-LIB text stating that it is used, and that it holds one of ``messages``."""
         for k, used in enumerate(queue.used):
             item = queue.items[k].sexpr() if queue.bits else ""
@@ -99,7 +103,7 @@ class Simulation(dict[int, Any]):
         """State that a cell is well typed. An abstracted link must hold only messages of its alphabet."""
         if cell not in self._typed:
             value, parts = self._state.values[cell], []
-            if isinstance(value, Queue):
+            if isinstance(value, SlotQueue):
                 ahead = "true"
                 free, known = self._slots(value, [0]), self._slots(value, self._encoding.alphabets.get(cell, []))
                 for (used, is_zero), (_, is_known) in zip(free, known, strict=True):
@@ -118,13 +122,13 @@ class Simulation(dict[int, Any]):
     # Obligations.
 
     def _obligation(self, name: str, cells: frozenset[int], formula: Term) -> Obligation:
-        keep_going()
+        check_deadlines()
         typed = [self._is_typed(cell) for cell in sorted(cells) if cell in self._state.values]
-        return Obligation(f"{SIMULATES} {name}", (*typed, f"(not {text_of(formula)})"))
+        return Obligation(f"{SIMULATION_PREFIX} {name}", (*typed, f"(not {format_term(formula)})"))
 
-    def _of_start(self) -> Obligation:
+    def _initial_obligation(self) -> Obligation:
         start, truth = self._encoding.system.start, self._model.truth
-        values, given = self._state.values, [z3.Or(truth(start.value), truth(start.fault))] if start else []
+        values, given = self._state.values, [z3.Or(truth(start.value), truth(start.error))] if start else []
         for opts in self._encoding.starts:
             given.append(z3.Or(False, *(z3.And(True, *(equals(values[c], v) for c, v in opt.items())) for opt in opts)))
         typed = [z3.Bool(self._is_typed(cell)) for cell in self._state.values]
@@ -133,36 +137,38 @@ class Simulation(dict[int, Any]):
         )
         return self._obligation("the initial states", frozenset(), formula)
 
-    def _of_conditions(self) -> Iterator[Obligation]:
+    def _condition_obligations(self) -> Iterator[Obligation]:
         for k, (expr, encoded) in enumerate(self._encoding.conditions.items()):
             formula = z3.Implies(self._model.truth(expr), self._encoded.truth(encoded))
             yield self._obligation(f"condition {k}", cells_in([expr]), formula)
 
-    def _of_instance(self, steps: list[Step]) -> Obligation:
+    def _step_obligation(self, steps: list[EncodedStep]) -> Obligation:
         encoding, model, encoded = self._encoding, self._model.truth, self._encoded.truth
         instance, link = steps[0].instance, steps[0].link
-        guard, error = model(instance.guard), model(instance.fault)
-        checks = [check for check in instance.checks if encoding.is_about_capacity(check)]
+        guard, error = model(instance.guard), model(instance.error)
+        checks = [check for check in instance.checks if encoding.is_capacity_check(check)]
         overflows = z3.Or([False] + [z3.And(model(c.path), model(c.guard), z3.Not(model(c.holds))) for c in checks])
         queue = None if link is None else self._state.values[link]
         conjuncts = [] if queue is None else [z3.Or(queue.used[0], z3.Not(z3.Or(guard, error)))]
         after = {cell: self._after(cell, expr, steps[0]) for cell, expr in instance.updates.items()}
         for step in steps:
-            keep_going()
+            check_deadlines()
             effects = [part for cell, value in after.items() for part in self._effect(step, cell, value)]
             taken = z3.Implies(z3.And(guard, encoded(encoding.fits(step))), z3.And(True, *effects))
             # Unless a link overflows or the encoding reports an error, guards and effects must agree.
             agrees = z3.And(encoded(step.guard) == guard, taken)
-            same = z3.And(encoded(step.there), z3.Or(overflows, encoded(step.fault), z3.And(z3.Not(error), agrees)))
+            same = z3.And(
+                encoded(step.precondition), z3.Or(overflows, encoded(step.error), z3.And(z3.Not(error), agrees))
+            )
             is_case = (
                 True if queue is None else z3.And(queue.used[0], queue.items[0] == step.head if queue.bits else True)
             )
             conjuncts.append(z3.Implies(is_case, same))
-        read = [instance.guard, instance.fault, *instance.updates.values()]
+        read = [instance.guard, instance.error, *instance.updates.values()]
         cells = cells_in(read) | instance.updates.keys() | {link or 0}
         return self._obligation(steps[0].name.partition(" of message")[0], cells, z3.And(True, *conjuncts))
 
-    def _after(self, cell: int, expr: Expr, step: Step) -> Any:
+    def _after(self, cell: int, expr: Expr, step: EncodedStep) -> Any:
         """Return a cell after a step. For a set: whether any one message was on it, is on it, and is in a new slot.
 
         A message keeps its slot, except for a shift by one if the head is received or duplicated. So it has no more
@@ -172,10 +178,10 @@ class Simulation(dict[int, Any]):
         if cell not in self._encoding.alphabets:
             return value
         message, before = self._message[cell], self._state.values[cell]
-        shift = 0 if step.link != cell else -1 if step.rule.action is Action.DUPLICATE else 1
+        shift = 0 if step.link != cell else -1 if step.rule.action is RuleAction.DUPLICATE else 1
         return self._holds(before, message), self._holds(value, message), self._holds(value, message, before, shift)
 
-    def _holds(self, queue: Queue, message: Term, before: Queue | None = None, shift: int = 0) -> Term:
+    def _holds(self, queue: SlotQueue, message: Term, before: SlotQueue | None = None, shift: int = 0) -> Term:
         """State that ``queue`` holds ``message``; if ``before`` is given, in a slot that did not hold it there.
 
         The formula is defined once as an SMT function, because building it for each step takes seconds in Z3's API.
@@ -199,7 +205,7 @@ class Simulation(dict[int, Any]):
             self._functions[name] = z3.Function(name, *(term.sort() for _, term in named), z3.BoolSort())
         return self._functions[name](message, *(term for fifo in queues for term in (*fifo.used, *fifo.items)))
 
-    def _effect(self, step: Step, cell: int, after: Any) -> list[Term]:
+    def _effect(self, step: EncodedStep, cell: int, after: Any) -> list[Term]:
         """State that the encoded step updates ``cell`` as the model does."""
         encoding, value = self._encoding, self._encoded.value
         variables = encoding.variables_of(cell)
@@ -215,7 +221,7 @@ class Simulation(dict[int, Any]):
         equalities = []
         for var in variables:
             real, new = after, value(step.updates.get(var, var.expr))
-            if isinstance(after, Queue):
+            if isinstance(after, SlotQueue):
                 real = (
                     after.used[var.index] if var.role is Role.USED else Number(after.items[var.index], 0, var.expr.high)
                 )
@@ -223,7 +229,7 @@ class Simulation(dict[int, Any]):
         return equalities
 
 
-def leaves_invariant(encoding: Encoding, invariant: Diagram) -> str:
+def find_escaping_step(encoding: Encoding, invariant: Diagram) -> str:
     """Name a step by which a random run of the interpreter leaves ``invariant``. The name is empty if none does."""
     system, rng = encoding.system, random.Random(0)
     interpreter, rules = Interpreter(system.model), {rule.name: rule for rule in system.model.rules}
@@ -232,7 +238,7 @@ def leaves_invariant(encoding: Encoding, invariant: Diagram) -> str:
     while budget > 0:
         state, name = rng.choice(starts), "the start"
         for _ in range(LONGEST_RUN):
-            keep_going()
+            check_deadlines()
             budget -= 1
             if not _contains(encoding, invariant, system.encode(state)):
                 return name

@@ -6,28 +6,28 @@ from collections.abc import Container, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from conclave.bdd.claims import Claim, about_runs, about_states
 from conclave.bdd.encoding import Encoding, links_of, spine
-from conclave.bdd.queues import COUNTS, UNBOUNDED
+from conclave.bdd.properties import NegatedProperty, negate_state_property, negate_temporal_property
+from conclave.bdd.queues import COUNTING_UNSUPPORTED, UNBOUNDED
 from conclave.bdd.variables import Role, Unsupported
 from conclave.compiler.compile import compile_model
 from conclave.compiler.expr import Expr, Op, Terms, cell_of
 from conclave.compiler.system import TransitionSystem
-from conclave.language.counters import kinds_of
+from conclave.language.counters import counter_types
 from conclave.language.formula import Formula
 from conclave.language.model import Model
 from conclave.language.properties import Property
 from conclave.language.sizes import open_sizes, resized
-from conclave.runs.real_numbers import that_counts_on
+from conclave.runs.absolute_counters import absolute_model
 
-LEAST_ROOM = 15
+MIN_COUNTER_LIMIT = 15
 """Minimum limit for counters that are encoded as plain integers."""
 SLOTS = 8
 """Number of slots with which a link without a capacity is compiled, so that loops over it can be detected."""
 
 
 @dataclass(frozen=True)
-class Subject:
+class ProofSubject:
     """A compiled system and its supported properties by name. ``refused`` has the reasons for the others.
 
     ``has_sets``: whether links are abstracted to sets.
@@ -36,10 +36,10 @@ class Subject:
     """
 
     system: TransitionSystem
-    claims: Mapping[str, Claim]
+    properties: Mapping[str, NegatedProperty]
     refused: Mapping[str, str]
     has_sets: bool
-    room: int | None
+    counter_limit: int | None
     open_links: frozenset[int]
 
     @property
@@ -47,48 +47,50 @@ class Subject:
         """Whether the encoding ignores a possible model error: a full link."""
         return self.has_sets and not self.open_links.issuperset(links_of(self.system))
 
-    def demand_any_capacity(self, encoding: Encoding) -> None:
+    def require_capacity_independence(self, encoding: Encoding) -> None:
         """Raise ``Unsupported`` if the translation depends on the number of slots of an open link."""
         roots = [*encoding.conditions.values()]
         for step in (*encoding.steps, *encoding.horizon):
             sent = (part for entries in step.sends.values() for entry in entries for part in entry)
-            roots += [step.guard, step.fault, *step.updates.values(), *sent]
+            roots += [step.guard, step.error, *step.updates.values(), *sent]
         for variable in encoding.variables.read_by(roots) if self.open_links else ():
             is_loop = variable.role is Role.AT_LEAST and variable.index == SLOTS - 1
             if variable.cell in self.open_links and (is_loop or variable.role in (Role.PEEK, Role.LENGTH)):
-                raise Unsupported(COUNTS)
+                raise Unsupported(COUNTING_UNSUPPORTED)
 
 
-def room_for(model: Model) -> int:
-    return max(LEAST_ROOM, *(2 * kind.spread + 1 for kind in kinds_of(model)))
+def counter_limit_for(model: Model) -> int:
+    return max(MIN_COUNTER_LIMIT, *(2 * kind.spread + 1 for kind in counter_types(model)))
 
 
 def subject_of(
     model: Model, states: Sequence[Property], runs: Mapping[str, Formula], has_sets: bool, counter_limit: int | None
-) -> Subject:
+) -> ProofSubject:
     """Compile a model and its properties, whose predicates must be resolved. Raises ``Unsupported``."""
     networks = [size.name for size in open_sizes(model) if has_sets and size.name in model.networks]
     if counter_limit is not None:
-        model = that_counts_on(model, counter_limit)
+        model = absolute_model(model, counter_limit)
     if networks:
         model = resized(model, dict.fromkeys(networks, SLOTS))
     terms = _OpenLinkTerms(_cells_of(model, networks))
     states = [prop for prop in states if prop.is_plain or not has_sets]  # others are not proved, and may read slots
     system = compile_model(model, states, terms)
-    properties = {p.name: about_states(pred, p.scope) for p, pred in zip(states, system.predicates, strict=True)}
+    properties = {
+        p.name: negate_state_property(pred, p.scope) for p, pred in zip(states, system.predicates, strict=True)
+    }
     refused = {}
     for name, formula in runs.items():
         try:
-            properties[name] = about_runs(system, name, formula)
+            properties[name] = negate_temporal_property(system, name, formula)
         except Unsupported as error:
             refused[name] = str(error)
     links = frozenset(link for link in links_of(system) if system.cells[link].variable in networks)
     if terms.is_indexed:
-        raise Unsupported(COUNTS)
-    filled = (check.room_in for step in system.instances for check in step.checks if check.room_in is not None)
+        raise Unsupported(COUNTING_UNSUPPORTED)
+    filled = (check.capacity_of for step in system.instances for check in step.checks if check.capacity_of is not None)
     if links and any(terms.is_open(queue) and _refills(queue) for queue in filled):
         raise Unsupported(f"a step empties a link without a capacity, and sends more than {SLOTS} messages on it")
-    return Subject(system, properties, refused, has_sets, counter_limit, links)
+    return ProofSubject(system, properties, refused, has_sets, counter_limit, links)
 
 
 class _OpenLinkTerms(Terms):
@@ -111,8 +113,8 @@ class _OpenLinkTerms(Terms):
             self._is_open_by_queue[queue] = any(cell_of(part) in self._cells for part in spine(queue))
         return self._is_open_by_queue[queue]
 
-    def longest(self, queue: Expr) -> int:
-        return UNBOUNDED if self.is_open(queue) else super().longest(queue)
+    def max_length(self, queue: Expr) -> int:
+        return UNBOUNDED if self.is_open(queue) else super().max_length(queue)
 
     @contextmanager
     def quantifying(self) -> Iterator[None]:

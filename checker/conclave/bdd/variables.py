@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import Enum
 
-from conclave.compiler.expr import Expr, Kind, Terms, cells_in
+from conclave.compiler.expr import Expr, Sort, Terms, cells_in
 from conclave.compiler.system import TransitionSystem
 from conclave.language.types import FifoLeaf
 
@@ -27,7 +27,7 @@ class Role(Enum):
 
 
 @dataclass(frozen=True, eq=False)
-class Variable:
+class EncodedVariable:
     """A scalar variable that belongs to a cell of the model.
 
     ``index``: the slot, the packed message, or the number of messages.
@@ -39,7 +39,7 @@ class Variable:
     role: Role
     cell: int
     index: int = 0
-    about: Expr | None = None
+    source: Expr | None = None
 
     @property
     def width(self) -> int:
@@ -48,40 +48,40 @@ class Variable:
 
     @property
     def is_input(self) -> bool:
-        return self.about is not None
+        return self.source is not None
 
 
-class Variables:
+class VariableTable:
     """Interns variables. Their expressions are cells, numbered in order of creation."""
 
     def __init__(self, system: TransitionSystem, terms: Terms) -> None:
         self._system, self._terms = system, terms
-        self._numbered: list[Variable] = []
-        self._known: dict[tuple[Role, int, int, Expr | None], Variable] = {}
+        self._numbered: list[EncodedVariable] = []
+        self._interned: dict[tuple[Role, int, int, Expr | None], EncodedVariable] = {}
 
-    def __getitem__(self, number: int) -> Variable:
+    def __getitem__(self, number: int) -> EncodedVariable:
         return self._numbered[number]
 
-    def of(self, role: Role, cell: int, index: int = 0, about: Expr | None = None) -> Variable:
+    def intern(self, role: Role, cell: int, index: int = 0, source: Expr | None = None) -> EncodedVariable:
         """Return the variable with this meaning, creating it on first use."""
-        key = (role, cell, index, about)
-        if key not in self._known:
+        key = (role, cell, index, source)
+        if key not in self._interned:
             number, name = len(self._numbered), self._system.cells[cell].name
             if role is not Role.SCALAR:
-                name += f".{role.value}[{index if about is None else number}]"
+                name += f".{role.value}[{index if source is None else number}]"
             expr = self._terms.cell(number, *self._bounds(role, cell))
-            self._known[key] = Variable(name, expr, role, cell, index, about)
-            self._numbered.append(self._known[key])
-        return self._known[key]
+            self._interned[key] = EncodedVariable(name, expr, role, cell, index, source)
+            self._numbered.append(self._interned[key])
+        return self._interned[key]
 
-    def _bounds(self, role: Role, number: int) -> tuple[int, int, Kind]:
+    def _bounds(self, role: Role, number: int) -> tuple[int, int, Sort]:
         cell = self._system.cells[number]
         if not isinstance(cell.leaf, FifoLeaf):
             return cell.leaf.low, cell.leaf.high, cell.kind
         if role is Role.LENGTH:
-            return 0, cell.leaf.capacity, Kind.INT
-        return (0, (1 << cell.leaf.bits) - 1, Kind.INT) if role in (Role.ITEM, Role.PEEK) else (0, 1, Kind.BOOL)
+            return 0, cell.leaf.capacity, Sort.INT
+        return (0, (1 << cell.leaf.bits) - 1, Sort.INT) if role in (Role.ITEM, Role.PEEK) else (0, 1, Sort.BOOL)
 
-    def read_by(self, roots: list[Expr]) -> list[Variable]:
+    def read_by(self, roots: list[Expr]) -> list[EncodedVariable]:
         """Return the variables in ``roots``, ordered by number."""
         return [self._numbered[number] for number in sorted(cells_in(roots))]

@@ -20,9 +20,13 @@ from conclave.runs.verdict import Run
 EXPLORER = "explorer"
 """The explicit-state engine. It decides every property, and suites rely on it."""
 AUTO = "auto"
-DIAGRAMS = "bdd"
+BDD = "bdd"
 """The engine that proves properties with binary decision diagrams."""
-WITH_SETS, EXACTLY, CONFIRMS = "decision diagrams, links as sets", "decision diagrams, exact", "Z3 confirms a proof"
+PHASE_SETS, PHASE_EXACT, PHASE_CONFIRM = (
+    "decision diagrams, links as sets",
+    "decision diagrams, exact",
+    "Z3 confirms a proof",
+)
 """The phases that the engine ``bdd`` reports as its progress."""
 
 
@@ -30,20 +34,20 @@ class Engine(ABC):
     """A method of checking the properties of a model."""
 
     name: ClassVar[str]
-    does: ClassVar[str]
+    summary: ClassVar[str]
     """A one-line description for the help text."""
     options: ClassVar[tuple[Option[Any], ...]] = ()
-    proves: ClassVar[bool] = False
+    can_prove: ClassVar[bool] = False
     """Whether it can prove a property without enumerating states."""
-    is_second_opinion: ClassVar[bool] = False
+    is_cross_checker: ClassVar[bool] = False
     """Whether cross-checks compare its verdicts with those of the explorer."""
 
-    def decides(self, claim: Formula | None) -> bool:
+    def supports(self, formula: Formula | None) -> bool:
         """Return whether the engine handles this temporal formula. None stands for state properties."""
         return True
 
     @abstractmethod
-    def answer(self, request: Request) -> Run:
+    def check(self, request: Request) -> Run:
         """Check the requested properties. ``run_engine`` reports those without a verdict as unknown.
 
         Raise ``UsageError`` for an invalid request, and ``ModelMistake`` if the model is outside the language.
@@ -57,13 +61,15 @@ def engines() -> Mapping[str, Engine]:
 
     for module in iter_modules(package.__path__):
         import_module(f"{package.__name__}.{module.name}")
-    by_name = {cls.name: cls() for cls in _kinds_of(Engine)}  # type: ignore[type-abstract]
+    by_name = {cls.name: cls() for cls in _named_subclasses(Engine)}  # type: ignore[type-abstract]
     return dict(sorted(by_name.items(), key=lambda item: (item[0] != EXPLORER, item[0])))
 
 
-def options_of_engines() -> set[str]:
+def engine_option_names() -> set[str]:
     return {option.name for engine in engines().values() for option in engine.options}
 
 
-def _kinds_of(base: type[Engine]) -> list[type[Engine]]:
-    return [leaf for sub in base.__subclasses__() for leaf in ([sub] if hasattr(sub, "name") else _kinds_of(sub))]
+def _named_subclasses(base: type[Engine]) -> list[type[Engine]]:
+    return [
+        leaf for sub in base.__subclasses__() for leaf in ([sub] if hasattr(sub, "name") else _named_subclasses(sub))
+    ]

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping, Sequence
 from os import PathLike, fspath
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.turns import INTERFACE
+from conclave.base.locks import API_LOCK
 
 if TYPE_CHECKING:
     from conclave.actors.actor import Actor, Actors
@@ -20,19 +20,19 @@ if TYPE_CHECKING:
     from conclave.systems.conformance.conform import Conformance
 
 
-class _Unchosen(str):
+class _DefaultEngine(str):
     """Marks the default of ``engine``. It means "auto", but equals "explorer", as the released signature requires."""
 
 
-_ANY_ENGINE = _Unchosen("explorer")
+_NO_ENGINE = _DefaultEngine("explorer")
 
 
-@INTERFACE.taken_by
+@API_LOCK.synchronized
 def check(
     model: type[Model | Actor] | Model | str | PathLike[str],
     *,
     properties: str | Sequence[str] = (),
-    engine: str = _ANY_ENGINE,
+    engine: str = _NO_ENGINE,
     seconds: float | None = None,
     memory: str | None = None,
     threads: int | None = None,
@@ -55,11 +55,11 @@ def check(
     """
     from conclave.base.deadline import Deadline
     from conclave.base.errors import UsageError
-    from conclave.checking.ask import ask
-    from conclave.checking.engine import AUTO, options_of_engines
-    from conclave.checking.simplify_counterexample import retold
-    from conclave.checking.sizing import with_needed_sizes
-    from conclave.language.warnings import issue
+    from conclave.checking.engine import AUTO, engine_option_names
+    from conclave.checking.run_engine import run_engine
+    from conclave.checking.sizes.sizing import suggest_sizes
+    from conclave.checking.verdicts.simplification import simplify_traces
+    from conclave.language.warnings import emit_warnings
     from conclave.native.kernels.load_kernels import load_kernels
     from conclave.reports import notebook  # noqa: F401  # registers the notebook display
     from conclave.runs.memory_limit import default_memory, parse_memory
@@ -69,13 +69,13 @@ def check(
     if deadline.seconds is not None:
         with deadline.paused():
             load_kernels()
-    name, cls = _found(model)
+    name, cls = _resolve_model(model)
     if "property" in parameters.keys() - cls.declared_parameters.keys():  # the command-line spelling
         raise UsageError(f"write properties={parameters['property']!r}")
-    for option in parameters.keys() - cls.declared_parameters.keys() & options_of_engines():
+    for option in parameters.keys() - cls.declared_parameters.keys() & engine_option_names():
         literal = f"{{{option!r}: {parameters[option]!r}}}"
         raise UsageError(f"{option} is an option of an engine: write options={literal}")
-    bound = _bound(model, name, cls, parameters)
+    bound = _bind_model(model, name, cls, parameters)
     request = Request(
         bound,
         name,
@@ -85,21 +85,23 @@ def check(
         threads,
         options or {},
     )
-    result = retold(with_needed_sizes(request, ask(request, AUTO if engine is _ANY_ENGINE else engine)), None, deadline)
-    issue(result.warnings)
+    result = simplify_traces(
+        suggest_sizes(request, run_engine(request, AUTO if engine is _NO_ENGINE else engine)), None, deadline
+    )
+    emit_warnings(result.warnings)
     return result
 
 
-def _found(model: type[Model | Actor] | Model | str | PathLike[str]) -> tuple[str, type[Model]]:
+def _resolve_model(model: type[Model | Actor] | Model | str | PathLike[str]) -> tuple[str, type[Model]]:
     from conclave.actors.actor import Actor
     from conclave.base.errors import UsageError
-    from conclave.checking.find_model import find_model, forget_edited
+    from conclave.checking.loading.find_model import find_model, unload_edited
     from conclave.language.model import Model
 
     if isinstance(model, PathLike):
         model = fspath(model)
     if isinstance(model, str):
-        forget_edited()
+        unload_edited()
         return model, find_model(model)
     if isinstance(model, type) and issubclass(model, Actor):
         from conclave.actors.build import model_class
@@ -111,20 +113,20 @@ def _found(model: type[Model | Actor] | Model | str | PathLike[str]) -> tuple[st
     return cls.__name__, cls
 
 
-def _bound(model: object, name: str, cls: type[Model], parameters: Mapping[str, Any]) -> Model:
+def _bind_model(model: object, name: str, cls: type[Model], parameters: Mapping[str, Any]) -> Model:
     """Bind ``parameters``, unless ``model`` is already an instance."""
     from conclave.base.errors import UsageError
     from conclave.language.model import Model
-    from conclave.language.parameter_words import bind, parameters_of_call
+    from conclave.language.parameter_text import instantiate, parameters_from_keywords
 
     if not isinstance(model, Model):
-        return bind(cls, parameters_of_call(cls, parameters))
+        return instantiate(cls, parameters_from_keywords(cls, parameters))
     if parameters:
         raise UsageError(f"{name} has its parameters already: give the class to choose others")
     return model
 
 
-@INTERFACE.taken_by
+@API_LOCK.synchronized
 def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: Any) -> StandalonePage:
     """Return a self-contained HTML page for exploring a model, like ``conclave explore --output``::
 
@@ -133,18 +135,18 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
     A notebook displays the page as the value of the cell. The arguments are those of ``check``. Temporal properties are
     checked now, within *seconds* (default 60) and *memory*; the page itself checks the others.
     """
-    from conclave.checking.sizing import fitted
+    from conclave.checking.sizes.sizing import fit_sizes
     from conclave.reports.standalone.standalone_page import standalone_page
 
-    name, cls = _found(model)
+    name, cls = _resolve_model(model)
     parameters = {key: value for key, value in asked.items() if key in cls.declared_parameters}
-    bound = _bound(model, name, cls, parameters)
+    bound = _bind_model(model, name, cls, parameters)
     limits = {"seconds": 60.0, **{key: value for key, value in asked.items() if key not in parameters}}
     given = {key: bound.parameters[key] for key in cls.declared_parameters}
-    return standalone_page(name, fitted(bound), lambda names: check(cls, properties=names, **limits, **given))
+    return standalone_page(name, fit_sizes(bound), lambda names: check(cls, properties=names, **limits, **given))
 
 
-@INTERFACE.taken_by
+@API_LOCK.synchronized
 def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *properties: str, **asked: Any) -> None:
     """Raise ``AssertionError`` unless the named properties hold (by default, all)::
 
@@ -163,7 +165,7 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
         raise AssertionError("\n\n".join([failure_text(result), *skipped]))
 
 
-@INTERFACE.taken_by
+@API_LOCK.synchronized
 def conformance(
     model: type[Model | Actor] | Model | str | PathLike[str],
     system: Callable[..., Any],
@@ -198,18 +200,18 @@ def conformance(
     """
     __tracebackhide__ = True
     from conclave.base.errors import ConclaveError
-    from conclave.checking.sizing import fitted_with_doubt
+    from conclave.checking.sizes.sizing import fit_sizes_with_caveat
     from conclave.systems.conformance.conform import conform
     from conclave.systems.conformance.failure_text import failure_text
-    from conclave.systems.conformance.pair import Pair
-    from conclave.systems.conformance.plan import follow
-    from conclave.systems.conformance.side_by_side import Difference
+    from conclave.systems.conformance.lockstep import Difference
+    from conclave.systems.conformance.scripted_runs import run_script
+    from conclave.systems.conformance.setup import ConformanceSetup
 
     try:
-        name, cls = _found(model)
-        bound, caveat = fitted_with_doubt(_bound(model, name, cls, parameters))
-        pair = Pair(bound, system, caveat)
-        outcome = conform(pair, name, steps, runs) if run is None else follow(pair, start or {}, run)
+        name, cls = _resolve_model(model)
+        bound, caveat = fit_sizes_with_caveat(_bind_model(model, name, cls, parameters))
+        pair = ConformanceSetup(bound, system, caveat)
+        outcome = conform(pair, name, steps, runs) if run is None else run_script(pair, start or {}, run)
     except ConclaveError as mistake:
         raise mistake.with_traceback(None) from None  # only the caller's frame matters
     if isinstance(outcome, Difference):

@@ -6,7 +6,7 @@ from typing import Any
 
 from conclave.base.errors import Position
 from conclave.language.warnings import ModelWarning
-from conclave.runs.chances import Chances, Value, in_full
+from conclave.runs.probabilistic_results import Chances, Value, format_exact
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Bound, Cost, Run, Verdict
 
@@ -118,8 +118,10 @@ def chances_as_dict(chances: Chances) -> dict[str, Any]:
         dist = chances.distribution
         data["within"] = {"what": dist.what, "worst": list(map(float, dist.worst)), "best": list(map(float, dist.best))}
         data["within"] |= {
-            "marks": [{"at": in_full(k), "worst": float(worst), "best": float(best)} for k, worst, best in dist.marks],
-            "quantile": None if dist.quantile is None else in_full(dist.quantile),
+            "marks": [
+                {"at": format_exact(k), "worst": float(worst), "best": float(best)} for k, worst, best in dist.marks
+            ],
+            "quantile": None if dist.quantile is None else format_exact(dist.quantile),
         }
     if chances.trap is not None:
         data |= {"trap": chances.trap.names, "initial": initial_as_dict(chances.trap)}

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from conclave.base.deadline import Deadline
-from conclave.command.common import DIFFERENT, EXPECTED, add_configuration
+from conclave.command.common import EXIT_FAILED, EXIT_OK, add_configuration
 from conclave.command.write_reports import add_outputs, check_targets, write_run
 
 NAME = "chance"
@@ -39,12 +39,12 @@ def add_to(commands: Any) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.ask import ask
-    from conclave.checking.find_model import find_model
-    from conclave.command.progress import load_kernels, watching
+    from conclave.checking.loading.find_model import find_model
+    from conclave.checking.run_engine import run_engine
+    from conclave.command.progress import load_kernels, progress_display
     from conclave.command.show import show_run
     from conclave.command.show_chances import show_chances
-    from conclave.language.parameter_words import bind, parse_parameters
+    from conclave.language.parameter_text import instantiate, parse_parameters
     from conclave.language.properties import NO_MODEL_ERROR
     from conclave.runs.memory_limit import default_memory, parse_memory
     from conclave.runs.request import Request
@@ -54,13 +54,13 @@ def run(args: argparse.Namespace) -> int:
     memory = parse_memory(args.memory) if args.memory else default_memory()
     load_kernels(quiet=args.json)
     model = find_model(args.model)
-    bound = bind(model, parse_parameters(model, args.parameters))
+    bound = instantiate(model, parse_parameters(model, args.parameters))
     options = {"chances": True, "until": args.until, "umb": args.umb}
-    with watching(quiet=args.json) as live:
+    with progress_display(quiet=args.json) as live:
         request = Request(
-            bound, args.model, (NO_MODEL_ERROR.name,), memory, deadline, options=options, watcher=live.watch
+            bound, args.model, (NO_MODEL_ERROR.name,), memory, deadline, options=options, on_progress=live.watch
         )
-        result = ask(request)
+        result = run_engine(request)
     write_run(args, result)
     if args.json:
         from conclave.command.as_json import run_as_dict
@@ -72,4 +72,4 @@ def run(args: argparse.Namespace) -> int:
         print(f"{result.title}\n")
         show_chances(result.chances)
         print(f"\n{result.verdicts[0].scope}; {deadline.elapsed:.2f} s")
-    return EXPECTED if result.chances is not None and result.chances.is_certain else DIFFERENT
+    return EXIT_OK if result.chances is not None and result.chances.is_certain else EXIT_FAILED

@@ -14,14 +14,14 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.cores import usable_cores
 from conclave.base.errors import UsageError
 from conclave.checking.engine import EXPLORER, engines
-from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE, add_cluster
-from conclave.command.progress import Counter
-from conclave.command.since_last import Last, findings_of
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, add_cluster
+from conclave.command.progress import ProgressCounter
+from conclave.command.since_last import PreviousCheck, summarize
 from conclave.command.watch import add_watch
 from conclave.command.write_reports import add_outputs, check_targets, write_suites
 
 if TYPE_CHECKING:
-    from conclave.checking.suites.compare import Checked
+    from conclave.checking.suites.compare import SuiteResult
     from conclave.checking.suites.suite import Configuration
 
 NAME = "check"
@@ -52,7 +52,7 @@ def add_to(commands: Any) -> None:
         "--engines",
         default="explorer",
         metavar="NAMES",
-        help=f"engines to compare: all, or names with commas: explorer (always), {', '.join(_others())}",
+        help=f"engines to compare: all, or names with commas: explorer (always), {', '.join(_cross_checkers())}",
     )
     command.add_argument(
         "--budget", metavar="TIME", default="10m", help="total time for the other engines (default: 10m)"
@@ -64,12 +64,12 @@ def add_to(commands: Any) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.suites.check_suites import Plan, check_all, demand_properties
-    from conclave.checking.suites.comparison_files import compared, comparison_files, read_comparisons
+    from conclave.checking.suites.check_suites import SuiteOptions, check_all, require_properties
+    from conclave.checking.suites.comparison_files import comparison_files, evaluate_comparisons, read_comparisons
     from conclave.checking.suites.result_cache import check_changed
     from conclave.command.progress import load_kernels
-    from conclave.command.show_opinions import show_engines, show_opinions
-    from conclave.command.table import Table, comparison_as_dict, show_comparisons
+    from conclave.command.show_cross_checks import show_cross_checks, show_engine_totals
+    from conclave.command.show_suites import SuiteTable, comparison_as_dict, show_comparisons
     from conclave.runs.memory_limit import default_memory, parse_memory
 
     started = time.perf_counter()
@@ -78,42 +78,44 @@ def run(args: argparse.Namespace) -> int:
         raise UsageError("--record writes what is found of all properties: leave --property out")
     if args.processes is not None and args.processes < 1:
         raise UsageError(f"--processes takes a number of at least 1, not {args.processes}")
-    configurations, left_out = _configurations(args)
-    demand_properties(configurations, args.property)
+    configurations, left_out = _select_configurations(args)
+    require_properties(configurations, args.property)
     if args.cluster and args.processes:
         raise UsageError("a cluster checks as many configurations at once as it has processors: leave --processes out")
     processes = min(args.processes or usable_cores(), len(configurations))
-    options = Plan(
+    options = SuiteOptions(
         parse_memory(args.memory) if args.memory else 0 if args.cluster else default_memory(),
         tuple(args.property),
-        engines=_engines(args.engines),
+        engines=_parse_engines(args.engines),
         seconds=parse_duration(args.budget, "--budget") * processes / len(configurations),
         cluster=args.cluster,
     )
-    table = None if args.json else Table(configurations, args.record)
+    table = None if args.json else SuiteTable(configurations, args.record)
     if table is not None and not args.suites:
-        print(_about_shipped(len(configurations)))
-    counter = Counter(len(configurations))
+        print(_shipped_banner(len(configurations)))
+    counter = ProgressCounter(len(configurations))
     load_kernels(quiet=args.json)  # once, for all processes
-    results: list[Checked] = []
-    previous = Last(args.last)
+    results: list[SuiteResult] = []
+    previous = PreviousCheck(args.last)
     checks = (check_all if args.all else check_changed)(configurations, options, processes)
     with counter:
-        for checked in _after_changes(checks, previous):
+        for checked in _report_changes_first(checks, previous):
             results.append(checked)
             counter.clear()
-            if table is not None and not (previous.is_known and checked.is_as_before and checked.as_expected):
-                table.row(checked)
-                show_opinions(checked)
+            if table is not None and not (previous.exists and checked.is_cached and checked.as_expected):
+                table.print_row(checked)
+                show_cross_checks(checked)
             counter.show(len(results))
-    comparisons = compared([entry for file in comparison_files() for entry in read_comparisons(file)], results)
+    comparisons = evaluate_comparisons(
+        [entry for file in comparison_files() for entry in read_comparisons(file)], results
+    )
     try:
         write_suites(args, results)
     finally:  # print the results even if a report cannot be written
         if table is not None:
             show_comparisons(comparisons)
-            show_engines(results)
-            table.end(results, left_out, time.perf_counter() - started)
+            show_engine_totals(results)
+            table.print_summary(results, left_out, time.perf_counter() - started)
         else:
             json.dump([*map(_as_dict, results), *map(comparison_as_dict, comparisons)], sys.stdout, indent=2)
             print()
@@ -122,34 +124,34 @@ def run(args: argparse.Namespace) -> int:
     else:
         as_expected = all(r.as_expected for r in results) and all(r.as_expected for r in comparisons)
     if any(r.mistake for r in results):
-        return MISTAKE
-    return EXPECTED if as_expected else DIFFERENT
+        return EXIT_USAGE
+    return EXIT_OK if as_expected else EXIT_FAILED
 
 
-def _after_changes(checks: Iterator[Checked], previous: Last) -> Iterator[Checked]:
+def _report_changes_first(checks: Iterator[SuiteResult], previous: PreviousCheck) -> Iterator[SuiteResult]:
     """Pass results through. In watch mode, hold them back until the changes since the last check are printed."""
     results = []
     for checked in checks:
         results.append(checked)
-        if not previous.is_known:
+        if not previous.exists:
             yield checked
-    previous.tell_changes(
+    previous.report_changes(
         {
-            f"{r.configuration.suite.stem}: {r.configuration.name}": findings_of(r.run)
+            f"{r.configuration.suite.stem}: {r.configuration.name}": summarize(r.run)
             for r in results
             if r.run is not None
         }
     )
-    if previous.is_known:
+    if previous.exists:
         yield from results
 
 
-def _configurations(args: argparse.Namespace) -> tuple[list[Configuration], int]:
+def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration], int]:
     """Return the configurations to check and the number of large ones skipped. Raise ``UsageError`` if none is left."""
     from conclave.base.errors import UsageError
     from conclave.checking.suites.suite import read_suite, suite_files
 
-    files = list(dict.fromkeys(file for name in args.suites for file in _suites(name))) or suite_files()
+    files = list(dict.fromkeys(file for name in args.suites for file in _suite_files(name))) or suite_files()
     configurations: list[Configuration] = []
     left_out = 0
     for file in files:
@@ -166,7 +168,7 @@ def _configurations(args: argparse.Namespace) -> tuple[list[Configuration], int]
     return configurations, left_out
 
 
-def _suites(name: str) -> list[Path]:
+def _suite_files(name: str) -> list[Path]:
     from conclave.base.errors import UsageError
     from conclave.checking.suites.suite import find_suite, suites_in
 
@@ -178,7 +180,7 @@ def _suites(name: str) -> list[Path]:
     return files
 
 
-def _about_shipped(count: int) -> str:
+def _shipped_banner(count: int) -> str:
     from conclave.checking.suites.suite import suites_in
 
     local = suites_in(Path())
@@ -187,57 +189,63 @@ def _about_shipped(count: int) -> str:
     return f"Checking {count} shipped configuration{suffix}.{hint}"
 
 
-def _engines(text: str) -> tuple[str, ...]:
+def _parse_engines(text: str) -> tuple[str, ...]:
     """Parse ``--engines`` into the cross-checking engines, in registry order. May raise ``UsageError``."""
     from conclave.base.errors import UsageError
 
     names = {name.strip() for name in text.split(",")}
-    unknown = names - {"all", EXPLORER, *_others()}
+    unknown = names - {"all", EXPLORER, *_cross_checkers()}
     if unknown:
-        raise UsageError(f"there is no engine {', '.join(sorted(unknown))}: write all, or {', '.join(_others())}")
-    return tuple(name for name in _others() if name in names or "all" in names)
+        raise UsageError(
+            f"there is no engine {', '.join(sorted(unknown))}: write all, or {', '.join(_cross_checkers())}"
+        )
+    return tuple(name for name in _cross_checkers() if name in names or "all" in names)
 
 
-def _others() -> list[str]:
-    return [name for name, engine in engines().items() if engine.is_second_opinion]
+def _cross_checkers() -> list[str]:
+    return [name for name, engine in engines().items() if engine.is_cross_checker]
 
 
 def _as_dict(checked: Any) -> dict[str, Any]:
-    from conclave.checking.simplify_counterexample import retold
+    from conclave.checking.verdicts.simplification import simplify_traces
     from conclave.command.as_json import run_as_dict
-    from conclave.command.show_opinions import opinion_as_dict
+    from conclave.command.show_cross_checks import cross_check_as_dict
 
     return {
         "suite": checked.configuration.suite.stem,
         "configuration": checked.configuration.name,
         "as_expected": checked.as_expected,
-        "as_before": checked.is_as_before,
+        "as_before": checked.is_cached,
         "differences": [str(difference) for difference in checked.differences],
         "expect": {name: outcome.value for name, outcome in checked.configuration.expect.items()},
         **({"mistake": checked.mistake} if checked.mistake else {}),
-        **({"opinions": [opinion_as_dict(v) for v in checked.opinions]} if checked.opinions else {}),
-        **(run_as_dict(retold(checked.run)) if checked.run is not None else {}),
+        **({"opinions": [cross_check_as_dict(v) for v in checked.cross_checks]} if checked.cross_checks else {}),
+        **(run_as_dict(simplify_traces(checked.run)) if checked.run is not None else {}),
     }
 
 
 def _record(results: Sequence[Any], quiet: bool) -> bool:
     """Print the changes and record them in the suites. Return whether everything could be recorded."""
     from conclave.base.errors import UsageError
-    from conclave.checking.suites.record import changes, is_recorded, record, unexplained, unfinished
+    from conclave.checking.suites.record import describe_changes, is_recordable, record, unexplained, unfinished
 
     skipped = unfinished(results)
     if not quiet:
-        _list("recording:", changes(results) or ["nothing" if skipped else "nothing: all is as recorded"])
-        _list("violations without a reason; the suite fails until you add because = { ... }:", unexplained(results))
-        _list("not recorded, because they were not checked completely:", skipped)
+        _print_list(
+            "recording:", describe_changes(results) or ["nothing" if skipped else "nothing: all is as recorded"]
+        )
+        _print_list(
+            "violations without a reason; the suite fails until you add because = { ... }:", unexplained(results)
+        )
+        _print_list("not recorded, because they were not checked completely:", skipped)
     try:
         record(results)
     except OSError as problem:
         raise UsageError(f"what was found cannot be recorded: {problem}") from None
-    return all(map(is_recorded, results))
+    return all(map(is_recordable, results))
 
 
-def _list(title: str, lines: Sequence[str]) -> None:
+def _print_list(title: str, lines: Sequence[str]) -> None:
     if lines:
         print("\n".join(["", title, *(f"  {line}" for line in lines)]))
 

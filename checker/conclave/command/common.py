@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-EXPECTED, DIFFERENT, MISTAKE, DEFECT = 0, 1, 2, 3
+EXIT_OK, EXIT_FAILED, EXIT_USAGE, EXIT_BUG = 0, 1, 2, 3
 """All as expected; an unexpected result; a usage error or an invalid model; a bug in Conclave."""
 
 

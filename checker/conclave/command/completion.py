@@ -11,7 +11,7 @@ from contextlib import suppress
 from typing import Any
 
 from conclave.base.errors import ConclaveError
-from conclave.command.common import EXPECTED
+from conclave.command.common import EXIT_OK
 
 NAME = "completion"
 
@@ -32,7 +32,7 @@ def run(args: argparse.Namespace) -> int:
     import argcomplete
 
     print(argcomplete.shellcode(["conclave"], shell=args.shell))
-    return EXPECTED
+    return EXIT_OK
 
 
 def complete(parser: argparse.ArgumentParser, commands: Mapping[str, argparse.ArgumentParser]) -> None:
@@ -50,9 +50,9 @@ def complete(parser: argparse.ArgumentParser, commands: Mapping[str, argparse.Ar
 def _models(prefix: str, **_: Any) -> Iterable[str]:
     from argcomplete.completers import FilesCompleter
 
-    from conclave.checking.find_model import mistakes, shipped
+    from conclave.checking.loading.find_model import shipped_mistakes, shipped_models
 
-    return [*shipped(), *mistakes(), *FilesCompleter(["py"])(prefix)]
+    return [*shipped_models(), *shipped_mistakes(), *FilesCompleter(["py"])(prefix)]
 
 
 def _suites(prefix: str, **_: Any) -> Iterable[str]:
@@ -64,7 +64,7 @@ def _suites(prefix: str, **_: Any) -> Iterable[str]:
 
 
 def _parameters(parsed_args: argparse.Namespace, **_: Any) -> Iterable[str]:
-    from conclave.checking.find_model import find_model
+    from conclave.checking.loading.find_model import find_model
 
     model = getattr(parsed_args, "model", None) or getattr(parsed_args, "new", None)
     with suppress(ConclaveError):

@@ -28,24 +28,24 @@ _KEYS: dict[str, tuple[tuple[type, ...], str]] = {
 
 def with_defaults(args: argparse.Namespace) -> argparse.Namespace:
     """Fill unset arguments from ``pyproject.toml``. Raise ``UsageError`` if its table is invalid."""
-    for key, value in _defaults(Path.cwd()).items():
+    for key, value in _read_defaults(Path.cwd()).items():
         if getattr(args, key, value) in (None, []):
             setattr(args, key, value)
     return args
 
 
-def _defaults(folder: Path) -> dict[str, Any]:
+def _read_defaults(folder: Path) -> dict[str, Any]:
     from conclave.checking.suites.toml_values import read_toml
 
     for path in (place / "pyproject.toml" for place in (folder, *folder.parents)):
         if path.is_file() and b"conclave" in path.read_bytes():
             table = read_toml(path).get("tool", {}).get("conclave")
             if table is not None:
-                return _checked(table, path)
+                return _validate(table, path)
     return {}
 
 
-def _checked(table: Any, path: Path) -> dict[str, Any]:
+def _validate(table: Any, path: Path) -> dict[str, Any]:
     if not isinstance(table, dict):
         raise UsageError(f"{path}: conclave is a table: [tool.conclave]")
     for key, value in table.items():
@@ -55,10 +55,10 @@ def _checked(table: Any, path: Path) -> dict[str, Any]:
         parts = value if isinstance(value, list) else [""]
         if not isinstance(value, types) or isinstance(value, bool) or not all(isinstance(part, str) for part in parts):
             raise UsageError(f"{path}: [tool.conclave] {key} = {value!r}; it is {expected}")
-    suites = [_from_here(path.parent, name) for name in table.get("suites", [])]
+    suites = [_relative_suite(path.parent, name) for name in table.get("suites", [])]
     return {**table, "suites": suites}
 
 
-def _from_here(folder: Path, suite: str) -> str:
+def _relative_suite(folder: Path, suite: str) -> str:
     """Make the path of a suite relative to the working directory. Shipped names are unchanged."""
     return os.path.relpath(folder / suite) if suite.endswith(".toml") else suite

@@ -9,12 +9,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.errors import ConclaveError, UsageError
-from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 
 if TYPE_CHECKING:
     from conclave.checking.comparing.change import VersionChange
     from conclave.checking.comparing.changed_models import NotCompared
-    from conclave.checking.comparing.versions import Version
+    from conclave.checking.comparing.versions import ModelVersion
     from conclave.checking.suites.suite import Suite
 
 NAME = "diff"
@@ -48,7 +48,7 @@ def add_to(commands: Any) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.comparing.changed_models import Fate, NotCompared
+    from conclave.checking.comparing.changed_models import NotCompared, SkipReason
     from conclave.command.progress import load_kernels
     from conclave.command.write_reports import write_file
     from conclave.reports.change_text import change_markdown, change_text, not_compared_text
@@ -59,7 +59,7 @@ def run(args: argparse.Namespace) -> int:
     changes: list[VersionChange] = []
     skipped: list[NotCompared] = []
     with ExitStack() as stack:
-        for item in _since(args, stack) if args.since else _named(args, stack):
+        for item in _compare_since(args, stack) if args.since else _compare_named(args, stack):
             if isinstance(item, NotCompared):
                 skipped.append(item)
                 print(not_compared_text(item), flush=True)
@@ -75,27 +75,27 @@ def run(args: argparse.Namespace) -> int:
     if len(changes) > 1:
         suffix = f", {unknown} unknown" if unknown else ""
         print(f"\n{len(changes)} configurations: {same} the same, {len(changes) - same - unknown} changed{suffix}")
-    reasons = {item.fate for item in skipped}
-    if Fate.MISTAKE in reasons:
-        return MISTAKE
-    return EXPECTED if same == len(changes) and reasons <= {Fate.NEW, Fate.LEFT_OUT} else DIFFERENT
+    reasons = {item.reason for item in skipped}
+    if SkipReason.MISTAKE in reasons:
+        return EXIT_USAGE
+    return EXIT_OK if same == len(changes) and reasons <= {SkipReason.NEW, SkipReason.LEFT_OUT} else EXIT_FAILED
 
 
-def _named(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange]:
+def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange]:
     from conclave.checking.comparing.changed_models import suites_of_repository
     from conclave.checking.comparing.repository import root_of_repository
-    from conclave.checking.comparing.versions import version
+    from conclave.checking.comparing.versions import load_version
 
-    old, new = (stack.enter_context(version(name)) for name in (args.old, args.new))
+    old, new = (stack.enter_context(load_version(name)) for name in (args.old, args.new))
     suites: list[Suite] = []
     with suppress(UsageError):  # outside of a repository
         suites = [] if args.parameters else suites_of_repository(root_of_repository())
-    return _between(args, old, new, suites)
+    return _compare_pair(args, old, new, suites)
 
 
-def _since(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange | NotCompared]:
+def _compare_since(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange | NotCompared]:
     """Compare all models that may have changed. An error in one model does not stop the others."""
-    from conclave.checking.comparing.changed_models import ChangedModels, Fate, NotCompared
+    from conclave.checking.comparing.changed_models import ChangedModels, NotCompared, SkipReason
 
     models = ChangedModels(args.since, stack)
     for item in models:
@@ -104,33 +104,35 @@ def _since(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange
             continue
         old, new = item
         try:
-            yield from _between(args, old, new, models.suites)
+            yield from _compare_pair(args, old, new, models.suites)
         except ConclaveError as mistake:
             parameters = _configurations([new, old], models.suites)[0][1]
-            was_valid, is_valid = (_is_sound(v, parameters) for v in item)
+            was_valid, is_valid = (_compiles(v, parameters) for v in item)
             if was_valid or models.has_suite(Path(new.name.rpartition(":")[0])):
-                reason = Fate.UNKNOWN if is_valid and not was_valid else Fate.MISTAKE
+                reason = SkipReason.UNKNOWN if is_valid and not was_valid else SkipReason.MISTAKE
             else:
-                reason = Fate.UNKNOWN if is_valid else Fate.LEFT_OUT
+                reason = SkipReason.UNKNOWN if is_valid else SkipReason.LEFT_OUT
             yield NotCompared(reason, new.name, str(mistake))
 
 
-def _is_sound(version: Version, parameters: dict[str, Any]) -> bool:
+def _compiles(version: ModelVersion, parameters: dict[str, Any]) -> bool:
     from conclave.compiler.compile import compile_model
     from conclave.runs.request import Request
 
     try:
-        model = version.bound(parameters)
+        model = version.instantiate(parameters)
         with version.entered():
-            compile_model(model, list(Request(model).chosen.states))
+            compile_model(model, list(Request(model).selection.states))
     except ConclaveError:
         return False
     return True
 
 
-def _between(args: argparse.Namespace, old: Version, new: Version, suites: Sequence[Suite]) -> Iterator[VersionChange]:
+def _compare_pair(
+    args: argparse.Namespace, old: ModelVersion, new: ModelVersion, suites: Sequence[Suite]
+) -> Iterator[VersionChange]:
     from conclave.base.deadline import Deadline
-    from conclave.checking.comparing.change import change
+    from conclave.checking.comparing.change import compare_versions
     from conclave.runs.request import Request
 
     configurations = [("", args.parameters)] if args.parameters else _configurations([new, old], suites)
@@ -138,7 +140,7 @@ def _between(args: argparse.Namespace, old: Version, new: Version, suites: Seque
     for title, parameters in configurations:
         deadline = Deadline(args.seconds)
         try:
-            before, after = (Request(v.bound(parameters), v.name, deadline=deadline) for v in (old, new))
+            before, after = (Request(v.instantiate(parameters), v.name, deadline=deadline) for v in (old, new))
         except UsageError as mistake:
             if len(configurations) == 1:
                 raise
@@ -147,16 +149,16 @@ def _between(args: argparse.Namespace, old: Version, new: Version, suites: Seque
         is_compared = True
         shown = after.title.removeprefix(new.name).strip()
         heading = ": ".join(filter(None, (pair, title or shown)))
-        yield change(heading, before, after, args.seen.split(","), old.entered, new.entered)
+        yield compare_versions(heading, before, after, args.seen.split(","), old.entered, new.entered)
         if deadline.is_interrupted:
             raise KeyboardInterrupt
     if not is_compared:
         raise UsageError(f"{old.name} and {new.name} have no configuration in common: give one, such as n=3")
 
 
-def _configurations(versions: Sequence[Version], suites: Sequence[Suite]) -> list[tuple[str, dict[str, Any]]]:
+def _configurations(versions: Sequence[ModelVersion], suites: Sequence[Suite]) -> list[tuple[str, dict[str, Any]]]:
     """Return (name, parameters) from the suites of the first version that has any, or else the defaults."""
-    from conclave.checking.suites.suites_about import quickest_first, suites_about
+    from conclave.checking.suites.model_suites import smallest_first, suites_for
 
-    selected = next((matching for v in versions if (matching := suites_about(v.model, suites))), [])
-    return [(config.name, config.parameters) for config in quickest_first(selected)] or [("", {})]
+    selected = next((matching for v in versions if (matching := suites_for(v.model, suites))), [])
+    return [(config.name, config.parameters) for config in smallest_first(selected)] or [("", {})]

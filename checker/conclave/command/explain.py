@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.command.common import DIFFERENT, EXPECTED, MISTAKE, add_model
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, add_model
 from conclave.command.write_reports import add_outputs, check_targets, write_run
 
 NAME = "explain"
@@ -49,44 +49,44 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def _files(path: str) -> list[str]:
+def _expand(path: str) -> list[str]:
     """Expand a folder to the visible files below it. Return any other path unchanged."""
     return sorted(str(file) for file in Path(path).rglob("[!.]*") if file.is_file()) if Path(path).is_dir() else [path]
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.find_model import find_model
+    from conclave.checking.loading.find_model import find_model
     from conclave.command.follow import follow
-    from conclave.command.show_explanation import explanation_as_dict, run_of, show_explanation
-    from conclave.language.parameter_words import bind, parse_parameters
-    from conclave.language.sizes import roomy
+    from conclave.command.show_explanation import explanation_as_dict, explanation_result, show_explanation
+    from conclave.language.parameter_text import instantiate, parse_parameters
+    from conclave.language.sizes import with_large_sizes
     from conclave.systems.logs.event import Logs
     from conclave.systems.logs.explain import Explanation, explain, parameters_for
-    from conclave.systems.logs.files import Files
+    from conclave.systems.logs.files import LogFiles
 
     check_targets(args)
     paths = [arg for arg in args.logs if "=" not in arg or Path(arg).exists()]
-    files = [file for path in paths for file in _files(path)]
+    files = [file for path in paths for file in _expand(path)]
     if not files:
         raise UsageError("name a log for each node, such as a.log b.log c.log")
     model = find_model(args.model)
     given = parse_parameters(model, [arg for arg in args.logs if arg not in paths])
 
     def explain_logs(logs: Logs) -> Explanation:
-        return explain(roomy(bind(model, parameters_for(model, logs, given))), logs, args.missing)
+        return explain(with_large_sizes(instantiate(model, parameters_for(model, logs, given))), logs, args.missing)
 
-    logs = Files(
+    logs = LogFiles(
         files,
         args.group,
         [c.__module__.rpartition(".")[2] for c in model.__mro__ if c.__module__.startswith("conclave.models.")],
         given.get("n"),
     )
     explanation = follow(logs, explain_logs) if args.follow else explain_logs(logs.read())
-    result = run_of(explanation, args.model)
+    result = explanation_result(explanation, args.model)
     write_run(args, result)
     if args.json:
         json.dump(explanation_as_dict(explanation, result), sys.stdout, indent=2)
         print()
     else:
         show_explanation(explanation, result, args.diagram)
-    return MISTAKE if explanation.doubts else EXPECTED if explanation.is_explained else DIFFERENT
+    return EXIT_USAGE if explanation.doubts else EXIT_OK if explanation.is_explained else EXIT_FAILED

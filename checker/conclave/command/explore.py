@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from typing import TYPE_CHECKING, Any
 
-from conclave.command.common import EXPECTED, add_configuration
+from conclave.command.common import EXIT_OK, add_configuration
 
 if TYPE_CHECKING:
     from conclave.reports.standalone.standalone_page import StandalonePage
@@ -32,36 +32,36 @@ def add_to(commands: Any) -> None:
 
 def run(args: argparse.Namespace) -> int:
     from conclave.base.errors import UsageError
-    from conclave.checking.ask import ask
-    from conclave.checking.find_model import find_model
-    from conclave.checking.simplify_counterexample import retold
-    from conclave.checking.sizing import fitted
-    from conclave.language.parameter_words import bind, parse_parameters, title_of
-    from conclave.language.sizes import roomy
+    from conclave.checking.loading.find_model import find_model
+    from conclave.checking.run_engine import run_engine
+    from conclave.checking.sizes.sizing import fit_sizes
+    from conclave.checking.verdicts.simplification import simplify_traces
+    from conclave.language.parameter_text import instantiate, parse_parameters, title_of
+    from conclave.language.sizes import with_large_sizes
     from conclave.language.tables import has_tables
     from conclave.reports.live.server import serve
-    from conclave.reports.live.session import Session
-    from conclave.runs.choose import state_properties
-    from conclave.runs.claims import not_claimed
+    from conclave.reports.live.session import ExplorerSession
+    from conclave.runs.election_properties import unclaimed_properties
+    from conclave.runs.property_selection import state_properties
     from conclave.runs.request import Request
 
     model = find_model(args.model)
     values = parse_parameters(model, args.parameters)
-    bound = bind(model, values)
+    bound = instantiate(model, values)
 
     def check() -> Run:
-        return retold(ask(Request(bind(model, values), args.model)))
+        return simplify_traces(run_engine(Request(instantiate(model, values), args.model)))
 
-    unclaimed = not_claimed(model)
+    unclaimed = unclaimed_properties(model)
     properties = [prop for prop in state_properties(bound) if prop.name not in unclaimed]
     title, summary = title_of(args.model, bound), " ".join((model.__doc__ or "").split("\n\n")[0].split())
     if args.output is not None:
         from conclave.command.api import explore
 
-        return _write(args.output, explore(args.model, **values))
+        return _save_page(args.output, explore(args.model, **values))
     try:
         serve(
-            Session(roomy(fitted(bound) if has_tables(bound) else bound), properties, check),
+            ExplorerSession(with_large_sizes(fit_sizes(bound) if has_tables(bound) else bound), properties, check),
             title,
             summary,
             args.port,
@@ -69,12 +69,12 @@ def run(args: argparse.Namespace) -> int:
         )
     except (OSError, OverflowError) as problem:
         raise UsageError(f"port {args.port} cannot be used: {problem}; leave --port out for a free one") from None
-    return EXPECTED
+    return EXIT_OK
 
 
-def _write(name: str, page: StandalonePage) -> int:
+def _save_page(name: str, page: StandalonePage) -> int:
     page.save(name)
     size = len(page.html.encode()) / 1e6
     large = f" ({size:.1f} MB: fewer nodes make a smaller file)" if size > 1 else ""
     print(f"{name}: open it in any browser{large}")
-    return EXPECTED
+    return EXIT_OK

@@ -7,30 +7,30 @@ import time
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from conclave.systems.logs.files import Files, NothingKnown
-from conclave.systems.logs.hidden import hidden_after_end
+from conclave.systems.logs.coverage_gaps import describe_early_end
+from conclave.systems.logs.files import LogFiles, NothingKnown
 
 if TYPE_CHECKING:
     from conclave.systems.logs.event import Logs
     from conclave.systems.logs.explain import Explanation
 
-PAUSE = 0.3
+POLL_SECONDS = 0.3
 """Minimum interval between two reads of the files."""
 
-PATIENCE = 30.0
+LAG_SECONDS = 30.0
 """How long a contradiction is tolerated if a lagging log may still resolve it."""
 
-SHARE = 4
+IDLE_FACTOR = 4
 """The pause between reads is at least this multiple of the time spent on validation."""
 
 
-def follow(files: Files, explain: Callable[[Logs], Explanation]) -> Explanation:
+def follow(files: LogFiles, explain: Callable[[Logs], Explanation]) -> Explanation:
     """Poll the logs and return the first explanation with a contradiction.
 
     A node that waits for a message is no contradiction, since the sender's log may lag. The lines of one step may also
     arrive separately, so a contradiction counts only if it persists until the next poll.
     """
-    pause, line_count, suspect = PAUSE, -1, ""
+    pause, line_count, suspect = POLL_SECONDS, -1, ""
     printed: set[str] = set()
     waits_since = 0.0
     while True:
@@ -41,36 +41,36 @@ def follow(files: Files, explain: Callable[[Logs], Explanation]) -> Explanation:
             if line_count < 0:
                 print(f"waiting: {problem}", file=sys.stderr, flush=True)
             line_count = 0
-            time.sleep(PAUSE)
+            time.sleep(POLL_SECONDS)
             continue
-        if logs.about != line_count or suspect or waits_since:
-            line_count = logs.about
+        if logs.relevant != line_count or suspect or waits_since:
+            line_count = logs.relevant
             result = explain(logs)
-            culprit = next((s.event.lines[0] for s in result.stuck if not s.obstacle.waits), None)
+            culprit = next((s.event.lines[0] for s in result.stuck if not s.obstacle.awaits_message), None)
             culprit = result.breaches[0].lines[-1] if result.breaches else culprit
             place = f"{culprit.file}:{culprit.number}" if culprit else ""
-            lagging = "" if result.breaches else hidden_after_end(logs, result.stuck)
+            lagging = "" if result.breaches else describe_early_end(logs, result.stuck)
             waits_since = (waits_since or started) if lagging else 0.0
-            if lagging and started - waits_since < PATIENCE:
+            if lagging and started - waits_since < LAG_SECONDS:
                 place = ""
-                _wait(lagging, printed)
+                _print_waiting(lagging, printed)
             if result.logs.hint or (place and place == suspect):
                 return result
             suspect = place
-            _tell(result, printed)
+            _print_progress(result, printed)
             if logs.complete and result.is_explained:
-                files.forget()
-            pause = max(PAUSE, SHARE * (time.monotonic() - started))
+                files.trim()
+            pause = max(POLL_SECONDS, IDLE_FACTOR * (time.monotonic() - started))
         time.sleep(pause)
 
 
-def _wait(lagging: str, printed: set[str]) -> None:
+def _print_waiting(lagging: str, printed: set[str]) -> None:
     if lagging not in printed:
         printed.add(lagging)
         print(f"waiting: {lagging.partition(':')[0]}", file=sys.stderr, flush=True)
 
 
-def _tell(explanation: Explanation, printed: set[str]) -> None:
+def _print_progress(explanation: Explanation, printed: set[str]) -> None:
     """Print the number of explained steps, and each leader whose log position is not yet in ``printed``."""
     print(f"{explanation.steps} steps are explained", file=sys.stderr, flush=True)
     for lead in explanation.leads:

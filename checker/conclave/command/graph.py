@@ -7,7 +7,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from conclave.command.common import EXPECTED, add_configuration
+from conclave.command.common import EXIT_OK, add_configuration
 
 if TYPE_CHECKING:
     from conclave.reports.graphs.small_graph import SmallGraph
@@ -32,34 +32,40 @@ def add_to(commands: Any) -> None:
 
 def run(args: argparse.Namespace) -> int:
     from conclave.base.errors import UsageError
-    from conclave.checking.find_model import find_model
-    from conclave.checking.sizing import fitted
+    from conclave.checking.loading.find_model import find_model
+    from conclave.checking.sizes.sizing import fit_sizes
     from conclave.command.write_reports import check_picture, write_file, write_picture
-    from conclave.language.parameter_words import bind, parse_parameters, title_of
-    from conclave.language.sizes import roomy
+    from conclave.language.parameter_text import instantiate, parse_parameters, title_of
+    from conclave.language.sizes import with_large_sizes
     from conclave.language.tables import has_tables
-    from conclave.reports.graphs.small_graph import fold, reachable_graph
+    from conclave.reports.graphs.small_graph import fold_graph, reachable_graph
 
     suffix = Path(args.output).suffix
-    writers = _kinds()
+    writers = _writers()
     if suffix not in writers:
         raise UsageError(f"--output {args.output}: the ending must be one of {', '.join(writers)}")
     is_picture = writers[suffix] is writers[".svg"]
     if is_picture:
         check_picture("--output", args.output)
     model = find_model(args.model)
-    bound = bind(model, parse_parameters(model, args.parameters))
+    bound = instantiate(model, parse_parameters(model, args.parameters))
     title = title_of(args.model, bound)
-    graph = reachable_graph(roomy(fitted(bound) if has_tables(bound) else bound), title, args.most)
+    graph = reachable_graph(with_large_sizes(fit_sizes(bound) if has_tables(bound) else bound), title, args.most)
     if args.fold:
-        graph = fold(graph)
+        graph = fold_graph(graph)
     (write_picture if is_picture else write_file)(args.output, writers[suffix](graph))
-    print(f"{title}: {len(graph.nodes)} nodes and {len(graph.edges)} edges in {args.output}")
-    return EXPECTED
+    print(f"{title}: {len(graph.vertices)} nodes and {len(graph.edges)} edges in {args.output}")
+    return EXIT_OK
 
 
-def _kinds() -> dict[str, Callable[[SmallGraph], str]]:
-    from conclave.reports.graphs.files import aldebaran, dot, graphml
+def _writers() -> dict[str, Callable[[SmallGraph], str]]:
+    from conclave.reports.graphs.export import to_aldebaran, to_dot, to_graphml
     from conclave.reports.graphs.svg import small_graph_svg
 
-    return {".svg": small_graph_svg, ".png": small_graph_svg, ".graphml": graphml, ".dot": dot, ".aut": aldebaran}
+    return {
+        ".svg": small_graph_svg,
+        ".png": small_graph_svg,
+        ".graphml": to_graphml,
+        ".dot": to_dot,
+        ".aut": to_aldebaran,
+    }

@@ -13,13 +13,13 @@ from itertools import pairwise
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.command.common import EXPECTED
+from conclave.command.common import EXIT_OK
 
 NAME = "help"
 
 
 @dataclass(frozen=True)
-class Section:
+class HelpSection:
     """A page or a section of a page. ``topic`` is the name under which it is looked up."""
 
     topic: str
@@ -39,41 +39,41 @@ def add_to(commands: Any) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.command.main import parser
+    from conclave.command.main import build_parser
 
     topic = " ".join(args.topic).lower()
     if not topic:
         width = max(len(page.topic) for page in pages())
         print("\n".join(f"{page.topic:<{width}}  {page.title}" for page in pages()))
         print("\nconclave help TOPIC shows a page, or the section about any word; conclave COMMAND --help the options.")
-        return EXPECTED
-    _, commands = parser()
+        return EXIT_OK
+    _, commands = build_parser()
     if topic in commands:
         commands[topic].print_help()
-        return EXPECTED
-    _show("\n\n".join(section.text for section in about(topic)))
-    return EXPECTED
+        return EXIT_OK
+    _print_markdown("\n\n".join(section.text for section in find_topic(topic)))
+    return EXIT_OK
 
 
-def pages() -> list[Section]:
+def pages() -> list[HelpSection]:
     result = []
     for file in sorted(files("conclave").joinpath("docs").iterdir(), key=lambda file: file.name.lower()):
         if file.name.endswith(".md"):
             text = file.read_text("utf-8")
             topic = "algorithms" if file.name == "README.md" else file.name.removesuffix(".md")
-            result.append(Section(topic, text.partition("\n")[0].lstrip("# "), text))
+            result.append(HelpSection(topic, text.partition("\n")[0].lstrip("# "), text))
     return result
 
 
-def sections() -> Iterator[Section]:
+def sections() -> Iterator[HelpSection]:
     for page in pages():
         starts = [heading.start() for heading in re.finditer(r"^##+ ", _without_code(page.text), re.M)]
         for start, end in pairwise([*starts, len(page.text)]):
             text = page.text[start:end].strip()
-            yield Section(text.partition("\n")[0].lstrip("# ").lower(), page.topic, text)
+            yield HelpSection(text.partition("\n")[0].lstrip("# ").lower(), page.topic, text)
 
 
-def about(topic: str) -> list[Section]:
+def find_topic(topic: str) -> list[HelpSection]:
     """Return the page named ``topic``, or the sections with it in their heading, or the one that mentions it most.
 
     Raise ``UsageError`` if it occurs nowhere.
@@ -97,7 +97,7 @@ def _without_code(text: str) -> str:
     return re.sub(r"^```.*?^```", lambda block: re.sub(r"[^\n]", " ", block[0]), text, flags=re.S | re.M)
 
 
-def _show(text: str) -> None:
+def _print_markdown(text: str) -> None:
     """Render Markdown on a terminal, and print it verbatim elsewhere."""
     text = re.sub(r"^<!--.*?-->\n", "", text, flags=re.M)
     if not sys.stdout.isatty():

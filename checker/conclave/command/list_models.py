@@ -9,7 +9,7 @@ import sys
 from collections.abc import Mapping
 from typing import Any
 
-from conclave.command.common import EXPECTED
+from conclave.command.common import EXIT_OK
 
 NAME = "list"
 
@@ -30,19 +30,25 @@ def add_to(commands: Any) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.find_model import find_model, mistakes, shipped
+    from conclave.checking.loading.find_model import find_model, shipped_mistakes, shipped_models
 
-    models = {args.model: find_model(args.model)} if args.model else mistakes() if args.mistakes else shipped()
+    models = (
+        {args.model: find_model(args.model)}
+        if args.model
+        else shipped_mistakes()
+        if args.mistakes
+        else shipped_models()
+    )
     if args.every_n:
         _show_every_n(models)
-        return EXPECTED
-    entries = [_entry(name, model) for name, model in models.items()]
+        return EXIT_OK
+    entries = [_describe(name, model) for name, model in models.items()]
     if args.json:
         json.dump(entries, sys.stdout, indent=2)
         print()
-        return EXPECTED
+        return EXIT_OK
     if args.model:
-        _show(entries[0], models[args.model])
+        _show_model(entries[0], models[args.model])
     else:
         width = max(len(entry["name"]) for entry in entries)
         for entry in entries:
@@ -51,58 +57,57 @@ def run(args: argparse.Namespace) -> int:
             print("\nconclave run NAME --diagram shows what comes of one; conclave list NAME says where it was made.")
         else:
             print("\nconclave list NAME shows the parameters of one; conclave run NAME n=3 checks it.")
-    return EXPECTED
+    return EXIT_OK
 
 
 def _show_every_n(models: Mapping[str, type[Any]]) -> None:
-    from conclave.checking.engines.every_n import obstacle
+    from conclave.checking.engines.every_n import translation_error
 
     width = max(map(len, models))
     for name, model in models.items():
-        print(f"{name:<{width}}  {obstacle(model()) or 'can be translated'}", flush=True)
+        print(f"{name:<{width}}  {translation_error(model()) or 'can be translated'}", flush=True)
     print("\nWhat can be translated may be proved: conclave run NAME --engine every-n --property uniqueness.")
 
 
-def _entry(name: str, model: type[Any]) -> dict[str, Any]:
-    from conclave.runs.claims import names_of_claims, not_claimed
+def _describe(name: str, model: type[Any]) -> dict[str, Any]:
+    from conclave.runs.election_properties import election_property_names, unclaimed_properties
 
     doc = (inspect.getdoc(model) or "").strip()
-    unclaimed = not_claimed(model)
+    unclaimed = unclaimed_properties(model)
     return {
         "name": name,
         "class": model.__name__,
         "summary": " ".join(doc.split("\n\n")[0].split()),
         "file": inspect.getsourcefile(model),
         "parameters": [
-            {"name": p.name, "default": p.show(p.default), "takes": p.takes(), "doc": p.doc}
+            {"name": p.name, "default": p.show(p.default), "takes": p.describe_values(), "doc": p.doc}
             for p in model.declared_parameters.values()
         ],
         "rules": list(model.rule_names),
-        "claims": [name for name in names_of_claims(model) if name not in unclaimed],
+        "claims": [name for name in election_property_names(model) if name not in unclaimed],
         "not claimed": unclaimed,
         "properties": [name.replace("_", " ") for name in (*model.invariant_names, *model.temporal_names)],
     }
 
 
-def _where(mistake: type[Any]) -> dict[str, str]:
+def _failing_parameters(mistake: type[Any]) -> dict[str, str]:
     """Return the parameters with which a mistake shows, formatted as on the command line."""
-    from conclave.language.parameter_words import parse_parameters
+    from conclave.language.parameter_text import parse_parameters
 
     return {
         name: mistake.declared_parameters[name].show(value) for name, value in parse_parameters(mistake, []).items()
     }
 
 
-def _show(entry: dict[str, Any], model: type[Any]) -> None:
-    from conclave.checking.find_model import shown_by
-    from conclave.runs.words import printable
+def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
+    from conclave.checking.loading.find_model import violated_by_mistake
+    from conclave.runs.trace_text import printable
 
     print(f"{entry['name']} ({entry['class']} in {entry['file']})\n")
     print(printable(inspect.getdoc(model) or ""))
-    if shown_by(model):
-        print(
-            f"\nIt violates {model.shows} where {' '.join(f'{name}={value}' for name, value in _where(model).items())}."
-        )
+    if violated_by_mistake(model):
+        where = " ".join(f"{name}={value}" for name, value in _failing_parameters(model).items())
+        print(f"\nIt violates {model.shows} where {where}.")
     print("\nparameters:")
     for parameter in entry["parameters"]:
         print(f"  {parameter['name']}={parameter['default']}  {printable(parameter['doc'])} ({parameter['takes']})")

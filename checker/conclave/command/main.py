@@ -15,10 +15,10 @@ from collections.abc import Callable, Sequence
 from importlib import import_module
 from typing import Any
 
-from conclave.base.deadline import heed_termination
+from conclave.base.deadline import handle_sigterm
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
-from conclave.command.common import DEFECT, DIFFERENT, MISTAKE
+from conclave.command.common import EXIT_BUG, EXIT_FAILED, EXIT_USAGE
 from conclave.command.defaults import with_defaults
 from conclave.command.streams import prepare_streams
 
@@ -64,7 +64,7 @@ _MODULES = {
 }
 
 
-def parser(command: str = "") -> tuple[argparse.ArgumentParser, dict[str, _Parser]]:
+def build_parser(command: str = "") -> tuple[argparse.ArgumentParser, dict[str, _Parser]]:
     """Return the top-level parser and the subcommands' parsers. If ``command`` is valid, import only that one."""
     top = _Parser(
         prog="conclave",
@@ -92,9 +92,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
     if "_ARGCOMPLETE" in os.environ:
         from conclave.command.completion import complete
 
-        complete(*parser())
+        complete(*build_parser())
     prepare_streams()
-    heed_termination()
+    handle_sigterm()
     status = _run(sys.argv[1:], _ignore_interrupts)
     _end_process(status)
     return status
@@ -104,34 +104,34 @@ def _run(arguments: Sequence[str], on_finished: Callable[[], None]) -> int:
     try:
         os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # NumPy would start needless threads
         gc.set_threshold(250_000, 20, 20)  # a model's many expressions are long-lived, so collections free little
-        args = _chosen(arguments)
+        args = _parse(arguments)
         if args is None:
-            return MISTAKE
-        status = _acted(args, arguments)
+            return EXIT_USAGE
+        status = _dispatch(args, arguments)
         on_finished()
         sys.stdout.flush()
         return status
     except (UsageError, ModelMistake) as mistake:
-        from conclave.runs.words import printable
+        from conclave.runs.trace_text import printable
 
         print(f"conclave: {printable(str(mistake))}", file=sys.stderr)
-        return MISTAKE
+        return EXIT_USAGE
     except ConclaveError as bug:
         print(f"conclave: a bug in Conclave, not in your model: {bug}", file=sys.stderr)
-        return DEFECT
+        return EXIT_BUG
     except (KeyboardInterrupt, RuntimeError) as problem:
         # Python wraps a Ctrl-C during the creation of a class in a RuntimeError.
         if not isinstance(problem, KeyboardInterrupt) and not isinstance(problem.__cause__, KeyboardInterrupt):
             raise
         on_finished()
         print("conclave: interrupted", file=sys.stderr)
-        return DIFFERENT
+        return EXIT_FAILED
     except OSError as problem:
-        print(f"conclave: {_told(problem)}", file=sys.stderr)
-        return MISTAKE
+        print(f"conclave: {_describe_os_error(problem)}", file=sys.stderr)
+        return EXIT_USAGE
 
 
-def _acted(args: argparse.Namespace, arguments: Sequence[str]) -> int:
+def _dispatch(args: argparse.Namespace, arguments: Sequence[str]) -> int:
     if getattr(args, "watch", False):
         from conclave.command.watch import watch
 
@@ -144,16 +144,16 @@ def _acted(args: argparse.Namespace, arguments: Sequence[str]) -> int:
         raise ModelMistake("the model ends the process", "leave out what calls exit()") from None
 
 
-def _told(problem: OSError) -> str:
+def _describe_os_error(problem: OSError) -> str:
     if problem.errno in (errno.ENOSPC, errno.EDQUOT, errno.EFBIG):
         return f"the output cannot be written: {problem.strerror}; send it elsewhere"
     return f"{problem.filename}: {problem.strerror}" if problem.filename else f"the system refuses: {problem}"
 
 
-def _chosen(arguments: Sequence[str]) -> argparse.Namespace | None:
+def _parse(arguments: Sequence[str]) -> argparse.Namespace | None:
     """Parse the arguments. If they name no subcommand, print the help and return None."""
     command = arguments[0] if arguments else ""
-    top, commands = parser(command)
+    top, commands = build_parser(command)
     if command in commands:  # options may come between the model and its parameters
         return with_defaults(commands[command].parse_intermixed_args(_without_dashes(arguments[1:])))
     args = top.parse_args(arguments)

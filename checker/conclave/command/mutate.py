@@ -8,10 +8,10 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.errors import UsageError
-from conclave.command.common import DIFFERENT, EXPECTED, add_cluster
+from conclave.command.common import EXIT_FAILED, EXIT_OK, add_cluster
 
 if TYPE_CHECKING:
-    from conclave.checking.comparing.mutation_testing import MutantFate
+    from conclave.checking.comparing.mutation_testing import MutantResult
     from conclave.checking.suites.suite import Configuration
 
 NAME = "mutate"
@@ -37,10 +37,10 @@ def add_to(commands: Any) -> None:
 
 def run(args: argparse.Namespace) -> int:
     from conclave.checking.comparing.mutants import mutants_of
-    from conclave.checking.comparing.mutation_testing import End, MutantFate, fates
-    from conclave.checking.find_model import find_model
+    from conclave.checking.comparing.mutation_testing import MutantResult, MutantStatus, run_mutants
+    from conclave.checking.loading.find_model import find_model
     from conclave.command.progress import load_kernels
-    from conclave.language.parameter_words import parse_parameters
+    from conclave.language.parameter_text import parse_parameters
     from conclave.language.tables import has_tables
     from conclave.reports.mutants_text import mutants_text
 
@@ -56,30 +56,30 @@ def run(args: argparse.Namespace) -> int:
     basis = ", ".join(names) or " ".join(args.parameters) or "its defaults, because it has no suite"
     print(f"{args.model}: {len(mutants)} mutants, one at a time, checked with {basis}\n", flush=True)
     load_kernels(quiet=False)
-    results: list[MutantFate] = []
+    results: list[MutantResult] = []
     with suppress(KeyboardInterrupt):
-        for result in fates(args.model, mutants, configurations, parameters, args.seconds, args.cluster):
+        for result in run_mutants(args.model, mutants, configurations, parameters, args.seconds, args.cluster):
             results.append(result)
-            _show(results, len(mutants))
+            _show_progress(results, len(mutants))
     tried = {result.mutant for result in results}
-    results += [MutantFate(mutant, End.LEFT_OUT) for mutant in mutants if mutant not in tried]
+    results += [MutantResult(mutant, MutantStatus.LEFT_OUT) for mutant in mutants if mutant not in tried]
     print(mutants_text(results))
-    return DIFFERENT if any(r.end in (End.SURVIVED, End.LEFT_OUT) for r in results) else EXPECTED
+    return EXIT_FAILED if any(r.status in (MutantStatus.SURVIVED, MutantStatus.LEFT_OUT) for r in results) else EXIT_OK
 
 
-def _show(done: list[MutantFate], count: int) -> None:
+def _show_progress(done: list[MutantResult], count: int) -> None:
     if sys.stderr.isatty():
         print(f"\r{len(done)} of {count} ", end="" if len(done) < count else "\r\x1b[K", file=sys.stderr, flush=True)
 
 
 def _configurations(args: argparse.Namespace) -> list[Configuration]:
     """Return the configurations of ``--suite`` or of the model's suites; none if parameters are given."""
-    from conclave.checking.find_model import find_model
+    from conclave.checking.loading.find_model import find_model
+    from conclave.checking.suites.model_suites import smallest_first, suites_for
     from conclave.checking.suites.suite import find_suite, read_suite
-    from conclave.checking.suites.suites_about import quickest_first, suites_about
 
     if args.parameters and args.suite:
         raise UsageError("give a suite or parameters, not both")
     if args.parameters:
         return []
-    return quickest_first([read_suite(find_suite(args.suite))] if args.suite else suites_about(find_model(args.model)))
+    return smallest_first([read_suite(find_suite(args.suite))] if args.suite else suites_for(find_model(args.model)))

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.command.common import EXPECTED
+from conclave.command.common import EXIT_OK
 
 NAME = "new"
 
@@ -38,14 +38,14 @@ def run(args: argparse.Namespace) -> int:
     module = _module_name(args.name)
     class_name = "".join(part[:1].upper() + part[1:] for part in module.split("_"))
     texts = {file: (_TEMPLATES / file.format("my_election")).read_text("utf-8") for file in _FILES}
-    _demand_free(args.name, module, class_name, texts["{}.py"].replace("MyElection", ""))
+    _require_unused(args.name, module, class_name, texts["{}.py"].replace("MyElection", ""))
     for file, text in texts.items():
         with open(file.format(module), "x", encoding="utf-8") as target:
             target.write(text.replace("my_election", module).replace("MyElection", class_name))
     width = max(len(file.format(module)) for file in _FILES)
     print("\n".join(f"{file.format(module):<{width}}  {purpose}" for file, purpose in _FILES.items()))
     print(f"\nTry:\n  conclave run {module}.py n=3 --watch\n  conclave check {module}.toml\n  pytest test_{module}.py")
-    return EXPECTED
+    return EXIT_OK
 
 
 def _module_name(name: str) -> str:
@@ -54,7 +54,7 @@ def _module_name(name: str) -> str:
     return re.sub(r"[\W_]+", "_", separated).strip("_").lower()
 
 
-def _demand_free(name: str, module: str, class_name: str, template: str) -> None:
+def _require_unused(name: str, module: str, class_name: str, template: str) -> None:
     """Raise ``UsageError`` if the name is invalid, or clashes with a file, a module or a name in ``template``."""
     if "/" in name:
         raise UsageError(f"{name}: files are written into the working directory: go there, and give a name alone")

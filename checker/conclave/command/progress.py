@@ -9,8 +9,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from types import TracebackType
 
-from conclave.base.numerals import grouped
-from conclave.runs.progress import Progress, Watcher
+from conclave.base.numerals import format_count
+from conclave.runs.progress import Progress, ProgressCallback
 from conclave.runs.verdict import Run, Verdict
 
 _QUIET_SECONDS = 1.0
@@ -18,41 +18,41 @@ _QUIET_SECONDS = 1.0
 _PLAIN_SECONDS = 10.0
 
 
-def words(progress: Progress) -> str:
-    if progress.doing:
+def progress_line(progress: Progress) -> str:
+    if progress.activity:
         memory = f", {progress.memory >> 20} of {progress.limit >> 20} MB" if progress.memory else ""
-        return f"{progress.title}: {progress.doing}, {progress.seconds:.0f} s{memory}"
-    pace = "making room" if progress.makes_room else f"{progress.rate / 1e6:.1f} million/s"
+        return f"{progress.title}: {progress.activity}, {progress.seconds:.0f} s{memory}"
+    pace = "making room" if progress.is_reclaiming else f"{progress.rate / 1e6:.1f} million/s"
     return ", ".join(
         [
-            f"{progress.title}: {grouped(progress.states)} states",
+            f"{progress.title}: {format_count(progress.states)} states",
             f"depth {progress.depth}",
             f"{progress.seconds:.0f} s",
             *([f"violated so far: {' + '.join(progress.violated)}"] if progress.violated else []),
-            f"{grouped(progress.transitions)} transitions ({pace})",
-            f"frontier {grouped(progress.frontier)}",
+            f"{format_count(progress.transitions)} transitions ({pace})",
+            f"frontier {format_count(progress.frontier)}",
             f"{progress.memory >> 20} of {progress.limit >> 20} MB",
         ]
     )
 
 
-class Live:
+class ProgressDisplay:
     """The base class of progress displays. It prints nothing, as is needed for ``--json``."""
 
-    watch: Watcher | None = None
+    watch: ProgressCallback | None = None
 
     def __init__(self) -> None:
-        self.told: list[str] = []
+        self.printed: list[str] = []
         """The properties whose counterexamples were printed during the search."""
 
-    def tell(self, verdict: Verdict) -> None:
+    def on_verdict(self, verdict: Verdict) -> None:
         """Receive a verdict as soon as it is known."""
 
     def end(self) -> None:
         """Clear the display."""
 
 
-class _Plain(Live):
+class _LogDisplay(ProgressDisplay):
     """Prints a line every ``_PLAIN_SECONDS``, for output that is not a terminal."""
 
     def __init__(self) -> None:
@@ -63,43 +63,43 @@ class _Plain(Live):
     def _show(self, progress: Progress) -> None:
         if time.perf_counter() - self._last >= _PLAIN_SECONDS:
             self._last = time.perf_counter()
-            print(words(progress), file=sys.stderr, flush=True)
+            print(progress_line(progress), file=sys.stderr, flush=True)
 
 
-class _Terminal(Live):
+class _TerminalDisplay(ProgressDisplay):
     """Keeps one status line up to date, and prints counterexamples above it."""
 
     def __init__(self, everything: bool, diagram: bool) -> None:
         super().__init__()
         self._everything, self._diagram, self._is_shown = everything, diagram, False
-        self._untold: list[Verdict] = []
+        self._pending: list[Verdict] = []
         self.watch = self._show
 
-    def tell(self, verdict: Verdict) -> None:
-        self._untold.append(verdict)
+    def on_verdict(self, verdict: Verdict) -> None:
+        self._pending.append(verdict)
 
     def _show(self, progress: Progress) -> None:
         if progress.seconds < _QUIET_SECONDS:
             return
-        if self._untold and sys.stdout.isatty():
-            self._tell_violations()
+        if self._pending and sys.stdout.isatty():
+            self._print_violations()
         self._is_shown = True
-        sys.stderr.write(f"\r\x1b[2K{_fitted(words(progress))}")
+        sys.stderr.write(f"\r\x1b[2K{_truncate(progress_line(progress))}")
         sys.stderr.flush()
 
-    def _tell_violations(self) -> None:
+    def _print_violations(self) -> None:
         """Print the first counterexample, or all with ``everything``. The rest appear in the final report."""
-        from conclave.checking.simplify_counterexample import retold
+        from conclave.checking.verdicts.simplification import simplify_traces
         from conclave.command.show import violations_text
 
-        for verdict in self._untold:
-            if verdict.trace is not None and not verdict.has_witness and (self._everything or not self.told):
+        for verdict in self._pending:
+            if verdict.trace is not None and not verdict.has_witness and (self._everything or not self.printed):
                 self.end()
-                shown = retold(Run(verdict.trace.model, "", {}, (verdict,))).verdicts
+                shown = simplify_traces(Run(verdict.trace.model, "", {}, (verdict,))).verdicts
                 print(f"{violations_text(shown, self._everything, self._diagram)}\n", flush=True)
                 print("The search goes on; Ctrl-C ends it.\n", flush=True)
-                self.told.append(verdict.property)
-        self._untold = []
+                self.printed.append(verdict.property)
+        self._pending = []
 
     def end(self) -> None:
         if self._is_shown:
@@ -108,10 +108,10 @@ class _Terminal(Live):
 
 
 @contextmanager
-def watching(quiet: bool = False, everything: bool = False, diagram: bool = False) -> Iterator[Live]:
+def progress_display(quiet: bool = False, everything: bool = False, diagram: bool = False) -> Iterator[ProgressDisplay]:
     """Provide the display that suits the output. ``everything`` and ``diagram`` are as for ``show_run``."""
     is_terminal = sys.stderr.isatty() and os.environ.get("TERM") != "dumb"
-    display = Live() if quiet else _Terminal(everything, diagram) if is_terminal else _Plain()
+    display = ProgressDisplay() if quiet else _TerminalDisplay(everything, diagram) if is_terminal else _LogDisplay()
     try:
         yield display
     finally:
@@ -125,7 +125,7 @@ def load_kernels(quiet: bool) -> None:
     load_kernels(None if quiet else lambda text: print(f"conclave: {text}", file=sys.stderr, flush=True))
 
 
-def _fitted(line: str) -> str:
+def _truncate(line: str) -> str:
     """Fit a status line to the terminal by dropping trailing parts, and the title if it is too long."""
     import shutil
 
@@ -137,14 +137,14 @@ def _fitted(line: str) -> str:
     return line[:width]
 
 
-class Counter:
+class ProgressCounter:
     """A context manager that shows "k of ``total``" on a terminal."""
 
     def __init__(self, total: int) -> None:
         self._total, self._done = total, 0
         self._is_shown = sys.stderr.isatty() and os.environ.get("TERM") != "dumb"
 
-    def __enter__(self) -> Counter:
+    def __enter__(self) -> ProgressCounter:
         self.show(0)
         return self
 

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 if TYPE_CHECKING:
-    from conclave.checking.suites.compare import Checked
+    from conclave.checking.suites.compare import SuiteResult
     from conclave.checking.suites.suite import Configuration
 
 LARGE = "--conclave-large"
@@ -26,7 +26,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def _collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Collector | None:
     """Collect a suite that was named explicitly. Other TOML files are left to other plugins."""
-    if file_path.suffix != ".toml" or not parent.session.isinitpath(file_path) or not _means_a_suite(file_path):
+    if file_path.suffix != ".toml" or not parent.session.isinitpath(file_path) or not _looks_like_suite(file_path):
         return None
     collector: pytest.Collector = SuiteFile.from_parent(parent, path=file_path)
     return collector
@@ -36,7 +36,7 @@ if hasattr(pytest, "version_tuple"):  # pytest before version 7 rejects this hoo
     pytest_collect_file = _collect_file
 
 
-def _means_a_suite(path: Path) -> bool:
+def _looks_like_suite(path: Path) -> bool:
     """Return whether a file has the keys of a suite. An unreadable file counts, so that its error is reported."""
     from conclave.base.errors import UsageError
     from conclave.checking.suites.toml_values import read_toml
@@ -65,10 +65,10 @@ class SuiteFile(pytest.File):
             )
 
 
-class Unexpected(AssertionError):
+class UnexpectedResult(AssertionError):
     """A result differs from the expectation in the suite."""
 
-    def __init__(self, place: str, checked: Checked) -> None:
+    def __init__(self, place: str, checked: SuiteResult) -> None:
         from conclave.reports.assertion import difference_text
 
         super().__init__(f"{place}: {difference_text(checked)}")
@@ -88,22 +88,22 @@ class ConfigurationTest(pytest.Item):
     def runtest(self) -> None:
         """Check the configuration with this process's share of the cores and the memory."""
         from conclave.base.cores import usable_cores
-        from conclave.checking.suites.check_suites import Plan, check_one
-        from conclave.language.warnings import issue
+        from conclave.checking.suites.check_suites import SuiteOptions, check_one
+        from conclave.language.warnings import emit_warnings
         from conclave.runs.memory_limit import default_memory
 
         workers = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
         threads = max(1, usable_cores() // workers)
-        checked = check_one(self.configuration, Plan(default_memory() // workers, threads=threads))
+        checked = check_one(self.configuration, SuiteOptions(default_memory() // workers, threads=threads))
         if checked.interrupted:
             raise KeyboardInterrupt
-        issue(checked.warnings)
+        emit_warnings(checked.warnings)
         if not checked.as_expected:
-            raise Unexpected(f"{os.path.relpath(self.path)}:{self.line + 1}", checked)
+            raise UnexpectedResult(f"{os.path.relpath(self.path)}:{self.line + 1}", checked)
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
         """Show the differences and the counterexample. Only a bug in Conclave gets a traceback."""
-        if not isinstance(excinfo.value, Unexpected):
+        if not isinstance(excinfo.value, UnexpectedResult):
             return super().repr_failure(excinfo, style)
         shown = excinfo.getrepr(style="value", chain=False)
         if shown.reprcrash is not None:  # used by pytest's summary and by other tools

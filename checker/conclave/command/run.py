@@ -12,16 +12,16 @@ from typing import Any
 
 from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
-from conclave.checking.ask import ask
 from conclave.checking.engine import AUTO, EXPLORER, engines
-from conclave.command.common import DIFFERENT, EXPECTED, add_configuration
-from conclave.command.since_last import Last, findings_of
+from conclave.checking.run_engine import run_engine
+from conclave.command.common import EXIT_FAILED, EXIT_OK, add_configuration
+from conclave.command.since_last import PreviousCheck, summarize
 from conclave.command.watch import add_watch
 from conclave.command.write_reports import add_outputs, check_targets, write_run
-from conclave.language.formula import is_linear
-from conclave.language.lemmas import is_explained, lemmas_for
+from conclave.language.formula import is_ltl
+from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
 from conclave.language.marks import MEASURE, marked_names
-from conclave.language.parameter_words import shown_parameters
+from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Scope
 from conclave.language.tables import has_tables
 from conclave.runs.request import Option, Request
@@ -47,14 +47,14 @@ def add_to(commands: Any) -> None:
     command.add_argument(
         "--engine",
         choices=tuple(engines()),
-        help="; ".join(f"{name}: {engine.does}" for name, engine in engines().items()),
+        help="; ".join(f"{name}: {engine.summary}" for name, engine in engines().items()),
     )
     groups: dict[str, Any] = {}
-    for option, names in _options().items():
+    for option, names in _engine_options().items():
         title = f"for --engine {' or '.join(names)}"
         if title not in groups:
             groups[title] = command.add_argument_group(title)
-        _add(groups[title], option)
+        _add_option(groups[title], option)
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument(
         "--all", action="store_true", help="print all counterexamples, step by step, and figures for each rule"
@@ -72,7 +72,7 @@ def add_to(commands: Any) -> None:
     command.set_defaults(action=run)
 
 
-def _options() -> dict[Option[Any], list[str]]:
+def _engine_options() -> dict[Option[Any], list[str]]:
     """Map each engine option to the names of the engines that accept it."""
     accepted_by: dict[Option[Any], list[str]] = {}
     for name, engine in engines().items():
@@ -81,7 +81,7 @@ def _options() -> dict[Option[Any], list[str]]:
     return accepted_by
 
 
-def _add(command: Any, option: Option[Any]) -> None:
+def _add_option(command: Any, option: Option[Any]) -> None:
     """Add an engine option. If it is not given, it is absent from the namespace."""
     if option.parse is None:
         command.add_argument(option.flag, action="store_true", default=argparse.SUPPRESS, help=option.help)
@@ -92,9 +92,9 @@ def _add(command: Any, option: Option[Any]) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.find_model import find_model, shown_by
-    from conclave.command.progress import load_kernels, watching
-    from conclave.language.parameter_words import bind, parse_parameters
+    from conclave.checking.loading.find_model import find_model, violated_by_mistake
+    from conclave.command.progress import load_kernels, progress_display
+    from conclave.language.parameter_text import instantiate, parse_parameters
     from conclave.runs.memory_limit import default_memory, parse_memory
 
     deadline = Deadline(args.seconds)
@@ -103,48 +103,48 @@ def run(args: argparse.Namespace) -> int:
     try:
         with time_limit(deadline):
             model = find_model(args.model)
-            bound = bind(model, parse_parameters(model, args.parameters))
+            bound = instantiate(model, parse_parameters(model, args.parameters))
     except GaveUp as problem:
         raise UsageError(f"{problem}, while {args.model} was being loaded; give more with --seconds") from None
     if args.debug and not has_tables(model):
         raise UsageError("--debug replays the code of an Actor; for a model, --all shows what each step changes")
     with deadline.paused():
         load_kernels(quiet=args.json)
-    with watching(quiet=args.json, everything=args.all, diagram=args.diagram) as display:
+    with progress_display(quiet=args.json, everything=args.all, diagram=args.diagram) as display:
         request = Request(
             bound,
             args.model,
-            tuple(args.property) or shown_by(model),
+            tuple(args.property) or violated_by_mistake(model),
             memory,
             deadline,
             args.threads,
-            {option.name: getattr(args, option.name) for option in _options() if hasattr(args, option.name)},
+            {option.name: getattr(args, option.name) for option in _engine_options() if hasattr(args, option.name)},
             display.watch,
-            display.tell,
+            display.on_verdict,
         )
-        result = ask(request, args.engine or AUTO)
+        result = run_engine(request, args.engine or AUTO)
     if any(verdict.overflow for verdict in result.verdicts):
-        from conclave.checking.sizing import with_needed_sizes
+        from conclave.checking.sizes.sizing import suggest_sizes
 
-        result = with_needed_sizes(request, result)
+        result = suggest_sizes(request, result)
     if args.engine in (None, AUTO, EXPLORER):
-        result = _with_hint(request, result)
+        result = _suggest_every_n(request, result)
     if any(verdict.trace is not None for verdict in result.verdicts):
-        from conclave.checking.simplify_counterexample import retold
+        from conclave.checking.verdicts.simplification import simplify_traces
         from conclave.command.show import counterexamples
-        from conclave.reports.output import outputs
+        from conclave.reports.output import output_formats
 
-        needs_all = args.all or args.json or any(getattr(args, output.name, None) for output in outputs())
-        shown = [verdict.property for verdict in counterexamples(result, False, display.told)[1]]
-        result = retold(result, None if needs_all else shown, deadline)
-    Last(args.last).tell_changes({result.title: findings_of(result)})
+        needs_all = args.all or args.json or any(getattr(args, output.name, None) for output in output_formats())
+        shown = [verdict.property for verdict in counterexamples(result, False, display.printed)[1]]
+        result = simplify_traces(result, None if needs_all else shown, deadline)
+    PreviousCheck(args.last).report_changes({result.title: summarize(result)})
     try:
         write_run(args, result)
     finally:  # print the result even if a report cannot be written
-        _print(args, result, display.told)
+        _print(args, result, display.printed)
     if args.debug:
         _debug(result)
-    return EXPECTED if result.holds and not result.interrupted else DIFFERENT
+    return EXIT_OK if result.holds and not result.interrupted else EXIT_FAILED
 
 
 def _debug(result: Run) -> None:
@@ -156,18 +156,18 @@ def _debug(result: Run) -> None:
         debug(verdict.trace)
 
 
-def _with_hint(request: Request, result: Run) -> Run:
+def _suggest_every_n(request: Request, result: Run) -> Run:
     """Add a note that suggests ``--engine every-n`` if the model has lemmas or measures for a property.
 
     Measures, and lemmas that name one property, are assumed to be meant for the default parameters.
     """
     may_hold = {v.property for v in result.verdicts if v.outcome in (Outcome.HOLDS, Outcome.UNKNOWN)}
-    states = [prop for prop in request.chosen.states if prop.name in may_hold]
+    states = [prop for prop in request.selection.states if prop.name in may_hold]
     names = [p.name for p in states if p.scope is Scope.ALWAYS and lemmas_for(request.model, p.name)]
     if shown_parameters(request.model).keys() <= {"n"}:
-        names += [p.name for p in states if is_explained(request.model, p.name)]
+        names += [p.name for p in states if has_dedicated_lemma(request.model, p.name)]
         if marked_names(type(request.model), MEASURE):
-            names += [p.name for p, formula in request.chosen.temporal if p.name in may_hold and is_linear(formula)]
+            names += [p.name for p, formula in request.selection.temporal if p.name in may_hold and is_ltl(formula)]
     if not names:
         return result
     hint = f"this can be asked for every n: --engine every-n --property {shlex.quote(names[0])}"

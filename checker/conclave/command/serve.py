@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from typing import Any
 
-from conclave.command.common import DIFFERENT, EXPECTED
+from conclave.command.common import EXIT_FAILED, EXIT_OK
 
 NAME = "serve"
 
@@ -38,8 +38,8 @@ def run(args: argparse.Namespace) -> int:
 
     from conclave.actors.serve import serve
     from conclave.base.errors import ConclaveError, UsageError
-    from conclave.checking.find_model import find_model
-    from conclave.language.parameter_words import parse_parameters
+    from conclave.checking.loading.find_model import find_model
+    from conclave.language.parameter_text import parse_parameters
     from conclave.language.tables import has_tables
 
     model: Any = find_model(args.model)
@@ -59,5 +59,5 @@ def run(args: argparse.Namespace) -> int:
         raise
     except Exception:
         logging.exception("the actor has raised an exception, and stops")
-        return DIFFERENT
-    return EXPECTED
+        return EXIT_FAILED
+    return EXIT_OK

@@ -6,38 +6,38 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Any
 
-from conclave.base.numerals import grouped, plural
-from conclave.command.terminal import filled, fits_terminal, paint, terminal_width
+from conclave.base.numerals import format_count, plural
+from conclave.command.terminal import colorize, fits_terminal, terminal_width, wrap_text
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.tables import has_tables
 from conclave.language.warnings import EMPTY_MODEL, ModelWarning
-from conclave.runs.choose import state_properties, temporal_properties
+from conclave.runs.property_selection import state_properties, temporal_properties
 from conclave.runs.trace import Trace
-from conclave.runs.verdict import Cost, Figures, Outcome, Run, Verdict
-from conclave.runs.words import printable
+from conclave.runs.trace_text import printable
+from conclave.runs.verdict import Cost, Outcome, Run, Statistics, Verdict
 
 PARAGRAPH = "\n\n"
 
 
-def show_run(result: Run, everything: bool = False, diagram: bool = False, told: Collection[str] = ()) -> None:
+def show_run(result: Run, everything: bool = False, diagram: bool = False, printed: Collection[str] = ()) -> None:
     """Print a result. If it is taller than the terminal, the verdicts come last so that they stay visible.
 
     everything: print all counterexamples and statistics.
     diagram: draw a sequence diagram even if the steps are listed.
     printed: the properties whose counterexamples were already printed during the search.
     """
-    violated, shown = counterexamples(result, everything, told)
+    violated, shown = counterexamples(result, everything, printed)
     witnesses = [verdict for verdict in result.verdicts if verdict.has_witness]
-    reached = witnesses if everything else witnesses[: 0 if shown or told else 1]
+    reached = witnesses if everything else witnesses[: 0 if shown or printed else 1]
     parts = [verdicts_text(result), violations_text([*shown, *reached], everything, diagram)]
     hidden = len(violated) - len(shown)
     noun = "run" if violated and violated[-1].outcome is Outcome.UNKNOWN else "violation"
     footer = [
         f"{plural(hidden, f'more {noun}')}: add --all to see {'it' if hidden == 1 else 'them'}\n" if hidden else "",
         "add --all to see the run to each state that is reached\n" if witnesses != reached else "",
-        _sizes(result, everything),
-        *(filled(note, "note: ") for note in result.remarks),
+        _search_summary(result, everything),
+        *(wrap_text(note, "note: ") for note in result.remarks),
     ]
     parts.append("\n".join(filter(None, footer)))
     if not fits_terminal(PARAGRAPH.join([result.title, *parts])):
@@ -74,20 +74,20 @@ def verdicts_text(result: Run) -> str:
     shared = {reason: names for reason, names in unknown.items() if len(names) > 1}
     lines = [warning_text(w) for w in result.warnings if w.kind == EMPTY_MODEL]
     for verdict in result.verdicts:
-        status = paint("unknown", Outcome.UNKNOWN) if verdict.reason in shared else _words(verdict)
-        lines.append(filled(status, f"  {mark(verdict.outcome)} {verdict.property:<{width}}  ", width + 6))
+        status = colorize("unknown", Outcome.UNKNOWN) if verdict.reason in shared else _status_text(verdict)
+        lines.append(wrap_text(status, f"  {mark(verdict.outcome)} {verdict.property:<{width}}  ", width + 6))
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
     for reason, names in shared.items():
         subjects = f" ({', '.join(names)})" if len(shared) > 1 else ""
-        lines.append(filled(reason, f"\nunknown{subjects}: "))
+        lines.append(wrap_text(reason, f"\nunknown{subjects}: "))
     return "\n".join(lines)
 
 
 def warning_text(warning: ModelWarning, indent: int = 2) -> str:
     place = f"{warning.position}: " if warning.position else ""
-    start = f"{' ' * indent}{paint('warning', Outcome.UNKNOWN)}: "
-    lines = [filled(printable(place + warning.problem), start, indent + 4)]
-    lines += [filled(printable(warning.remedy), " " * (indent + 4), indent + 4)] if warning.remedy else []
+    start = f"{' ' * indent}{colorize('warning', Outcome.UNKNOWN)}: "
+    lines = [wrap_text(printable(place + warning.problem), start, indent + 4)]
+    lines += [wrap_text(printable(warning.remedy), " " * (indent + 4), indent + 4)] if warning.remedy else []
     return "\n".join(lines)
 
 
@@ -102,24 +102,24 @@ def violations_text(verdicts: Sequence[Verdict], everything: bool = False, diagr
             same = first_use.setdefault((trace.initial, *trace.names, loop_start), verdict.property)
             ref = f"  (the same run as for {same})" if same != verdict.property else ""
             blocks.append(
-                _heading(verdict) + (f"\n{ref}" if ref else f"\n\n{_run(verdict, trace, everything, diagram)}")
+                _heading(verdict) + (f"\n{ref}" if ref else f"\n\n{_format_trace(verdict, trace, everything, diagram)}")
             )
     return PARAGRAPH.join(blocks)
 
 
 def _heading(verdict: Verdict) -> str:
     if verdict.property == NO_MODEL_ERROR.name:  # the trace ends with the reason
-        return paint("model error (for remedies: conclave help model error)", verdict.outcome)
-    lines = [paint(f"{verdict.property}: {verdict.outcome.value}", verdict.outcome)]
-    lines += [filled(printable(" ".join(verdict.doc.split(PARAGRAPH)[0].split())), "  ")] if verdict.doc else []
-    lines += [filled(verdict.reason, "  ")] if verdict.reason else []
-    lines += [filled(verdict.why, "  Why: ")] if verdict.why else []
+        return colorize("model error (for remedies: conclave help model error)", verdict.outcome)
+    lines = [colorize(f"{verdict.property}: {verdict.outcome.value}", verdict.outcome)]
+    lines += [wrap_text(printable(" ".join(verdict.doc.split(PARAGRAPH)[0].split())), "  ")] if verdict.doc else []
+    lines += [wrap_text(verdict.reason, "  ")] if verdict.reason else []
+    lines += [wrap_text(verdict.why, "  Why: ")] if verdict.why else []
     return "\n".join(lines)
 
 
-def _run(verdict: Verdict, trace: Trace, everything: bool, diagram: bool) -> str:
+def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: bool) -> str:
     """Format a counterexample as a sequence diagram, a list of steps, or both."""
-    has_text = _has_words(verdict.property, trace.model)
+    has_text = _explains_itself(verdict.property, trace.model)
     views = []
     if everything or not has_text or has_tables(trace.model):  # only the list shows actors' data
         from conclave.reports.text import trace_text
@@ -132,43 +132,43 @@ def _run(verdict: Verdict, trace: Trace, everything: bool, diagram: bool) -> str
     return PARAGRAPH.join(views)
 
 
-def _has_words(name: str, model: Model) -> bool:
+def _explains_itself(name: str, model: Model) -> bool:
     """Return whether the property describes its violation in text, so that a diagram without values suffices."""
     return any(p.name == name and p.told_by is not None for p in state_properties(model)) or any(
-        p.name == name and bool(p.telling.told_by or p.telling.otherwise) for p in temporal_properties(model)
+        p.name == name and bool(p.hints.told_by or p.hints.otherwise) for p in temporal_properties(model)
     )
 
 
 def mark(outcome: Outcome) -> str:
-    return paint(outcome.sign, outcome)
+    return colorize(outcome.sign, outcome)
 
 
-def _sizes(result: Run, everything: bool) -> str:
-    lines = [filled(result.verdicts[0].scope)] if result.verdicts else []
+def _search_summary(result: Run, everything: bool) -> str:
+    lines = [wrap_text(result.verdicts[0].scope)] if result.verdicts else []
     stats = result.figures
-    starts = f"{grouped(stats.initial)} initial states, " if stats is not None and stats.initial > 1 else ""
+    starts = f"{format_count(stats.initial)} initial states, " if stats is not None and stats.initial > 1 else ""
     if stats is not None and everything:
-        lines += [filled(starts + figures_in_words(stats)), *filter(None, [_rules(result)])]
+        lines += [wrap_text(starts + format_statistics(stats)), *filter(None, [_rule_table(result)])]
     elif stats is not None:
         ends = plural(stats.terminal, "terminal state")
         lines.append(
-            f"{starts}{grouped(stats.transitions)} transitions, depth {stats.depth}, {ends}, {stats.total:.1f} s"
+            f"{starts}{format_count(stats.transitions)} transitions, depth {stats.depth}, {ends}, {stats.total:.1f} s"
         )
     return "\n".join(lines)
 
 
-def figures_in_words(stats: Figures) -> str:
+def format_statistics(stats: Statistics) -> str:
     rate = stats.transitions / max(stats.seconds, 1e-9) / 1e6
     speed = f", {rate:.1f} million transitions/s" if stats.seconds > 0.05 else ""
-    reduced = f"; {grouped(stats.representatives)} representatives" if stats.representatives is not None else ""
+    reduced = f"; {format_count(stats.representatives)} representatives" if stats.representatives is not None else ""
     return (
-        f"{grouped(stats.states)} states ({stats.bits} bits each{reduced}), "
-        f"{grouped(stats.transitions)} transitions, depth {stats.depth}, {grouped(stats.terminal)} terminal; "
+        f"{format_count(stats.states)} states ({stats.bits} bits each{reduced}), "
+        f"{format_count(stats.transitions)} transitions, depth {stats.depth}, {format_count(stats.terminal)} terminal; "
         f"{stats.total:.2f} s in all, search {stats.seconds:.2f} s{speed}, {max(stats.memory >> 20, 1)} MB"
     )
 
 
-def length_in_words(trace: Trace) -> str:
+def format_length(trace: Trace) -> str:
     """Return a text such as ``7 steps`` or ``2 steps and a loop of 5``."""
     start = len(trace) if trace.loop_start is None else trace.loop_start
     loop = len(trace) - start
@@ -176,14 +176,14 @@ def length_in_words(trace: Trace) -> str:
     return f"{prefix} and a loop of {loop}" if loop and start else f"a loop of {loop}" if loop else prefix
 
 
-def _words(verdict: Verdict) -> str:
-    text = paint(verdict.outcome.value, verdict.outcome)
+def _status_text(verdict: Verdict) -> str:
+    text = colorize(verdict.outcome.value, verdict.outcome)
     if verdict.outcome is Outcome.VIOLATED and verdict.trace is not None and not len(verdict.trace):
-        text += _without_steps(verdict)
+        text += _empty_trace_text(verdict)
     elif verdict.outcome is Outcome.VIOLATED and verdict.trace is not None:
-        text += f" in {length_in_words(verdict.trace)}"
+        text += f" in {format_length(verdict.trace)}"
     elif verdict.has_witness and verdict.trace is not None:
-        text += f": reached in {length_in_words(verdict.trace) if len(verdict.trace) else 'an initial state'}"
+        text += f": reached in {format_length(verdict.trace) if len(verdict.trace) else 'an initial state'}"
     elif verdict.outcome is Outcome.HOLDS and verdict.horizon:
         text += " up to the horizon"
     elif verdict.reason:
@@ -193,7 +193,7 @@ def _words(verdict: Verdict) -> str:
     return text
 
 
-def _without_steps(verdict: Verdict) -> str:
+def _empty_trace_text(verdict: Verdict) -> str:
     """Describe a violation with an empty trace: a bad initial state, or a goal that is unreachable from it."""
     assert verdict.trace is not None
     if any(prop.name == verdict.property for prop in state_properties(verdict.trace.model)):
@@ -201,31 +201,31 @@ def _without_steps(verdict: Verdict) -> str:
     return f": {verdict.reason[:1].lower()}{verdict.reason[1:].partition(': ')[0].removesuffix('.')}"
 
 
-def _rules(result: Run) -> str:
+def _rule_table(result: Run) -> str:
     if not result.rules:
         return ""
     width = max(len(rule.name) for rule in result.rules)
     lines = [f"\n  {'rule':<{width}}  {'enabled in states':>18}  {'taken':>14}  {'new states':>14}"]
     for rule in result.rules:
-        name = f"{rule.name:<{width}}"
-        lines.append(f"  {name}  {grouped(rule.enabled):>18}  {grouped(rule.taken):>14}  {grouped(rule.fresh):>14}")
+        enabled, taken, fresh = map(format_count, (rule.enabled, rule.taken, rule.fresh))
+        lines.append(f"  {rule.name:<{width}}  {enabled:>18}  {taken:>14}  {fresh:>14}")
     return "\n".join(lines)
 
 
 def _show_costs(costs: tuple[Cost, ...]) -> None:
     """Print the bounds on messages and steps, then each distinct run that attains a bound."""
-    from conclave.reports.quantity_words import cost_words, extremes, most_words
+    from conclave.reports.quantity_text import attained_bounds, describe_cost, describe_maximum
     from conclave.reports.text import trace_text
 
     for until in dict.fromkeys(cost.until for cost in costs):
         print(f"\nuntil {until}, over all runs:")
         for cost in costs:
             if cost.until == until:
-                print(f"  {cost.what.removeprefix('all '):<8}  {cost_words(cost)}")
+                print(f"  {cost.what.removeprefix('all '):<8}  {describe_cost(cost)}")
     first_use: dict[Any, str] = {}
-    for label, bound in extremes(costs):
+    for label, bound in attained_bounds(costs):
         trace = bound.trace
         assert trace is not None
         same = first_use.setdefault((trace.initial, *trace.names, trace.loop_start), label)
         shown = f" (the same run as for {same})" if same != label else f"\n{trace_text(trace, terminal_width())}"
-        print(f"\n{label}: {most_words(bound)}{shown}")
+        print(f"\n{label}: {describe_maximum(bound)}{shown}")

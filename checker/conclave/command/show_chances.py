@@ -3,24 +3,24 @@
 from __future__ import annotations
 
 from conclave.command.terminal import terminal_width
-from conclave.reports.quantity_words import count_words, rows_of
+from conclave.reports.quantity_text import format_count, probability_rows
 from conclave.reports.text import trace_text
-from conclave.runs.chances import LEADER, Chances, Distribution, percent
+from conclave.runs.probabilistic_results import DEFAULT_GOAL, Chances, Distribution, format_percent
 
-WIDTH = 20
+BAR_WIDTH = 20
 """Length in characters of the bar for probability 1."""
 
-ROWS = 8
+MAX_ROWS = 8
 
 
 def show_chances(chances: Chances) -> None:
     """Print the probability, the expected costs, their distribution, and a run of the worst-case scheduler."""
-    rows = rows_of(chances)
+    rows = probability_rows(chances)
     width = max(len(label) for label, _ in rows)
     for label, value in rows:
         print(f"  {label:<{width}}   {value}")
     if chances.distribution is not None and len(chances.distribution.worst) > 1:
-        _show(chances.distribution, "elections" if chances.event == LEADER else "runs")
+        _show_distribution(chances.distribution, "elections" if chances.event == DEFAULT_GOAL else "runs")
     for average in chances.averages:
         if average.trace is not None:
             print(f"\na run under the worst-case scheduler for {average.what}:")
@@ -33,13 +33,15 @@ def show_chances(chances: Chances) -> None:
         print(trace_text(chances.trap, terminal_width()))
 
 
-def _show(distribution: Distribution, noun: str) -> None:
-    unit, marks = distribution.what, [mark for mark in distribution.marks if mark[2]][-ROWS:]
-    rows = [(count_words(k), f"{percent(low):>5} %", f"{percent(high):>5} %", low) for k, low, high in marks]
+def _show_distribution(distribution: Distribution, noun: str) -> None:
+    unit, marks = distribution.what, [mark for mark in distribution.marks if mark[2]][-MAX_ROWS:]
+    rows = [
+        (format_count(k), f"{format_percent(low):>5} %", f"{format_percent(high):>5} %", low) for k, low, high in marks
+    ]
     differ = any(low != high for _, low, high, _ in rows)
     width = max([len(unit), *(len(row[0]) for row in rows)])
     print(f"\n  {unit:>{width}}   finished by then{' (worst-case and best-case scheduler)' if differ else ''}")
     for k, low, high, fraction in rows:
-        print(f"  {k:>{width}}   {low}{f'  {high}' if differ else ''}  {'█' * int(fraction * WIDTH)}".rstrip())
+        print(f"  {k:>{width}}   {low}{f'  {high}' if differ else ''}  {'█' * int(fraction * BAR_WIDTH)}".rstrip())
     if distribution.quantile is not None:
-        print(f"  99 of 100 {noun} take at most {count_words(distribution.quantile)} {unit}")
+        print(f"  99 of 100 {noun} take at most {format_count(distribution.quantile)} {unit}")

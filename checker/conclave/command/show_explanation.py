@@ -7,66 +7,77 @@ from collections.abc import Sequence
 from typing import Any
 
 from conclave.command.show import mark
-from conclave.command.terminal import filled, terminal_width
-from conclave.language.parameter_words import shown_parameters
+from conclave.command.terminal import terminal_width, wrap_text
+from conclave.language.parameter_text import shown_parameters
+from conclave.runs.trace_text import join_with_and, node_name, printable
 from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.runs.words import listed, node_name, printable
-from conclave.systems.logs.elections import Failure
+from conclave.systems.logs.elections import FailedElection
 from conclave.systems.logs.event import Event, Line, Logs
 from conclave.systems.logs.explain import Explanation
-from conclave.systems.logs.leaders import Lead
+from conclave.systems.logs.leaders import LeaderPeriod
 from conclave.systems.logs.rules import Breach
-from conclave.systems.logs.told_steps import Stuck
+from conclave.systems.logs.step_matcher import StuckEvent
 
 PROPERTY = "explained"
-LONGEST = 200
+MAX_LINE_LENGTH = 200
 
-MOST_LEADS = 30
+MAX_ROWS = 30
 """Longer tables show only their first and last rows."""
 
-MOST_BREACHES = 3
+MAX_BREACHES = 3
 """Number of protocol violations shown. Later ones are often consequences of the first."""
 
-ENVIRONMENT = ("losses", "order", "room", "check_quorum", "lease", "final_wait", "detailed", "logs", "zxids", "rounds")
+FIXED_PARAMETERS = (
+    "losses",
+    "order",
+    "room",
+    "check_quorum",
+    "lease",
+    "final_wait",
+    "detailed",
+    "logs",
+    "zxids",
+    "rounds",
+)
 """Parameters that are the same for all logs, and so are omitted from the title."""
 
 
-def run_of(report: Explanation, name: str) -> Run:
+def explanation_result(report: Explanation, name: str) -> Run:
     """Wrap an explanation in a ``Run`` with one verdict, so that every report format can show it."""
     is_open = report.doubts or not (report.is_complete or report.breaches)
     outcome = Outcome.UNKNOWN if is_open else Outcome.HOLDS if report.is_explained else Outcome.VIOLATED
     if report.is_explained and not report.doubts:
         outcome = Outcome.HOLDS
-    scope = f"{report.steps} steps, {report.unseen} of which left no line"
+    scope = f"{report.steps} steps, {report.hidden_steps} of which left no line"
     reason = "; ".join(report.doubts)
     if report.breaches:
-        reason = f"{_at(report.breaches[0].lines[-1])}: {report.breaches[0].rule}: {report.breaches[0].words}"
+        reason = f"{_location(report.breaches[0].lines[-1])}: {report.breaches[0].rule}: {report.breaches[0].text}"
     elif not reason and report.stuck:
-        reason = f"{_place(report.stuck[0].event)}: {report.stuck[0].obstacle.reason}"
+        reason = f"{_event_location(report.stuck[0].event)}: {report.stuck[0].obstacle.reason}"
     doc = "The logs are a run of the model."
     verdict = Verdict(PROPERTY, outcome, scope, "logs", doc, trace=report.trace, reason=reason)
     parameters = {key: value for key, value in shown_parameters(report.trace.model).items() if value != "unlimited"}
     if report.logs.complete:
-        parameters = {key: value for key, value in parameters.items() if key not in ENVIRONMENT}
+        parameters = {key: value for key, value in parameters.items() if key not in FIXED_PARAMETERS}
     return Run(report.trace.model, name, parameters, (verdict,))
 
 
 def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
     print(f"{result.title}\n")
     if report.leads:
-        _table(_lead_rows(report.leads, report.logs.term))
+        _print_table(_lead_rows(report.leads, report.logs.term))
     elif report.logs.evidence is not None:
         print("  no line tells of a leader\n")
     if report.failures and report.logs.evidence is not None:
         _show_failures(report.failures, report.logs.evidence.term)
     verdict = result.verdicts[0]
     if report.breaches:
-        rules = listed(dict.fromkeys(breach.rule for breach in report.breaches))
+        rules = join_with_and(dict.fromkeys(breach.rule for breach in report.breaches))
         print(f"  {mark(verdict.outcome)} the logs break the protocol: {rules}")
     elif report.doubts:
         print(f"  {mark(verdict.outcome)} the logs do not say enough to tell whether they are a run of the model:")
         for doubt in report.doubts:
-            print(filled(doubt, "    - ", 6))
+            print(wrap_text(doubt, "    - ", 6))
         if report.is_explained and report.steps and not report.logs.is_size_unknown:
             print(f"    What they say is a run of the model: {verdict.scope}")
     elif report.is_explained:
@@ -77,11 +88,11 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
         print(f"  {mark(verdict.outcome)} no run of the model does what the logs say")
         print(f"    (the longest that was found: {verdict.scope})")
     if report.logs.total:
-        print(f"    {_lines(report)}")
-    if report.logs.joined and not report.breaches:
-        print(filled(_joined(report.logs), "    ", 4))
+        print(f"    {_line_count_text(report)}")
+    if report.logs.already_running and not report.breaches:
+        print(wrap_text(_late_start_text(report.logs), "    ", 4))
     for note in _notes(report.logs):
-        print(filled(note, "    ", 6))
+        print(wrap_text(note, "    ", 6))
     if report.breaches:
         _show_breaches(report.breaches)
     elif not report.logs.is_size_unknown:  # a model with too few nodes would give misleading reasons
@@ -93,60 +104,60 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
         print(f"\n{', '.join(names)}\n\n{diagram_text(report.trace, terminal_width() or 100)}")
 
 
-def _lines(report: Explanation) -> str:
+def _line_count_text(report: Explanation) -> str:
     logs = report.logs
-    verb = "is" if logs.about == 1 else "are"
-    return f"{logs.about} of {logs.total} lines {verb} about elections"
+    verb = "is" if logs.relevant == 1 else "are"
+    return f"{logs.relevant} of {logs.total} lines {verb} about elections"
 
 
 def _notes(logs: Logs) -> list[str]:
-    down = f"there is no log of {listed(logs.down)}, and no message from there has arrived: taken to be down"
+    down = f"there is no log of {join_with_and(logs.down)}, and no message from there has arrived: taken to be down"
     return [*logs.notes, down] if logs.down else list(logs.notes)
 
 
-def _joined(logs: Logs) -> str:
+def _late_start_text(logs: Logs) -> str:
     """Describe the point from which logs that begin mid-run are explained."""
-    latest = max(logs.joined.values(), key=lambda line: line.time)
+    latest = max(logs.already_running.values(), key=lambda line: line.time)
     place = f"{latest.file}:{latest.number}"
     since = f"{latest.clock[:12]} ({place})" if latest.clock else place
-    logs_text = "its log" if len(logs.joined) == 1 else "their logs"
-    return f"{listed(logs.joined)} already ran when {logs_text} began: explained from {since} on"
+    logs_text = "its log" if len(logs.already_running) == 1 else "their logs"
+    return f"{join_with_and(logs.already_running)} already ran when {logs_text} began: explained from {since} on"
 
 
-def _lead_rows(leads: Sequence[Lead], term: str) -> list[tuple[str, ...]]:
+def _lead_rows(leads: Sequence[LeaderPeriod], term: str) -> list[tuple[str, ...]]:
     rows: list[tuple[str, ...]] = [("leader", term, "from", "for", "nobody led for", "why the election began")]
     for lead in leads:
         until = "" if not lead.line.time else "to the end" if lead.seconds is None else _duration(lead.seconds)
         gap = "" if lead.gap is None or not lead.line.time else _duration(lead.gap)
-        since = f"before {_when(lead.line)}" if lead.is_implied else _when(lead.line)
+        since = f"before {_time_or_place(lead.line)}" if lead.is_implied else _time_or_place(lead.line)
         if lead.end is not None:
-            until = f"until {_when(lead.end)}"
+            until = f"until {_time_or_place(lead.end)}"
         elif lead.is_implied:
             until = ""
         rows.append((str(lead.leader), str(lead.term or ""), since, until, gap, lead.why))
     return rows
 
 
-def _show_failures(failures: Sequence[Failure], term: str) -> None:
+def _show_failures(failures: Sequence[FailedElection], term: str) -> None:
     rows: list[tuple[str, ...]] = [("not elected", "stood", term, "from", "last", "votes", "why")]
     for f in failures:
         times = {0: "never", 1: "once"}.get(f.times, f"{f.times} times")
         terms = " to ".join(map(str, dict.fromkeys(f.terms)))
         quorum = f", needs {f.needed}" if f.needed > f.voters // 2 + 1 or (f.needed and f.voters < 2) else ""
         votes = "" if f.votes is None else f"{f.votes}{f' of {f.voters}' if f.voters > 1 else ''}{quorum}"
-        last = "" if f.last is f.first else _when(f.last)
-        rows.append((f.candidate, times, terms, _when(f.first), last, votes, printable(f.why)))
-    _table(rows)
+        last = "" if f.last is f.first else _time_or_place(f.last)
+        rows.append((f.candidate, times, terms, _time_or_place(f.first), last, votes, printable(f.why)))
+    _print_table(rows)
 
 
-def _when(line: Line) -> str:
-    return line.clock[:12] or _at(line)
+def _time_or_place(line: Line) -> str:
+    return line.clock[:12] or _location(line)
 
 
-def _table(rows: Sequence[tuple[str, ...]]) -> None:
+def _print_table(rows: Sequence[tuple[str, ...]]) -> None:
     """Print rows, of which the first is the header. Empty columns are omitted."""
-    if len(rows) > MOST_LEADS + 1:
-        half = MOST_LEADS // 2
+    if len(rows) > MAX_ROWS + 1:
+        half = MAX_ROWS // 2
         gap = (f"… {len(rows) - 1 - 2 * half} more", *[""] * (len(rows[0]) - 1))
         rows = [*rows[: half + 1], gap, *rows[-half:]]
     kept = [k for k in range(len(rows[0])) if any(row[k] for row in rows[1:])]
@@ -164,20 +175,20 @@ def _duration(seconds: float) -> str:
 
 
 def _show_stuck(report: Explanation) -> None:
-    blocked = [stuck for stuck in report.stuck if not stuck.obstacle.waits]
+    blocked = [stuck for stuck in report.stuck if not stuck.obstacle.awaits_message]
     for stuck in blocked:
-        _show(stuck)
-    waiting = [stuck for stuck in report.stuck if stuck.obstacle.waits]
+        _show_obstacle(stuck)
+    waiting = [stuck for stuck in report.stuck if stuck.obstacle.awaits_message]
     if waiting and blocked:
         print("\nwaiting for a message that nobody sent, which may be a consequence:")
         for stuck in waiting:
-            print(f"  {_place(stuck.event)}")
+            print(f"  {_event_location(stuck.event)}")
     for stuck in [] if blocked else waiting:
-        _show(stuck)
+        _show_obstacle(stuck)
 
 
-def _show(stuck: Stuck) -> None:
-    print(f"\n{_place(stuck.event)}")
+def _show_obstacle(stuck: StuckEvent) -> None:
+    print(f"\n{_event_location(stuck.event)}")
     for line in stuck.event.lines:
         print(f"    {_quoted(line)}")
     print(f"  {printable(stuck.obstacle.reason)}")
@@ -186,12 +197,12 @@ def _show(stuck: Stuck) -> None:
 
 
 def _show_breaches(breaches: Sequence[Breach]) -> None:
-    for breach in breaches[:MOST_BREACHES]:
-        print(f"\n{_at(breach.lines[-1])}: {printable(breach.words)}")
+    for breach in breaches[:MAX_BREACHES]:
+        print(f"\n{_location(breach.lines[-1])}: {printable(breach.text)}")
         for line in dict.fromkeys(breach.lines):
-            print(f"    {_at(line)}: {_quoted(line)}")
-    if len(breaches) > MOST_BREACHES:
-        print(f"\nand {len(breaches) - MOST_BREACHES} more; --json lists all")
+            print(f"    {_location(line)}: {_quoted(line)}")
+    if len(breaches) > MAX_BREACHES:
+        print(f"\nand {len(breaches) - MAX_BREACHES} more; --json lists all")
 
 
 def _quoted(line: Line) -> str:
@@ -200,14 +211,14 @@ def _quoted(line: Line) -> str:
         key: value for key, value in line.fields.items() if "@module" in line.fields and key[0] != "@"
     }
     text = printable(f"{line.message or line.text} {json.dumps(fields) if fields else ''}".strip())
-    return text if len(text) <= LONGEST else f"{text[: LONGEST // 2]} … {text[-LONGEST // 2 :]}"
+    return text if len(text) <= MAX_LINE_LENGTH else f"{text[: MAX_LINE_LENGTH // 2]} … {text[-MAX_LINE_LENGTH // 2 :]}"
 
 
-def _place(event: Event) -> str:
-    return _at(event.lines[0])
+def _event_location(event: Event) -> str:
+    return _location(event.lines[0])
 
 
-def _at(line: Line) -> str:
+def _location(line: Line) -> str:
     return f"{line.file}:{line.number}"
 
 
@@ -222,8 +233,8 @@ def explanation_as_dict(report: Explanation, result: Run) -> dict[str, Any]:
         "explained": report.is_explained and not report.doubts,
         "complete": report.is_complete,
         "doubts": list(report.doubts),
-        "begins": {str(node): f"{line.file}:{line.number}" for node, line in report.logs.joined.items()},
-        "lines": {"about elections": report.logs.about, "all": report.logs.total},
+        "begins": {str(node): f"{line.file}:{line.number}" for node, line in report.logs.already_running.items()},
+        "lines": {"about elections": report.logs.relevant, "all": report.logs.total},
         "leaders": [
             {
                 "leader": str(lead.leader),
@@ -241,7 +252,7 @@ def explanation_as_dict(report: Explanation, result: Run) -> dict[str, Any]:
                 "candidate": failure.candidate,
                 "times": failure.times,
                 "terms": list(failure.terms),
-                "line": _at(failure.first),
+                "line": _location(failure.first),
                 "time": failure.first.clock,
                 "votes": failure.votes,
                 "voters": failure.voters or None,
@@ -252,23 +263,23 @@ def explanation_as_dict(report: Explanation, result: Run) -> dict[str, Any]:
             for failure in report.failures
         ],
         "broken rules": [
-            {"rule": b.rule, "reason": b.words, "lines": _lines_as_dicts(b.lines)} for b in report.breaches
+            {"rule": b.rule, "reason": b.text, "lines": _lines_as_dicts(b.lines)} for b in report.breaches
         ],
         "notes": _notes(report.logs),
         "missing": list(report.missing),
         "nodes": {str(name): str(node) for name, node in report.names.nodes.items()},
         "steps": [
             {"step": name, "lines": [] if event is None else [f"{line.file}:{line.number}" for line in event.lines]}
-            for name, event in zip(report.trace.names, report.told, strict=True)
+            for name, event in zip(report.trace.names, report.events, strict=True)
         ],
         "unexplained": [
-            {"lines": _lines_as_dicts(breach.lines[-1:]), "waits": False, "reason": breach.words, "possible": []}
+            {"lines": _lines_as_dicts(breach.lines[-1:]), "waits": False, "reason": breach.text, "possible": []}
             for breach in report.breaches
         ]
         or [
             {
                 "lines": _lines_as_dicts(stuck.event.lines),
-                "waits": stuck.obstacle.waits,
+                "waits": stuck.obstacle.awaits_message,
                 "reason": stuck.obstacle.reason,
                 "possible": stuck.possible,
             }

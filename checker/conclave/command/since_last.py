@@ -6,60 +6,60 @@ import json
 from collections.abc import Iterator
 from pathlib import Path
 
-from conclave.base.numerals import grouped
+from conclave.base.numerals import format_count
 from conclave.runs.verdict import Run
 
-OPTION = "--last"
+LAST_OPTION = "--last"
 """Names the file in which each check leaves its summary for the next."""
 
-SIZE = "states"
+STATES_KEY = "states"
 
-_MOST = 5
+_MAX_LINES = 5
 
-Findings = dict[str, dict[str, str]]
+Summaries = dict[str, dict[str, str]]
 """Texts by configuration, then by property or ``STATES_KEY``."""
 
 
-def findings_of(result: Run) -> dict[str, str]:
+def summarize(result: Run) -> dict[str, str]:
     summary = {
         verdict.property: verdict.outcome.value + (f" in {len(verdict.trace)} steps" if verdict.trace else "")
         for verdict in result.verdicts
     }
-    return summary if result.figures is None else {**summary, SIZE: grouped(result.figures.states)}
+    return summary if result.figures is None else {**summary, STATES_KEY: format_count(result.figures.states)}
 
 
-class Last:
+class PreviousCheck:
     """The summaries in the file that ``--last`` names. Without ``--watch`` there are none."""
 
     def __init__(self, file: str | None) -> None:
         self._path = None if file is None else Path(file)
         exists = self._path is not None and self._path.exists()
-        self._before: Findings = json.loads(self._path.read_text("utf-8")) if self._path and exists else {}
+        self._before: Summaries = json.loads(self._path.read_text("utf-8")) if self._path and exists else {}
 
     @property
-    def is_known(self) -> bool:
+    def exists(self) -> bool:
         return bool(self._before)
 
-    def tell_changes(self, current: Findings) -> None:
+    def report_changes(self, current: Summaries) -> None:
         """Print the changes, and save ``current`` for the next check."""
         if self._path is not None:
             self._path.write_text(json.dumps({**self._before, **current}), "utf-8")
-        if self.is_known and current:
+        if self.exists and current:
             lines = [f"changed: {line}" for line in _changes(self._before, current)]
-            more = [f"and {len(lines) - _MOST} more"] if len(lines) > _MOST else []
-            print("\n".join(lines[:_MOST] + more) or "nothing has changed", flush=True)
+            more = [f"and {len(lines) - _MAX_LINES} more"] if len(lines) > _MAX_LINES else []
+            print("\n".join(lines[:_MAX_LINES] + more) or "nothing has changed", flush=True)
 
 
-def _changes(before: Findings, current: Findings) -> Iterator[str]:
+def _changes(before: Summaries, current: Summaries) -> Iterator[str]:
     for name, new in current.items():
         old = dict(before.get(name, {}))
-        sizes = old.pop(SIZE, "none"), new.get(SIZE, "none")
+        sizes = old.pop(STATES_KEY, "none"), new.get(STATES_KEY, "none")
         by_outcome: dict[str, list[str]] = {}
         for key in dict.fromkeys([*old, *new]):
-            if key != SIZE and old.get(key) != new.get(key):
+            if key != STATES_KEY and old.get(key) != new.get(key):
                 outcome, _, length = new.get(key, "not asked").partition(" in ")
                 by_outcome.setdefault(outcome, []).append(f"{key} ({length})" if length else key)
         parts = [f"{outcome} now: {', '.join(names)}" for outcome, names in by_outcome.items()]
-        parts += [f"{SIZE}: {' → '.join(sizes)}"] if sizes[0] != sizes[1] else []
+        parts += [f"{STATES_KEY}: {' → '.join(sizes)}"] if sizes[0] != sizes[1] else []
         if parts:
             yield "; ".join(parts) if len(current) == 1 else f"{name}: {'; '.join(parts)}"

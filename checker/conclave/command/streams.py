@@ -12,7 +12,7 @@ import os
 import sys
 from typing import Any, TextIO
 
-_PLAIN = {
+_ASCII = {
     **dict(zip("✓✗×★·–─╌│┃┊├┤┼╭╰◀▶↺", "+xx*.---||:+++++<>@", strict=True)),
     "→": "->",
     "←": "<-",
@@ -24,7 +24,7 @@ _PLAIN = {
 
 def prepare_streams() -> None:
     """Replace ``sys.stdout`` and ``sys.stderr`` by streams that raise only for errors such as a full disk."""
-    codecs.register_error("conclave", _in_plain_signs)
+    codecs.register_error("conclave", _replace_with_ascii)
     for descriptor in range(3):
         try:
             os.fstat(descriptor)
@@ -34,13 +34,13 @@ def prepare_streams() -> None:
 
 
 def _stream(original: TextIO | None, descriptor: int) -> TextIO:
-    raw = _Output(descriptor, "w", closefd=False)
+    raw = _TolerantOutput(descriptor, "w", closefd=False)
     encoding = "utf-8" if original is None else original.encoding
     by_line = descriptor == 2 or raw.isatty()
     return io.TextIOWrapper(io.BufferedWriter(raw), encoding, "conclave", line_buffering=by_line)
 
 
-class _Output(io.FileIO):
+class _TolerantOutput(io.FileIO):
     """A raw stream that redirects itself to the null device once its reader is gone."""
 
     def write(self, data: Any) -> int:
@@ -55,8 +55,8 @@ class _Output(io.FileIO):
             return memoryview(data).nbytes
 
 
-def _in_plain_signs(problem: UnicodeError) -> tuple[str | bytes, int]:
+def _replace_with_ascii(problem: UnicodeError) -> tuple[str | bytes, int]:
     if not isinstance(problem, UnicodeEncodeError):
         raise problem
     chars = problem.object[problem.start : problem.end]
-    return "".join(_PLAIN.get(c) or c.encode("ascii", "backslashreplace").decode() for c in chars), problem.end
+    return "".join(_ASCII.get(c) or c.encode("ascii", "backslashreplace").decode() for c in chars), problem.end

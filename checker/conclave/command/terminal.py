@@ -9,7 +9,7 @@ import textwrap
 
 from conclave.runs.verdict import Outcome
 
-_CODES = {Outcome.HOLDS: "32", Outcome.VIOLATED: "31", Outcome.UNKNOWN: "33", Outcome.MODEL_ERROR: "35"}
+_ANSI_COLORS = {Outcome.HOLDS: "32", Outcome.VIOLATED: "31", Outcome.UNKNOWN: "33", Outcome.MODEL_ERROR: "35"}
 
 
 def terminal_width() -> int | None:
@@ -21,7 +21,7 @@ def fits_terminal(text: str) -> bool:
     return not sys.stdout.isatty() or text.count("\n") + 2 <= shutil.get_terminal_size().lines
 
 
-def filled(text: str, start: str = "", hang: int = 2) -> str:
+def wrap_text(text: str, start: str = "", hang: int = 2) -> str:
     """Wrap ``start + text`` to the terminal's width, indenting continuation lines by ``hang``."""
     width = terminal_width()
     if width is None:
@@ -32,8 +32,8 @@ def filled(text: str, start: str = "", hang: int = 2) -> str:
     )  # fmt: skip
 
 
-def paint(text: str, outcome: Outcome) -> str:
+def colorize(text: str, outcome: Outcome) -> str:
     """Color ``text`` by outcome, unless the output does not support colors or ``NO_COLOR`` is set."""
     if not sys.stdout.isatty() or os.environ.get("NO_COLOR") or os.environ.get("TERM") == "dumb":
         return text
-    return f"\x1b[{_CODES[outcome]}m{text}\x1b[0m"
+    return f"\x1b[{_ANSI_COLORS[outcome]}m{text}\x1b[0m"

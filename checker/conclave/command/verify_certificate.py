@@ -6,7 +6,7 @@ import argparse
 from pathlib import Path
 from typing import Any
 
-from conclave.command.common import DIFFERENT, EXPECTED
+from conclave.command.common import EXIT_FAILED, EXIT_OK
 
 
 def add_to(commands: Any) -> None:
@@ -27,9 +27,9 @@ def add_to(commands: Any) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.verify_certificate import check_certificate
+    from conclave.checking.certificates.verification import check_certificate
 
     origin, result = check_certificate(Path(args.file), args.model, args.seconds)
     print(" ".join([args.model or origin.model, *origin.parameters]) + f": {origin.property}")
     print(f"  {'✓ accepted' if result.accepted else '✗ refused'}: {result.reason}")
-    return EXPECTED if result.accepted else DIFFERENT
+    return EXIT_OK if result.accepted else EXIT_FAILED

@@ -17,24 +17,24 @@ from contextlib import suppress
 from pathlib import Path
 
 from conclave.base.errors import UsageError
-from conclave.command.since_last import OPTION
+from conclave.command.since_last import LAST_OPTION
 
-_PAUSE = 0.2
+_POLL_SECONDS = 0.2
 
-_ONCE = ("json", "record", "disk", "checkpoint")
+_INCOMPATIBLE = ("json", "record", "disk", "checkpoint")
 """Options that make no sense for a command that is killed and restarted."""
 
-_Files = dict[Path, tuple[int, int]]
+_Snapshot = dict[Path, tuple[int, int]]
 
 
 def add_watch(command: argparse.ArgumentParser) -> None:
     command.add_argument("--watch", action="store_true", help="check again whenever a file is saved, until Ctrl-C")
-    command.add_argument(OPTION, help=argparse.SUPPRESS)
+    command.add_argument(LAST_OPTION, help=argparse.SUPPRESS)
 
 
 def watch(args: argparse.Namespace, argv: Sequence[str]) -> int:
     """Rerun the command on every change. Return the exit status of the last one that finished."""
-    for option in _ONCE:
+    for option in _INCOMPATIBLE:
         if getattr(args, option, None):
             raise UsageError(f"--{option} and --watch do not go together: leave one of them out")
     if hasattr(signal, "SIGHUP"):
@@ -42,27 +42,27 @@ def watch(args: argparse.Namespace, argv: Sequence[str]) -> int:
     suites, status = _suites(args), 0
     with tempfile.TemporaryDirectory() as folder:
         child_argv = [arg for arg in argv if arg != "--watch"]
-        command = [sys.executable, "-P", "-m", "conclave", *child_argv, f"{OPTION}={folder}/last.json"]
+        command = [sys.executable, "-P", "-m", "conclave", *child_argv, f"{LAST_OPTION}={folder}/last.json"]
         try:
             while True:
-                roots = list(_places(args, suites))
-                before = _files(roots)
+                roots = list(_roots(args, suites))
+                before = _snapshot(roots)
                 child = subprocess.Popen(command, stdin=subprocess.DEVNULL, start_new_session=True)
                 try:
-                    saved = _next_saved(roots, before, child)
+                    saved = _wait_for_change(roots, before, child)
                 finally:
-                    status = _ended(child, status)
+                    status = _stop_child(child, status)
                 print(f"\n{saved} was saved", flush=True)
         except KeyboardInterrupt:
             print(file=sys.stderr)
             return status
 
 
-def _next_saved(roots: Sequence[Path], before: _Files, child: subprocess.Popen[bytes]) -> str:
+def _wait_for_change(roots: Sequence[Path], before: _Snapshot, child: subprocess.Popen[bytes]) -> str:
     """Wait until a file is saved, created or removed, and return its name."""
     is_announced = False
     while True:
-        now = _files(roots)
+        now = _snapshot(roots)
         changed = [path for path in {**before, **now} if before.get(path) != now.get(path)]
         if changed:
             return changed[0].name
@@ -70,10 +70,10 @@ def _next_saved(roots: Sequence[Path], before: _Files, child: subprocess.Popen[b
             is_announced = True
             cause = "it was killed, by the system if memory was short; " if child.returncode < 0 else ""
             print(f"\n{cause}waiting for a file to be saved; Ctrl-C ends it", file=sys.stderr, flush=True)
-        time.sleep(_PAUSE)
+        time.sleep(_POLL_SECONDS)
 
 
-def _ended(child: subprocess.Popen[bytes], fallback: int) -> int:
+def _stop_child(child: subprocess.Popen[bytes], fallback: int) -> int:
     """Kill the child's process group if it still runs. Return its exit status, or ``fallback`` if it was killed."""
     if child.poll() is None:
         os.killpg(child.pid, signal.SIGKILL)
@@ -82,10 +82,10 @@ def _ended(child: subprocess.Popen[bytes], fallback: int) -> int:
     return child.returncode if child.returncode >= 0 else fallback
 
 
-def _files(roots: Sequence[Path]) -> _Files:
+def _snapshot(roots: Sequence[Path]) -> _Snapshot:
     """Return the modification time and size of each file on which ``roots`` may depend."""
-    snapshot: _Files = {}
-    for path in {path for root in roots for path in _beside(root)}:
+    snapshot: _Snapshot = {}
+    for path in {path for root in roots for path in _related_files(root)}:
         try:
             status = path.stat()
         except OSError:  # it is being replaced right now
@@ -100,18 +100,18 @@ def _suites(args: argparse.Namespace) -> list[Path]:
     return [] if hasattr(args, "model") else [find_suite(name) for name in args.suites] or suite_files()
 
 
-def _places(args: argparse.Namespace, suites: Sequence[Path]) -> Iterator[Path]:
+def _roots(args: argparse.Namespace, suites: Sequence[Path]) -> Iterator[Path]:
     from conclave.checking.suites.suite import read_suite
 
     yield from suites
     if not suites:
-        yield _file_of(args.model)
+        yield _model_file(args.model)
     for suite in suites:
         with suppress(UsageError):  # the child reports it
-            yield _file_of(read_suite(suite).model)
+            yield _model_file(read_suite(suite).model)
 
 
-def _file_of(model: str) -> Path:
+def _model_file(model: str) -> Path:
     """Return the file of a model. For a shipped model, any file in its folder will do."""
     from conclave import models
 
@@ -119,9 +119,9 @@ def _file_of(model: str) -> Path:
     return path if path.suffix == ".py" else Path(next(iter(models.__path__))) / "__init__.py"
 
 
-def _beside(file: Path) -> Iterator[Path]:
+def _related_files(file: Path) -> Iterator[Path]:
     """Yield ``file`` and the nearby suites and modules that it may name or import."""
-    from conclave.checking.sibling_modules import package_of
+    from conclave.checking.loading.sibling_modules import package_of
 
     folders = {file.parent} if _is_shipped(file) else {file.parent, package_of(file.resolve())[1]}
     for folder in folders:

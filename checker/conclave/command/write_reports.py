@@ -10,17 +10,17 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from conclave.base.errors import Position, UsageError
-from conclave.reports.output import Output, outputs
+from conclave.reports.output import OutputFormat, output_formats
 from conclave.runs.verdict import Run
 
 if TYPE_CHECKING:
-    from conclave.checking.suites.compare import Checked
+    from conclave.checking.suites.compare import SuiteResult
     from conclave.reports.suite_rows import SuiteRow
 
 
 def add_outputs(command: argparse.ArgumentParser, kind: str) -> None:
     """Add an option for each output format that supports ``kind``, which is ``"of_run"`` or ``"of_suites"``."""
-    for output in outputs():
+    for output in output_formats():
         if getattr(output, kind) is not None and output.metavar:
             command.add_argument(f"--{output.name}", metavar=output.metavar, help=output.help)
         elif getattr(output, kind) is not None:
@@ -29,10 +29,10 @@ def add_outputs(command: argparse.ArgumentParser, kind: str) -> None:
 
 def check_targets(args: argparse.Namespace) -> None:
     """Raise ``UsageError``, before any work is done, if a requested report could not be written."""
-    for picture in (output.name for output in outputs() if output.is_picture):
+    for picture in (output.name for output in output_formats() if output.is_picture):
         if getattr(args, picture, None) is not None:
             check_picture(f"--{picture}", getattr(args, picture))
-    options = [output.name for output in outputs() if output.metavar] + ["certificate", "umb"]
+    options = [output.name for output in output_formats() if output.metavar] + ["certificate", "umb"]
     targets = {option: getattr(args, option) for option in options if getattr(args, option, None) is not None}
     for option, name in targets.items():
         path = Path(name)
@@ -46,19 +46,19 @@ def check_targets(args: argparse.Namespace) -> None:
 
 
 def write_run(args: argparse.Namespace, result: Run) -> None:
-    for output in outputs():
+    for output in output_formats():
         if output.of_run is not None and getattr(args, output.name):
             _write(output, args, output.of_run(result))
 
 
-def write_suites(args: argparse.Namespace, results: Sequence[Checked]) -> None:
+def write_suites(args: argparse.Namespace, results: Sequence[SuiteResult]) -> None:
     rows = [row_of(checked) for checked in results]
-    for output in outputs():
+    for output in output_formats():
         if output.of_suites is not None and getattr(args, output.name):
             _write(output, args, output.of_suites(rows))
 
 
-def _write(output: Output, args: argparse.Namespace, text: str | None) -> None:
+def _write(output: OutputFormat, args: argparse.Namespace, text: str | None) -> None:
     if not output.metavar:
         print(text, file=sys.stderr if args.json else sys.stdout)
     elif text is None:
@@ -69,19 +69,19 @@ def _write(output: Output, args: argparse.Namespace, text: str | None) -> None:
         write_file(getattr(args, output.name), text)
 
 
-def row_of(checked: Checked) -> SuiteRow:
+def row_of(checked: SuiteResult) -> SuiteRow:
     from conclave.reports.suite_rows import SuiteRow
-    from conclave.runs.environment import faults_in_words
+    from conclave.runs.scope_text import describe_faults
 
     configuration, result = checked.configuration, checked.run
     nodes = [f"n={result.parameters['n']}"] if result is not None and "n" in result.parameters else []
     return SuiteRow(
         configuration.suite.stem,
         configuration.name,
-        "" if result is None else ", ".join([*nodes, faults_in_words(result.model)]),
+        "" if result is None else ", ".join([*nodes, describe_faults(result.model)]),
         configuration.expect,
         result,
-        tuple((difference.what, str(difference)) for difference in checked.differences),
+        tuple((difference.subject, str(difference)) for difference in checked.differences),
         checked.mistake,
         configuration.because,
         checked.position,
@@ -101,9 +101,9 @@ def check_picture(option: str, name: str) -> None:
 
 def write_picture(name: str, svg: str) -> None:
     """Write ``svg`` as SVG or PNG, according to the suffix of ``name``."""
-    from conclave.reports.png import png_of
+    from conclave.reports.png import svg_to_png
 
-    write_file(name, png_of(svg, Path(name).parent) if Path(name).suffix == ".png" else svg)
+    write_file(name, svg_to_png(svg, Path(name).parent) if Path(name).suffix == ".png" else svg)
 
 
 def write_file(name: str, text: str | bytes) -> None:

@@ -27,7 +27,7 @@ class Aliases:
         self._shared: list[tuple[Alias, Alias, Expr]] = []
         """Pairs of places that Python would treat as one object, with the path condition of the assignment."""
 
-    def of(self, place: Place) -> Alias:
+    def create(self, place: Place) -> Alias:
         return Alias(place, self.context.load(place), len(self.context.history))
 
     def part(self, whole: Alias, place: Place, copy: Value) -> Alias:
@@ -35,28 +35,30 @@ class Aliases:
         is_live = self.is_live(whole) is self.terms.true
         return Alias(place, copy, len(self.context.history), None if is_live else whole)
 
-    def wake(self, alias: Alias) -> None:
+    def make_live(self, alias: Alias) -> None:
         if self.is_live(alias) is not self.terms.true:
             box = self._live.setdefault(alias, Box(truth(self.terms.false), self.terms.true))
-            self.context.heap = {**self.context.heap, box: truth(self._on_this_path(box))}
+            self.context.heap = {**self.context.heap, box: truth(self._with_current_path(box))}
 
-    def _on_this_path(self, box: Box) -> Expr:
+    def _with_current_path(self, box: Box) -> Expr:
         context = self.context
-        return self.terms.true if context.path is context.base else self.terms.or_(context.path, self._where(box))
+        return (
+            self.terms.true if context.path is context.base else self.terms.or_(context.path, self._live_condition(box))
+        )
 
-    def _where(self, box: Box) -> Expr:
+    def _live_condition(self, box: Box) -> Expr:
         value: Value = self.context.heap.get(box, box.first)
         return value.leaf
 
     def is_live(self, alias: Alias) -> Expr:
         """Return the condition under which the alias is live, simplified by the path condition."""
         terms, box = self.terms, self._live.get(alias)
-        live = terms.false if box is None else self._where(box)
-        if live.is_const or self.context.exclude(self.context.path, live):
+        live = terms.false if box is None else self._live_condition(box)
+        if live.is_const or self.context.are_disjoint(self.context.path, live):
             return terms.bool(live is terms.true)
-        return terms.true if self.context.exclude(self.context.path, terms.not_(live)) else live
+        return terms.true if self.context.are_disjoint(self.context.path, terms.not_(live)) else live
 
-    def shown(self, alias: Alias, node: Node) -> Value:
+    def current_value(self, alias: Alias, node: Node) -> Value:
         """Return the value in the state if the alias is live, and its copy otherwise."""
         live = self.is_live(alias)
         if live is self.terms.false:
@@ -70,20 +72,20 @@ class Aliases:
 
     def read(self, alias: Alias, node: Node) -> tuple[Value, ModelWarning | None]:
         """Return the current value, and a warning if Python may see a different one."""
-        value, context = self.shown(alias, node), self.context
+        value, context = self.current_value(alias, node), self.context
         if context.footprints:
             context.load(alias.place)
         first = alias
-        while first.whole is not None:
-            first = first.whole
+        while first.parent is not None:
+            first = first.parent
         if len(context.history) == first.since or self.is_live(alias) is self.terms.true:
             return value, None
         reached = context.path
         for change, replaces in self._changes(alias):
-            if context.exclude(reached, change.path):
+            if context.are_disjoint(reached, change.path):
                 continue
             if not replaces:
-                return value, _stale(first, node)
+                return value, _stale_warning(first, node)
             if isinstance(change.of, Place) and change.of.selector is alias.place.selector:
                 reached = self.terms.and_(reached, self.terms.not_(change.path))
         return value, None
@@ -91,7 +93,7 @@ class Aliases:
     def place(self, alias: Alias, node: Node) -> Place:
         """Return the place that the alias refers to. Raise ``ModelMistake`` if it may have been reassigned."""
         for change, replaces in self._changes(alias):
-            if replaces and not self.context.exclude(self.context.path, change.path):
+            if replaces and not self.context.are_disjoint(self.context.path, change.path):
                 text = alias.place.text
                 problem = f"{node.text} uses a name for {text} after an assignment may have replaced that"
                 raise ModelMistake(problem, "read the part through self again after the assignment", node.position)
@@ -108,15 +110,17 @@ class Aliases:
             first = Alias(source, empty, value.since if isinstance(value, Alias) else since)
             self._shared.append((first, Alias(target, empty, since), context.path))
 
-    def note(self, change: Change, node: Node) -> ModelWarning | None:
+    def record(self, change: Change, node: Node) -> ModelWarning | None:
         """Add a change to the history. Return a warning if Python would also change another variable."""
         context = self.context
         context.history.append(change)
         for *pair, path in self._shared:
             changes = [entry for side in pair for entry in self._changes(side)]
-            is_same_object = not any(replaces for _, replaces in changes) and not context.exclude(path, change.path)
+            is_same_object = not any(replaces for _, replaces in changes) and not context.are_disjoint(
+                path, change.path
+            )
             if is_same_object and any(earlier is change for earlier, _ in changes):
-                source, target = (_variable(side) for side in pair)
+                source, target = (_variable_name(side) for side in pair)
                 problem = f"{node.text} changes one of {source} and {target}; in Python they would be one object"
                 return ModelWarning("alias", problem, f"assign a .copy() to {target}", node.position)
         return None
@@ -124,8 +128,8 @@ class Aliases:
     def _changes(self, alias: Alias) -> Iterator[tuple[Change, bool]]:
         """Yield each change to the alias's cells since it was read, and whether it replaces the object."""
         history, chain = self.context.history, [alias]
-        while chain[-1].whole is not None:
-            chain.append(chain[-1].whole)
+        while chain[-1].parent is not None:
+            chain.append(chain[-1].parent)
         if len(history) == chain[-1].since:
             return
         cells = {number for row in alias.place.rows for number in row}
@@ -135,17 +139,18 @@ class Aliases:
                 yield change, change.of.depth + change.in_place <= owner.place.depth
 
 
-def _variable(alias: Alias) -> str:
+def _variable_name(alias: Alias) -> str:
     return re.sub(r"^(self\.\w+).*", r"\1", alias.place.text)
 
 
-def _stale(alias: Alias, node: Node) -> ModelWarning:
-    value_type = alias.type.of if isinstance(alias.type, types.OptionalType) else alias.type
-    is_nested = isinstance(value_type, types.MapType) and not value_type.of.is_scalar
+def _stale_warning(alias: Alias, node: Node) -> ModelWarning:
+    value_type = alias.type.element_type if isinstance(alias.type, types.OptionalType) else alias.type
+    is_nested = isinstance(value_type, types.MapType) and not value_type.element_type.is_scalar
     copied = "copy.deepcopy(...)" if is_nested else ".copy()"
     return ModelWarning(
         "alias",
-        f"{node.text} reads a copy of {_variable(alias)} from before it changed in place; Python would see the change",
+        f"{node.text} reads a copy of {_variable_name(alias)} from before it changed in place; "
+        "Python would see the change",
         f"to keep the old value, take it with {copied}; to see the new value, read it through self",
         node.position,
     )

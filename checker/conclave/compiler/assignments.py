@@ -8,26 +8,26 @@ from typing import Any
 
 from conclave.compiler import consumers, dicts, lists, operators, sequences, sets, subscripts
 from conclave.compiler.attributes import assign_attribute, attribute
-from conclave.compiler.conversion import count_of
+from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import listed
-from conclave.compiler.local_names import bind
-from conclave.compiler.special_methods import ARITHMETIC, classes_of, own_method, unsupported
+from conclave.compiler.iteration import to_list
+from conclave.compiler.local_variables import bind
+from conclave.compiler.special_methods import ARITHMETIC, classes_of, custom_method, unsupported
 from conclave.compiler.symbolic_values import (
+    Aggregate,
     Alias,
     Box,
-    Display,
     Frame,
-    MadeSet,
+    LocalSetType,
     Method,
     NetworkReference,
     Place,
     SelfReference,
     Value,
     describe,
+    has_type,
     is_dict,
     is_instance_type,
-    is_of,
     is_sequence,
     is_set,
 )
@@ -40,13 +40,13 @@ def assign(evaluator: Evaluator, target: Target, value: Any, node: Node, frame: 
     if isinstance(target, core.Local):
         bind(evaluator, target.name, value, frame)
     elif isinstance(target, core.Unpack):
-        for part, item in zip(target.targets, _unpacked(evaluator, target, value), strict=True):
+        for part, item in zip(target.targets, _unpack(evaluator, target, value), strict=True):
             assign(evaluator, part, item, node, frame)
     else:
-        _located(evaluator, target, frame)[1](value, False)
+        _accessors(evaluator, target, frame)[1](value, False)
 
 
-def _located(
+def _accessors(
     evaluator: Evaluator, target: Target, frame: Frame
 ) -> tuple[Callable[[], Any], Callable[[Any, bool], Any]]:
     """Evaluate the operands of a target. Return its getter, and its setter ``(value, in_place)``."""
@@ -56,50 +56,50 @@ def _located(
     base = evaluator.evaluate(target.base, frame)
 
     def for_each_base(action: Callable[[Any], Any]) -> Any:
-        return evaluator.each_object(base, action, target)
+        return evaluator.map_objects(base, action, target)
 
     if isinstance(target, core.Slice):
         bounds = subscripts.bounds_of(evaluator, target, frame)
-        return lambda: subscripts.part(evaluator, base, bounds, target), lambda value, _: for_each_base(
+        return lambda: subscripts.get_slice(evaluator, base, bounds, target), lambda value, _: for_each_base(
             lambda case: _assign_slice(evaluator, case, bounds, value, target)
         )
     if isinstance(target, core.Attribute):
         if isinstance(base, SelfReference):
-            return _of_place(evaluator, _variable(evaluator, base, target), target)
+            return _place_accessors(evaluator, _state_variable(evaluator, base, target), target)
         if (
             isinstance(base, Place)
             and isinstance(base.type, types.RecordType)
             and not is_instance_type(base.type)
             and target.name in base.type.names
         ):
-            return _of_place(evaluator, attribute(evaluator, base, target.name, target), target)
+            return _place_accessors(evaluator, attribute(evaluator, base, target.name, target), target)
         return lambda: attribute(evaluator, base, target.name, target), lambda value, _: for_each_base(
             lambda case: assign_attribute(evaluator, case, target.name, value, target)
         )
     key = subscripts.key_of(evaluator, base, target, frame)
-    if isinstance(base, Place) and is_of(base, types.MapType):
-        return _of_place(evaluator, dicts.map_entry(evaluator, base, key, target), target)
+    if isinstance(base, Place) and has_type(base, types.MapType):
+        return _place_accessors(evaluator, dicts.map_entry(evaluator, base, key, target), target)
     return lambda: subscripts.element(evaluator, base, key, target), lambda value, _: for_each_base(
         lambda case: subscripts.assign(evaluator, case, key, value, target)
     )
 
 
-def _of_place(
+def _place_accessors(
     evaluator: Evaluator, place: Place, node: core.Attribute | core.Index
 ) -> tuple[Callable[[], Any], Callable[[Any, bool], Any]]:
     return lambda: place, lambda value, in_place: subscripts.store(evaluator, place, value, node, in_place)
 
 
-def _assign_slice(evaluator: Evaluator, base: Any, bounds: sequences.Bounds, value: Any, node: core.Slice) -> None:
-    base = evaluator.present(base, "None cannot be indexed", node)
-    if not is_sequence(evaluator.peek(base)) and not is_of(base, types.FifoType):
+def _assign_slice(evaluator: Evaluator, base: Any, bounds: sequences.SliceBounds, value: Any, node: core.Slice) -> None:
+    base = evaluator.not_none(base, "None cannot be indexed", node)
+    if not is_sequence(evaluator.peek(base)) and not has_type(base, types.FifoType):
         raise evaluator.refuse(
             f"an assignment to a slice of {describe(base)}", "assign element by element in a loop", node
         )
     lists.assign_slice(evaluator, base, bounds, value, node)
 
 
-def _variable(evaluator: Evaluator, model: SelfReference, node: core.Attribute) -> Place:
+def _state_variable(evaluator: Evaluator, model: SelfReference, node: core.Attribute) -> Place:
     member = attribute(evaluator, model, node.name, node)
     if isinstance(member, Place):
         return member
@@ -114,28 +114,28 @@ def _variable(evaluator: Evaluator, model: SelfReference, node: core.Attribute) 
     raise evaluator.refuse(f"{node.text} is not a variable", f"declare it in the class: {node.name} = Var(...)", node)
 
 
-def _unpacked(evaluator: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
+def _unpack(evaluator: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
     """Return the value for each target. A wrong number of elements is a model error."""
     terms, count, star = evaluator.terms, len(target.targets), target.star
     if (
-        type(value) is Display
+        type(value) is Aggregate
         and value.kind == "tuple"
-        and value.there is None
+        and value.presence is None
         and star is None
         and len(value.items) == count
-        and (value.cls is None or own_method(evaluator, value, ["__iter__"]) is None)
+        and (value.cls is None or custom_method(evaluator, value, ["__iter__"]) is None)
         and value.is_ordered
     ):
         return list(value.items)  # fast path
-    elements = listed(evaluator, value, target)
-    length = count_of(terms, elements.entries(terms))
+    elements = to_list(evaluator, value, target)
+    length = count_present(terms, elements.entries(terms))
     fits = terms.eq(length, terms.int(count)) if star is None else terms.le(terms.int(count - 1), length)
-    if fits is terms.false and type(value) is Display and value.there is None:
+    if fits is terms.false and type(value) is Aggregate and value.presence is None:
         problem = f"{describe(value)} of {len(value.items)} cannot be taken apart into {count} names"
         raise evaluator.refuse(problem, "write a name for each element", target)
     evaluator.check(fits, f"not as many elements as {target.text} has names", target)
     if count == 1 and star is None:
-        elements = Display(elements.items, "list", elements.there)  # one element has an order
+        elements = Aggregate(elements.items, "list", elements.presence)  # one element has an order
     entries, indices = elements.entries(terms), sequences.ranks(evaluator, elements, target)
 
     def part(k: int) -> Any:
@@ -152,77 +152,87 @@ def update(evaluator: Evaluator, node: core.Update, frame: Frame) -> None:
     target, context = node.target, evaluator.context
     if isinstance(target, core.Local):
         old = evaluator.evaluate(target, frame)
-        _demand_no_own_update(evaluator, node, old)
-        bind(evaluator, target.name, _combined(evaluator, node, old, evaluator.keep(node.value, frame)), frame)
+        _reject_custom_update(evaluator, node, old)
+        bind(
+            evaluator,
+            target.name,
+            _apply_operator(evaluator, node, old, evaluator.eval_object(node.value, frame)),
+            frame,
+        )
         return
-    read, write = _located(evaluator, target, frame)
-    with context.commuting(_KINDS.get(node.operator)):
+    read, write = _accessors(evaluator, target, frame)
+    with context.commuting(_COMMUTATION_CLASSES.get(node.operator)):
         obj = read()
-        old = evaluator.held(obj, target)
-    _demand_no_own_update(evaluator, node, old)
+        old = evaluator.to_object(obj, target)
+    _reject_custom_update(evaluator, node, old)
     if isinstance(obj, Place) and obj.optional:
-        value = evaluator.quiet(node.value, "what is assigned", frame)
+        value = evaluator.eval_pure(node.value, "what is assigned", frame)
     else:
-        value = evaluator.keep(node.value, frame)
+        value = evaluator.eval_object(node.value, frame)
     if context.footprints:  # reading the operand is not part of the commuting update
-        evaluator.frozen(value, node)
-    with context.commuting(_kind(evaluator, node.operator, value)):
-        if isinstance(old, Alias) and is_of(old, types.FifoType):
-            _combined(evaluator, node, old, value)
+        evaluator.snapshot(value, node)
+    with context.commuting(_commutation_class(evaluator, node.operator, value)):
+        if isinstance(old, Alias) and has_type(old, types.FifoType):
+            _apply_operator(evaluator, node, old, value)
             return
         new = (
             operators.binary(evaluator, node.operator, old, value, node)
             if isinstance(old, Alias)
-            else _combined(evaluator, node, old, value)
+            else _apply_operator(evaluator, node, old, value)
         )
         if isinstance(old, Alias) and not isinstance(obj, Place):  # a set inside an aliased record or map
-            evaluator.write(evaluator.changeable(old, target), new, target)
+            evaluator.write(evaluator.lvalue(old, target), new, target)
         elif new is not old or not isinstance(old, Box):
             write(new, isinstance(old, Alias))
 
 
-def _demand_no_own_update(evaluator: Evaluator, node: core.Update, old: Any) -> None:
+def _reject_custom_update(evaluator: Evaluator, node: core.Update, old: Any) -> None:
     name = f"__i{ARITHMETIC[node.operator]}__"
     for cls in classes_of(evaluator, old):
         if hasattr(cls, name):
             raise unsupported(evaluator, f"{cls.__name__}.{name}", node)
 
 
-_KINDS = {"+": "+", "-": "-", "|": "|", "&": "&"}
+_COMMUTATION_CLASSES = {"+": "+", "-": "-", "|": "|", "&": "&"}
 
 
-def _kind(evaluator: Evaluator, operator: str, value: Any) -> str | None:
+def _commutation_class(evaluator: Evaluator, operator: str, value: Any) -> str | None:
     """Return the class of updates that this one commutes with. Numbers must move one way, or may overflow midway."""
-    if is_sequence(evaluator.peek(value)) or (is_of(value, types.IntType) and value.leaf.low < 0):
+    if is_sequence(evaluator.peek(value)) or (has_type(value, types.IntType) and value.leaf.low < 0):
         return None
-    return _KINDS.get(operator)
+    return _COMMUTATION_CLASSES.get(operator)
 
 
-def _combined(evaluator: Evaluator, node: core.Update, old: Any, value: Any) -> Any:
+def _apply_operator(evaluator: Evaluator, node: core.Update, old: Any, value: Any) -> Any:
     """Return the result of the operator. Lists, sets and dicts are updated in place."""
     symbol = node.operator
     if type(old) is Value and old.type.is_scalar:  # fast path
-        return evaluator.held(operators.binary(evaluator, symbol, old, value, node), node)
+        return evaluator.to_object(operators.binary(evaluator, symbol, old, value, node), node)
 
     def combine(case: Any) -> Any:
         content = evaluator.peek(case)
-        is_list = is_of(content, types.FifoType) or (is_sequence(content) and content.kind == "list")
-        is_mutable = is_list or is_set(content) or is_of(content, types.SetType) or is_dict(content)
+        is_list = has_type(content, types.FifoType) or (is_sequence(content) and content.kind == "list")
+        is_mutable = is_list or is_set(content) or has_type(content, types.SetType) or is_dict(content)
         if is_mutable and isinstance(case, (Box, Alias)):
-            return evaluator.each(value, lambda operand: _in_place(evaluator, node, case, operand, is_list), node)
-        if is_mutable and evaluator.only_looks:
+            return evaluator.map_cases(
+                value, lambda operand: _update_in_place(evaluator, node, case, operand, is_list), node
+            )
+        if is_mutable and evaluator.in_pure_call:
             raise evaluator.refuse("a change in place", "", node)
-        return evaluator.held(operators.binary(evaluator, symbol, case, value, node), node)
+        return evaluator.to_object(operators.binary(evaluator, symbol, case, value, node), node)
 
-    return evaluator.each_object(old, combine, node)
+    return evaluator.map_objects(old, combine, node)
 
 
-def _in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, value: Any, is_list: bool) -> Any:
+def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, value: Any, is_list: bool) -> Any:
     terms, symbol, content, name = evaluator.terms, node.operator, evaluator.peek(old), node.target.text
-    is_builtin = isinstance(content, Display) or is_of(content, MadeSet)
-    if is_builtin and (sets.is_typed(evaluator.peek(value)) or is_of(evaluator.peek(value), types.FifoType)):
+    is_builtin = isinstance(content, Aggregate) or has_type(content, LocalSetType)
+    if is_builtin and (sets.is_declared(evaluator.peek(value)) or has_type(evaluator.peek(value), types.FifoType)):
         # A built-in list or set defers to the state variable's reflected operator, which creates a new object.
-        if sum(old in evaluator.boxes_in(local) for scope in evaluator.running for local in scope.names.values()) > 1:
+        if (
+            sum(old in evaluator.boxes_in(local) for scope in evaluator.call_stack for local in scope.names.values())
+            > 1
+        ):
             remedy = f"write {name}.{'extend' if is_list else 'update'}(...) and the like, which change it in place"
             evaluator.warn(
                 "alias", f"{node.text} makes a new object, so other names for {name} miss the change", remedy, node
@@ -230,7 +240,7 @@ def _in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, value: 
         return operators.binary(evaluator, symbol, old, value, node)
     if is_list and symbol == "+":
         if isinstance(old, Alias):
-            evaluator.aliases.wake(old)
+            evaluator.aliases.make_live(old)
         consumers.fill(evaluator, old, value, lambda elements: lists.extend(evaluator, old, node, elements), node)
     elif is_dict(content) and symbol == "|" and content.cls is not Counter:
         consumers.fill(
@@ -247,9 +257,11 @@ def _in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, value: 
         )
         return operators.binary(evaluator, symbol, old, value, node)
     else:
-        target = evaluator.changeable(old, node)
+        target = evaluator.lvalue(old, node)
         operand = evaluator.rvalue(value, node)
-        with evaluator.context.commuting(_KINDS.get(symbol) if not is_list and not is_dict(content) else None):
+        with evaluator.context.commuting(
+            _COMMUTATION_CLASSES.get(symbol) if not is_list and not is_dict(content) else None
+        ):
             evaluator.write(
                 target, evaluator.rvalue(operators.binary(evaluator, symbol, old, operand, node), node), node
             )

@@ -12,13 +12,13 @@ from typing import Any
 from conclave.compiler import parts
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.methods import method_of, methods_of
-from conclave.compiler.records import no_field
-from conclave.compiler.special_methods import ordinary
+from conclave.compiler.records import missing_field
+from conclave.compiler.special_methods import as_builtin
 from conclave.compiler.symbolic_values import (
+    Aggregate,
     Alias,
     Box,
     Cases,
-    Display,
     Method,
     NetworkReference,
     Opaque,
@@ -28,22 +28,22 @@ from conclave.compiler.symbolic_values import (
     Value,
     describe,
     from_plain,
+    has_type,
     integer,
     is_instance_type,
-    is_of,
 )
-from conclave.compiler.tabulation import tabulated
+from conclave.compiler.tabulation import tabulate
 from conclave.frontend.core import Node
 from conclave.frontend.source import is_foreign
 from conclave.language import types
 from conclave.language.counters import counters_in
-from conclave.language.data_types import ClassType, field_names, own_attributes
+from conclave.language.data_types import ClassType, field_names, user_attributes
 from conclave.language.domains import Domain
-from conclave.language.model import Model, nearest
+from conclave.language.model import Model, did_you_mean
 from conclave.language.params import Parameter
 from conclave.language.party import OneParty
 
-_OF_MODEL = ("disconnect", "is_up", "forget_party", "wake_party")
+_MODEL_API = ("disconnect", "is_up", "forget_party", "wake_party")
 """The methods of ``Model`` that a rule may call."""
 
 _ABSENT = object()
@@ -52,74 +52,78 @@ _ABSENT = object()
 def attribute(evaluator: Evaluator, base: Any, name: str, node: Node) -> Any:
     kind = type(base)
     if kind is SelfReference:
-        return _of_self(evaluator, base, name, node)
+        return _model_attribute(evaluator, base, name, node)
     if kind is NetworkReference:
         return Method(name, base)
     if kind is Opaque:
-        return _of_opaque(evaluator, base, name, node)
+        return _opaque_attribute(evaluator, base, name, node)
     if kind is Static and not isinstance(base.value, str | None):
-        return _of_static(evaluator, base, name, node)
+        return _static_attribute(evaluator, base, name, node)
     if kind in (Place, Alias, Value) and is_instance_type(base.type):
         base = evaluator.rvalue(base, node)
     if type(evaluator.peek(base)) is Cases:
-        return evaluator.each_object(base, lambda case: attribute(evaluator, case, name, node), node)
-    base = evaluator.present(base, f"None has no {name}", node)
+        return evaluator.map_objects(base, lambda case: attribute(evaluator, case, name, node), node)
+    base = evaluator.not_none(base, f"None has no {name}", node)
     content = evaluator.peek(base)
-    if is_of(content, types.RecordType) and name in content.type.names:
+    if has_type(content, types.RecordType) and name in content.type.names:
         record = evaluator.rvalue(base, node) if isinstance(base, Box) else base
         return parts.field(evaluator, record, content.type.names.index(name), node)
     cls = _class_of(content)
-    if isinstance(content, Display) and cls is not None and name in field_names(cls):
+    if isinstance(content, Aggregate) and cls is not None and name in field_names(cls):
         return evaluator.rvalue(base, node).items[field_names(cls).index(name)]
-    if is_of(content, types.EnumType):
-        return _of_member(evaluator, evaluator.rvalue(base, node), name, node)
-    if cls is not None and (name not in methods_of(content) or name in own_attributes(cls)):
+    if has_type(content, types.EnumType):
+        return _enum_attribute(evaluator, evaluator.rvalue(base, node), name, node)
+    if cls is not None and (name not in methods_of(content) or name in user_attributes(cls)):
         member = inspect.getattr_static(cls, name, _ABSENT)
         if member is _ABSENT:
-            raise no_field(evaluator, cls.__name__, name, field_names(cls), node)
-        return _computed(evaluator, _of_class(evaluator, member, name, evaluator.held(base, node), cls, node), node)
-    if is_of(content, types.RecordType) and name != "copy":
-        raise no_field(evaluator, "a record", name, content.type.names, node)
-    return method_of(evaluator, evaluator.rvalue(base, node) if is_of(base, types.ScalarType) else base, name, node)
+            raise missing_field(evaluator, cls.__name__, name, field_names(cls), node)
+        return _call_if_property(
+            evaluator, _bind_descriptor(evaluator, member, name, evaluator.to_object(base, node), cls, node), node
+        )
+    if has_type(content, types.RecordType) and name != "copy":
+        raise missing_field(evaluator, "a record", name, content.type.names, node)
+    return method_of(evaluator, evaluator.rvalue(base, node) if has_type(base, types.ScalarType) else base, name, node)
 
 
 def _class_of(value: Any) -> Any:
-    if isinstance(value, Display):
+    if isinstance(value, Aggregate):
         return value.cls if value.kind != "dict" else None
-    return value.type.cls if is_of(value, ClassType) else None
+    return value.type.cls if has_type(value, ClassType) else None
 
 
-def _of_member(evaluator: Evaluator, member: Value, name: str, node: Node) -> Any:
+def _enum_attribute(evaluator: Evaluator, member: Value, name: str, node: Node) -> Any:
     enum = member.type
     assert isinstance(enum, types.EnumType)
     if name == "value" and all(type(entry.value) is int for entry in enum.members):
         return integer(evaluator.terms.pick(member.leaf, [evaluator.terms.int(entry.value) for entry in enum.members]))
-    descriptor = inspect.getattr_static(enum.of, name, None)
+    descriptor = inspect.getattr_static(enum.element_type, name, None)
     if isinstance(descriptor, FunctionType | property):
-        return _computed(evaluator, _of_class(evaluator, descriptor, name, member, enum.of, node), node)
+        return _call_if_property(
+            evaluator, _bind_descriptor(evaluator, descriptor, name, member, enum.element_type, node), node
+        )
     if all(hasattr(entry, name) and not callable(getattr(entry, name)) for entry in enum.members):
-        return tabulated(evaluator, attrgetter(name), [member], node)
+        return tabulate(evaluator, attrgetter(name), [member], node)
     return method_of(evaluator, member, name, node)
 
 
-def _of_opaque(evaluator: Evaluator, constant: Opaque, name: str, node: Node) -> Any:
+def _opaque_attribute(evaluator: Evaluator, constant: Opaque, name: str, node: Node) -> Any:
     """Inline user methods, use the compiler's own for the built-in base class, and let Python compute the rest."""
     value, cls = constant.value, type(constant.value)
     member = inspect.getattr_static(value, name, None)
     function: Any = member.fget if isinstance(member, property) else getattr(member, "__func__", member)
-    if "__getattribute__" not in own_attributes(cls) and name not in getattr(value, "__dict__", ()):
+    if "__getattribute__" not in user_attributes(cls) and name not in getattr(value, "__dict__", ()):
         has_source = isinstance(function, FunctionType) and not function.__code__.co_filename.startswith("<frozen")
         if has_source and not is_foreign(function, type(evaluator.model)):
-            return _computed(evaluator, _of_class(evaluator, member, name, constant, cls, node), node)
-        if name not in own_attributes(cls) and name in methods_of(constant.base):
-            return attribute(evaluator, ordinary(evaluator, constant, (), node), name, node)
+            return _call_if_property(evaluator, _bind_descriptor(evaluator, member, name, constant, cls, node), node)
+        if name not in user_attributes(cls) and name in methods_of(constant.base):
+            return attribute(evaluator, as_builtin(evaluator, constant, (), node), name, node)
     if not hasattr(value, name):
-        raise evaluator.fails(f"{describe(constant)} has no {name}", "use one of its attributes", node)
+        raise evaluator.would_raise(f"{describe(constant)} has no {name}", "use one of its attributes", node)
     part = getattr(value, name)
-    return Method(name, constant) if getattr(part, "__self__", None) is value else evaluator.static(part, node)
+    return Method(name, constant) if getattr(part, "__self__", None) is value else evaluator.from_python(part, node)
 
 
-def _of_static(evaluator: Evaluator, base: Static, name: str, node: Node) -> Any:
+def _static_attribute(evaluator: Evaluator, base: Static, name: str, node: Node) -> Any:
     namespace = base.value
     is_fixed = inspect.ismodule(namespace) or isinstance(namespace, type) or type(namespace).__module__ == "logging"
     if not is_fixed or not hasattr(namespace, name):
@@ -131,29 +135,29 @@ def _of_static(evaluator: Evaluator, base: Static, name: str, node: Node) -> Any
     member = inspect.getattr_static(namespace, name, None)
     if isinstance(member, classmethod):
         return Method(name, base, member.__func__)
-    return evaluator.static(getattr(namespace, name), node)
+    return evaluator.from_python(getattr(namespace, name), node)
 
 
-def _of_self(evaluator: Evaluator, base: SelfReference, name: str, node: Node) -> Any:
+def _model_attribute(evaluator: Evaluator, base: SelfReference, name: str, node: Node) -> Any:
     cache, key = evaluator.context.cells.members, (name, base.after)
     member = cache.get(key)
     if member is None:
-        member = cache[key] = _member(evaluator, base, name, node)
-    return _computed(evaluator, member, node) if type(member) is Property else member
+        member = cache[key] = _resolve_member(evaluator, base, name, node)
+    return _call_if_property(evaluator, member, node) if type(member) is BoundProperty else member
 
 
 @dataclass(frozen=True)
-class Property:
+class BoundProperty:
     """A property bound to an instance. Its getter is inlined at every read."""
 
     getter: Method
 
 
-def _computed(evaluator: Evaluator, member: Any, node: Node) -> Any:
-    return evaluator.apply(member.getter, [], {}, node) if type(member) is Property else member
+def _call_if_property(evaluator: Evaluator, member: Any, node: Node) -> Any:
+    return evaluator.apply(member.getter, [], {}, node) if type(member) is BoundProperty else member
 
 
-def _member(evaluator: Evaluator, base: SelfReference, name: str, node: Node) -> Any:
+def _resolve_member(evaluator: Evaluator, base: SelfReference, name: str, node: Node) -> Any:
     """Look up an attribute of the model. The result does not depend on the state."""
     model, places = evaluator.model, evaluator.context.cells.places
     classes = type(model).__mro__
@@ -172,21 +176,21 @@ def _member(evaluator: Evaluator, base: SelfReference, name: str, node: Node) ->
                 return Static(value_type)
             if isinstance(value, (Domain, Parameter)):
                 break
-            if owner in Model.__mro__[:-1] and name not in _OF_MODEL:
+            if owner in Model.__mro__[:-1] and name not in _MODEL_API:
                 raise evaluator.refuse(f"self.{name} belongs to the tool", "a model has its own variables only", node)
-            return _of_class(evaluator, value, name, SelfReference(), type(model), node)
+            return _bind_descriptor(evaluator, value, name, SelfReference(), type(model), node)
     if name in model.networks:
         return NetworkReference(name)
     if name in places:
         return places[name]
     if name in model.parameters:
-        return evaluator.static(model.parameters[name], node)
+        return evaluator.from_python(model.parameters[name], node)
     names = [*places, *model.parameters, *(n for n in dir(type(model)) if n[0] != "_")]
-    problem = f"{type(model).__name__} has no {name}{nearest(name, names)}"
+    problem = f"{type(model).__name__} has no {name}{did_you_mean(name, names)}"
     raise evaluator.refuse(problem, "declare it in the body of the class", node)
 
 
-def _of_class(evaluator: Evaluator, value: Any, name: str, instance: Any, cls: type, node: Node) -> Any:
+def _bind_descriptor(evaluator: Evaluator, value: Any, name: str, instance: Any, cls: type, node: Node) -> Any:
     """Bind a class attribute to an instance, following Python's descriptor protocol."""
     if isinstance(value, staticmethod):
         return Static(value.__func__)
@@ -195,37 +199,37 @@ def _of_class(evaluator: Evaluator, value: Any, name: str, instance: Any, cls: t
     if isinstance(value, cached_property):
         raise evaluator.refuse(f"{name} is cached, but states change", "write @property", node)
     if isinstance(value, property) and isinstance(value.fget, FunctionType):
-        return Property(Method(name, instance, value.fget))
+        return BoundProperty(Method(name, instance, value.fget))
     if isinstance(value, FunctionType):
         return Method(name, instance, value)
-    return evaluator.static(value, node)
+    return evaluator.from_python(value, node)
 
 
 def assign_attribute(evaluator: Evaluator, base: Any, name: str, value: Any, node: Node) -> None:
     """Execute ``base.name = value``, where ``base`` is not the model itself."""
     if isinstance(base, (Place, Alias, Value)) and is_instance_type(base.type):
-        evaluator.each(
+        evaluator.map_cases(
             evaluator.rvalue(base, node), lambda case: assign_attribute(evaluator, case, name, value, node), node
         )
         return
-    base = evaluator.present(base, f"None has no {name}", node)
+    base = evaluator.not_none(base, f"None has no {name}", node)
     content = evaluator.peek(base)
-    if not is_of(content, types.RecordType) and _class_of(content) is None:
+    if not has_type(content, types.RecordType) and _class_of(content) is None:
         raise evaluator.refuse(
             f"an assignment to {node.text}, which is not part of the state", "assign to a variable through self", node
         )
-    target = evaluator.changeable(base, node)
-    names = field_names(content.cls) if isinstance(content, Display) else content.type.names
+    target = evaluator.lvalue(base, node)
+    names = field_names(content.cls) if isinstance(content, Aggregate) else content.type.names
     if name not in names:
-        raise no_field(evaluator, describe(base), name, names, node)
+        raise missing_field(evaluator, describe(base), name, names, node)
     k = names.index(name)
     if isinstance(target, Place):
         evaluator.write(parts.field(evaluator, target, k, node), value, node, in_place=False)
-    elif isinstance(content, Display):
+    elif isinstance(content, Aggregate):
         evaluator.write(target, replace(content, items=(*content.items[:k], value, *content.items[k + 1 :])), node)
     else:
         value_type, leaves = content
-        part = evaluator.stored(value, value_type.types[k], node).leaves
+        part = evaluator.to_stored(value, value_type.types[k], node).leaves
         evaluator.write(
             target,
             Value(value_type, (*leaves[: value_type.starts[k]], *part, *leaves[value_type.starts[k + 1] :])),

@@ -12,21 +12,21 @@ from functools import cache
 from typing import NamedTuple
 
 from conclave.compiler.execution_log import ExecutionLog, Reached, ReachedCall, RuleExecution
-from conclave.compiler.expr import Expr, Op, all_below
+from conclave.compiler.expr import Expr, Op, subterms
 from conclave.compiler.system import Instance, Predicate
 from conclave.frontend.core import Builtin, Junction, Node, Not
-from conclave.language.source_places import is_environment
+from conclave.language.source_positions import is_environment_file
 
 BITS = 64
 """Bits in the mask that a decision tree computes."""
 
-_MOST_LITERALS = 40
+_MAX_LITERALS = 40
 """A longer conjunction counts as one literal, which keeps the trees shallow."""
 
-_CHEAP = 24
+_MAX_CONDITION_SIZE = 24
 """Maximum number of subexpressions in a condition that is evaluated again for a step that is disabled."""
 
-_MOST_DISABLED = 24
+_MAX_DISABLED_BRANCHES = 24
 """Number of branches of disabled steps after which no further instance of the rule is observed."""
 
 Branch = tuple[Node | None, bool | None]
@@ -64,24 +64,24 @@ class BranchGroup(NamedTuple):
     trees: dict[int, DecisionTree]
 
 
-class Branches:
+class BranchFinder:
     def __init__(self) -> None:
         self._paths: dict[int, dict[tuple[Expr, Path], list[Branch]]] = {}
-        self._is_cheap = cache(lambda condition: len(all_below([condition])) <= _CHEAP)
+        self._is_cheap = cache(lambda condition: len(subterms([condition])) <= _MAX_CONDITION_SIZE)
         self._literals = cache(_literals)
 
-    def of_transitions(self, instances: Iterable[tuple[int, Instance]]) -> list[BranchGroup]:
+    def for_transitions(self, instances: Iterable[tuple[int, Instance]]) -> list[BranchGroup]:
         """Return the branches of a rule's instances. Each tree assumes that its instance's guard holds."""
         occurrences: list[tuple[int, Path, Sequence[Branch]]] = []
         for index, instance in instances:
             assumed = dict(self._literals(instance.guard))
             occurrences.append((index, (), [(None, None)]))
             for (_, path), branches in self.paths_in(instance.log).items():
-                if (rest := _simplified(path, assumed)) is not None:
+                if (rest := _simplify(path, assumed)) is not None:
                     occurrences.append((index, rest, branches))
-        return _groups(occurrences)
+        return _build_groups(occurrences)
 
-    def of_disabled_steps(self, executions: Iterable[tuple[int, RuleExecution]]) -> list[BranchGroup]:
+    def for_disabled_steps(self, executions: Iterable[tuple[int, RuleExecution]]) -> list[BranchGroup]:
         """Return the branches that end in a false guard, which no transition covers.
 
         These are evaluated in every state. To limit the cost, expensive conditions are skipped, and so are the last
@@ -89,25 +89,25 @@ class Branches:
         """
         occurrences: list[tuple[int, Path, Sequence[Branch]]] = []
         for index, execution in executions:
-            if len(occurrences) > _MOST_DISABLED:
+            if len(occurrences) > _MAX_DISABLED_BRANCHES:
                 break
             assumed = dict(self._literals(execution.guard))
             for (enabled, path), branches in self.paths_in(execution.log).items():
                 if enabled is execution.guard:
                     continue
-                is_excluded = execution.guard.is_const or _simplified(path, assumed) is None
+                is_excluded = execution.guard.is_const or _simplify(path, assumed) is None
                 if is_excluded or any(isinstance(node, Builtin) and side is False for node, side in branches):
-                    full_path = _simplified((*self._literals(enabled), *path), {})
+                    full_path = _simplify((*self._literals(enabled), *path), {})
                     if full_path and all(self._is_cheap(condition) for condition, _ in full_path):
                         occurrences.append((index, full_path, branches))
-        return _groups(occurrences)
+        return _build_groups(occurrences)
 
-    def of_predicate(self, predicate: Predicate, with_value: bool) -> list[BranchGroup]:
+    def for_predicate(self, predicate: Predicate, with_value: bool) -> list[BranchGroup]:
         """Return the branches of a predicate. With ``with_value``, its two results also count as branches."""
-        paths = [(_simplified(path, {}), branches) for (_, path), branches in self.paths_in(predicate.log).items()]
+        paths = [(_simplify(path, {}), branches) for (_, path), branches in self.paths_in(predicate.log).items()]
         condition, is_positive = _literal(predicate.value)
         paths += [(((condition, is_positive is value),), [(None, value)]) for value in (True, False) if with_value]
-        return _groups([(0, path, branches) for path, branches in paths if path is not None])
+        return _build_groups([(0, path, branches) for path, branches in paths if path is not None])
 
     def paths_in(self, log: ExecutionLog) -> dict[tuple[Expr, Path], list[Branch]]:
         """Return the user code's branches in a log, keyed by the preceding guards and the path condition."""
@@ -134,7 +134,7 @@ class Branches:
         return paths
 
 
-_is_environment = cache(is_environment)
+_is_environment = cache(is_environment_file)
 
 
 def _literal(condition: Expr) -> Literal:
@@ -146,11 +146,11 @@ def _literal(condition: Expr) -> Literal:
 def _literals(condition: Expr) -> Path:
     if condition.is_const and condition.data:
         return ()
-    is_split = condition.op is Op.AND and len(condition.args) <= _MOST_LITERALS
+    is_split = condition.op is Op.AND and len(condition.args) <= _MAX_LITERALS
     return tuple(map(_literal, condition.args if is_split else (condition,)))
 
 
-def _simplified(path: Path, assumed: dict[Expr, bool]) -> Path | None:
+def _simplify(path: Path, assumed: dict[Expr, bool]) -> Path | None:
     """Drop repeated and assumed literals from a path. Return None if the path is contradictory."""
     rest: dict[Expr, bool] = {}
     for condition, value in path:
@@ -160,7 +160,7 @@ def _simplified(path: Path, assumed: dict[Expr, bool]) -> Path | None:
     return tuple(rest.items())
 
 
-def _groups(occurrences: Sequence[tuple[int, Path, Sequence[Branch]]]) -> list[BranchGroup]:
+def _build_groups(occurrences: Sequence[tuple[int, Path, Sequence[Branch]]]) -> list[BranchGroup]:
     """Build decision trees. An occurrence is the index of an instance, a path, and the branches on that path."""
     sites_of: defaultdict[Branch, dict[tuple[int, Path], None]] = defaultdict(dict)
     for index, path, branches in occurrences:

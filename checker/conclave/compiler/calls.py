@@ -9,7 +9,7 @@ from typing import Any
 from conclave.compiler import consumers, networks, records
 from conclave.compiler.environment import is_up
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import listed
+from conclave.compiler.iteration import to_list
 from conclave.compiler.methods import call_method
 from conclave.compiler.symbolic_values import (
     Cases,
@@ -26,13 +26,13 @@ from conclave.compiler.symbolic_values import (
     is_iterator,
     truth,
 )
-from conclave.compiler.tables import looked_up
-from conclave.compiler.tabulation import is_listable, tabulated
-from conclave.compiler.time_passing import count_down, timers_run
+from conclave.compiler.tables import table_field
+from conclave.compiler.tabulation import is_enumerable, tabulate
+from conclave.compiler.time_passing import any_timer_running, count_down
 from conclave.frontend import core
 from conclave.frontend.core import Node
 from conclave.frontend.foreign_calls import foreign_call
-from conclave.frontend.library import is_computed, lowered_call
+from conclave.frontend.library import is_tabulated, lower_call
 from conclave.frontend.source import is_foreign
 from conclave.language import timers, types
 from conclave.language.data_types import is_record_class
@@ -40,57 +40,61 @@ from conclave.language.domains import Record
 from conclave.language.model import Model
 from conclave.language.tables import look_up
 
-_OF_NETWORKS = {"send": ("source", "target", "message"), "disconnect": ("node", "source"), "is_up": ("party",)}
+_NETWORK_PARAMETERS = {"send": ("source", "target", "message"), "disconnect": ("node", "source"), "is_up": ("party",)}
 
 
 def apply(evaluator: Evaluator, callee: Any, arguments: Sequence[Any], keywords: dict[str, Any], node: Node) -> Any:
     if any(map(is_iterator, arguments)) and not keywords and (name := consumers.consuming_method(evaluator, callee)):
         return consumers.call_consuming(evaluator, callee, name, arguments, node)
     if Stream in map(type, arguments) and consumers.consuming_method(evaluator, callee):
-        arguments = [listed(evaluator, arg, node) if isinstance(arg, Stream) else arg for arg in arguments]
+        arguments = [to_list(evaluator, arg, node) if isinstance(arg, Stream) else arg for arg in arguments]
     if isinstance(callee, Method):
-        return _of_method(evaluator, callee, arguments, keywords, node)
+        return _call_method(evaluator, callee, arguments, keywords, node)
     if isinstance(callee, Static):
-        return _of_static(evaluator, callee.value, arguments, keywords, node)
+        return _call_static(evaluator, callee.value, arguments, keywords, node)
     if isinstance(callee, Closure):
         return evaluator.call(callee, arguments, keywords, node.position)
     if isinstance(callee, Cases):
-        return evaluator.each(callee, lambda case: evaluator.apply(case, arguments, keywords, node), node)
-    raise evaluator.fails(f"a call of {describe(callee)}, which is no function", "leave the parentheses out", node)
+        return evaluator.map_cases(callee, lambda case: evaluator.apply(case, arguments, keywords, node), node)
+    raise evaluator.would_raise(
+        f"a call of {describe(callee)}, which is no function", "leave the parentheses out", node
+    )
 
 
-def _of_method(
+def _call_method(
     evaluator: Evaluator, method: Method, arguments: Sequence[Any], keywords: dict[str, Any], node: Node
 ) -> Any:
     if isinstance(method.receiver, NetworkReference):
-        return networks.operation(evaluator, method, _in_order(evaluator, method.name, arguments, keywords, node), node)
+        return networks.operation(
+            evaluator, method, _positional(evaluator, method.name, arguments, keywords, node), node
+        )
     if method.function is None:
         return call_method(evaluator, method, arguments, keywords, node)
     if method.function is Model.disconnect:
-        return networks.disconnect(evaluator, _in_order(evaluator, method.name, arguments, keywords, node), node)
+        return networks.disconnect(evaluator, _positional(evaluator, method.name, arguments, keywords, node), node)
     if method.function is Model.is_up:
-        values = _in_order(evaluator, method.name, arguments, keywords, node)
-        networks.count_arguments(evaluator, "self.is_up", values, 1, 1, node)
+        values = _positional(evaluator, method.name, arguments, keywords, node)
+        networks.check_arity(evaluator, "self.is_up", values, 1, 1, node)
         process = values[0]
         if evaluator.model.party_type is not None and isinstance(process, Value):
-            process = evaluator.present(process, "None is not a node that could be up", node)
+            process = evaluator.not_none(process, "None is not a node that could be up", node)
         if not isinstance(process, Value):
             raise evaluator.refuse("is_up of nobody", "name a node or a party: self.is_up(self.store)", node)
         return truth(is_up(evaluator, process, node))
     return evaluator.call(method.function, [method.receiver, *arguments], keywords, node.position)
 
 
-def _in_order(
+def _positional(
     evaluator: Evaluator, name: str, arguments: Sequence[Any], keywords: dict[str, Any], node: Node
 ) -> Sequence[Any]:
     """Return the arguments of a network operation, with keyword arguments moved to their positions."""
-    rest = _OF_NETWORKS.get(name, ("source", "target"))[len(arguments) :][: len(keywords)]
+    rest = _NETWORK_PARAMETERS.get(name, ("source", "target"))[len(arguments) :][: len(keywords)]
     if keywords and keywords.keys() != set(rest):
         raise evaluator.refuse(f"{name} with arguments named {', '.join(keywords)}", "give them without names", node)
     return [*arguments, *(keywords[parameter] for parameter in rest)]
 
 
-def _of_static(
+def _call_static(
     evaluator: Evaluator, function: Any, arguments: Sequence[Any], keywords: dict[str, Any], node: Node
 ) -> Any:
     if isinstance(function, FunctionType) and not is_foreign(function, type(evaluator.model)):
@@ -104,32 +108,32 @@ def _of_static(
     if evaluator.enum_of(Static(function)) is not None:
         return records.member_of_value(evaluator, function, arguments, keywords, node)
     if function is timers.runs or function is timers.count_down:
-        return timers_run(evaluator, arguments) if function is timers.runs else count_down(evaluator, arguments)
+        return any_timer_running(evaluator, arguments) if function is timers.runs else count_down(evaluator, arguments)
     if function is look_up:
         key, field = (evaluator.number(arg, node) for arg in arguments[1:])
-        return integer(looked_up(evaluator.context, arguments[0].value, key, field.data, node.position))
-    if is_computed(function):
-        if function in (str, repr) and not all(is_listable(evaluator.frozen(arg, node)) for arg in arguments):
+        return integer(table_field(evaluator.context, arguments[0].value, key, field.data, node.position))
+    if is_tabulated(function):
+        if function in (str, repr) and not all(is_enumerable(evaluator.snapshot(arg, node)) for arg in arguments):
             return Text()
         count = len(arguments)
-        return tabulated(
+        return tabulate(
             evaluator,
             lambda *row: function(*row[:count], **dict(zip(keywords, row[count:], strict=True))),
             [*arguments, *keywords.values()],
             node,
         )
-    return _of_library(evaluator, function, arguments, keywords, node)
+    return _call_library(evaluator, function, arguments, keywords, node)
 
 
-def _of_library(
+def _call_library(
     evaluator: Evaluator, function: Any, arguments: Sequence[Any], keywords: dict[str, Any], node: Node
 ) -> Any:
     """Call a library function that was passed as a value, as in ``key=len``."""
-    at, scope = node.at, evaluator.running[-1].function
+    at, scope = node.at, evaluator.call_stack[-1].function
     positional = tuple(core.Local(at, f"%argument{k}") for k in range(len(arguments)))
     keyword_nodes = tuple((name, core.Local(at, f"%named{name}")) for name in keywords)
     callee = node.callee if isinstance(node, core.Call) else core.Constant(at, None)
-    lowered = lowered_call(function, core.Call(at, callee, positional, keyword_nodes), scope)
+    lowered = lower_call(function, core.Call(at, callee, positional, keyword_nodes), scope)
     if lowered is None:
         raise foreign_call(function, callee.text if isinstance(node, core.Call) else describe(Static(function)), node)
     names = [arg.name for arg in (*positional, *(arg for _, arg in keyword_nodes))]

@@ -13,24 +13,24 @@ from conclave.compiler.system import TransitionSystem
 from conclave.frontend.class_body import defined_twice, never_called
 from conclave.frontend.foreign_calls import ForeignCall
 from conclave.frontend.lowering import lower
-from conclave.frontend.names import functions_used, names_refused
+from conclave.frontend.names import functions_used, name_mistakes
 from conclave.frontend.source import expression_at, source_of
 from conclave.language.crashes import Crashes
-from conclave.language.model import Action, Model
+from conclave.language.model import Model, RuleAction
 from conclave.language.rules import when, within
-from conclave.language.source_places import is_environment, is_tool, place_of_class
+from conclave.language.source_positions import class_position, is_checker_file, is_environment_file
 from conclave.language.warnings import ModelWarning, warn
 
-MOST_MISTAKES = 50
+MAX_REPORTED_MISTAKES = 50
 
 
-_LOOKED_AT: WeakKeyDictionary[Model, dict[tuple[Any, bool], Any]] = WeakKeyDictionary()
+_CHECKED: WeakKeyDictionary[Model, dict[tuple[Any, bool], Any]] = WeakKeyDictionary()
 """Results of ``_check_function``, by model and function. Properties share many callees."""
 
 
 def mistakes_in_source(model: Model) -> list[ModelMistake]:
     """Check the class, its rules, invariants, initial conditions and ``is_alive``. See ``mistakes_in``."""
-    functions = [rule.function for rule in model.rules if rule.action is Action.METHOD and rule.function]
+    functions = [rule.function for rule in model.rules if rule.action is RuleAction.METHOD and rule.function]
     names = (*model.invariant_names, *model.initial_names, "is_alive")
     functions += [getattr(type(model), name) for name in names if hasattr(type(model), name)]
     duplicates = [mistake for cls in type(model).__mro__ if cls not in Model.__mro__ for mistake in defined_twice(cls)]
@@ -39,7 +39,7 @@ def mistakes_in_source(model: Model) -> list[ModelMistake]:
 
 def mistakes_in(model: Model, functions: Iterable[Callable[..., Any]]) -> list[ModelMistake]:
     """Return the unsupported constructs in ``functions`` and in their transitive callees."""
-    cache = _LOOKED_AT.setdefault(model, {})
+    cache = _CHECKED.setdefault(model, {})
     worklist = [(function, True) for function in functions]
     seen: set[Callable[..., Any]] = {when, within}
     collected: list[ModelMistake] = []
@@ -49,14 +49,14 @@ def mistakes_in(model: Model, functions: Iterable[Callable[..., Any]]) -> list[M
             continue
         seen.add(function)
         if (function, is_method) not in cache:
-            cache[function, is_method] = _look_at(function, is_method, model)
+            cache[function, is_method] = _check_function(function, is_method, model)
         mistakes, callees = cache[function, is_method]
         collected.extend(mistakes)
         worklist.extend(callees)
     return collected
 
 
-def may_run(model: Model, mistakes: Sequence[ModelMistake]) -> bool:
+def demote_to_warnings(model: Model, mistakes: Sequence[ModelMistake]) -> bool:
     """If all mistakes are foreign calls, warn of them and return True. Execution rejects those that it reaches."""
     if not all(isinstance(mistake, ForeignCall) for mistake in mistakes):
         return False
@@ -66,36 +66,36 @@ def may_run(model: Model, mistakes: Sequence[ModelMistake]) -> bool:
     return True
 
 
-def _look_at(
+def _check_function(
     function: Callable[..., Any], is_method: bool, model: Model
 ) -> tuple[list[ModelMistake], list[tuple[Callable[..., Any], bool]]]:
     """Return the mistakes in one function, and its callees."""
     try:
-        if is_tool(source_of(function).file):
+        if is_checker_file(source_of(function).file):
             return [], []
     except ModelMistake as mistake:
         return [mistake], []
     lowered = lower(function)
-    mistakes = [*lowered.refusals, *names_refused(lowered, model, is_method)]
+    mistakes = [*lowered.refusals, *name_mistakes(lowered, model, is_method)]
     mistakes.sort(key=lambda mistake: (mistake.position.line, mistake.position.column) if mistake.position else (0, 0))
     return mistakes, list(functions_used(lowered, model, is_method))
 
 
 @contextmanager
-def belongs_to(model: Model) -> Iterator[None]:
+def blame_model(model: Model) -> Iterator[None]:
     """Relocate mistakes raised in the environment or in a shipped property to the model's class."""
     try:
         yield
     except ModelMistake as mistake:
-        position, model_position = mistake.position, place_of_class(type(model))
-        if position is None or model_position is None or not is_environment(position.file):
+        position, model_position = mistake.position, class_position(type(model))
+        if position is None or model_position is None or not is_environment_file(position.file):
             raise
         expression = expression_at(position)
         location = f", in {expression} (line {position.line} of {Path(position.file).name})" if expression else ""
         raise ModelMistake(mistake.problem + location, mistake.remedy, model_position) from None
 
 
-def all_in_one(mistakes: Iterable[ModelMistake]) -> ModelMistake:
+def combine_mistakes(mistakes: Iterable[ModelMistake]) -> ModelMistake:
     """Return the first mistake with the others listed below it, one per source position."""
     by_position: dict[Any, ModelMistake] = {}
     for mistake in mistakes:
@@ -103,13 +103,13 @@ def all_in_one(mistakes: Iterable[ModelMistake]) -> ModelMistake:
     first, *rest = by_position.values()
     if not rest:
         return first
-    lines = [f"also {mistake.text()}" for mistake in rest[: MOST_MISTAKES - 1]]
-    if len(rest) >= MOST_MISTAKES:
-        lines.append(f"and {len(rest) + 1 - MOST_MISTAKES} more")
+    lines = [f"also {mistake.text()}" for mistake in rest[: MAX_REPORTED_MISTAKES - 1]]
+    if len(rest) >= MAX_REPORTED_MISTAKES:
+        lines.append(f"and {len(rest) + 1 - MAX_REPORTED_MISTAKES} more")
     return ModelMistake(first.problem, "\n    ".join([first.remedy, *lines]), first.position)
 
 
-def check_somebody_is_up(system: TransitionSystem) -> None:
+def check_some_node_is_up(system: TransitionSystem) -> None:
     """Reject a model in which no node is ever up, since every property would hold vacuously."""
     model = system.model
     if not isinstance(model, Crashes) or type(model).is_alive is not Crashes.is_alive:

@@ -8,38 +8,46 @@ from collections import Counter, OrderedDict
 from enum import EnumMeta
 from typing import Any
 
-from conclave.compiler.conversion import Conversion, count_of, elements_of, has_bit, is_int_enum, places_of, set_type
-from conclave.compiler.counters import compared, is_counter
+from conclave.compiler.conversion import (
+    ConversionError,
+    count_present,
+    elements_of,
+    has_bit,
+    is_int_enum,
+    possible_ordinals,
+    set_type,
+)
+from conclave.compiler.counters import comparable_pair, is_counter
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.hashing import AS_KEY, demand_hashable, demand_one_hash, sought
+from conclave.compiler.hashing import AS_KEY, lookup_key, require_consistent_hash, require_hashable
 from conclave.compiler.sequences import dense
-from conclave.compiler.special_methods import ORDER, classes_of, dispatch, ordinary
+from conclave.compiler.special_methods import ORDER, as_builtin, classes_of, dispatch
 from conclave.compiler.symbolic_values import (
     NOTHING,
+    Aggregate,
     Alias,
     Cases,
-    Display,
-    MadeSet,
+    LocalSetType,
     Opaque,
     Static,
     Value,
     describe,
     field_of,
     from_plain,
+    has_type,
     integer,
     is_dict,
     is_none,
-    is_of,
     is_sequence,
     is_set,
-    is_set_display,
-    opened,
-    place_in_type,
+    is_set_literal,
+    ordinal_of,
+    to_instance,
     truth,
     unwrap,
 )
-from conclave.compiler.tabulation import is_fraction, possible_values, tabulated
+from conclave.compiler.tabulation import is_float, possible_values, tabulate
 from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.data_types import ClassType, LiteralType, WideSetType
@@ -52,12 +60,12 @@ def compare(evaluator: Evaluator, relation: str, a: Any, b: Any, node: Node) -> 
     """Evaluate any comparison except ``in``."""
     if relation == "is":
         return _identical(evaluator, a, b, node)
-    if not (is_of(a, types.IntType) and is_of(b, types.IntType)):
+    if not (has_type(a, types.IntType) and has_type(b, types.IntType)):
         result = dispatch(
             evaluator, relation, [a, b], node, lambda x, y: truth(compare(evaluator, relation, x, y, node))
         )
         if result is not None:
-            if result is not NOTHING and not is_of(result, types.BoolType):
+            if result is not NOTHING and not has_type(result, types.BoolType):
                 raise evaluator.refuse(
                     f"{node.text} gives {describe(result)}", "return a truth value from the method", node
                 )
@@ -68,25 +76,25 @@ def compare(evaluator: Evaluator, relation: str, a: Any, b: Any, node: Node) -> 
 
 
 def entries_of(evaluator: Evaluator, value: Any) -> Entries:
-    if isinstance(value, Display):
+    if isinstance(value, Aggregate):
         return value.entries(evaluator.terms)
     if not isinstance(value.type, types.SetType):
-        evaluator.context.look_inside(value)
+        evaluator.context.record_element_read(value)
     return elements_of(evaluator.terms, value)
 
 
 def _identical(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     """Evaluate ``is``, which is supported for singletons only: None, Booleans, enum members and classes."""
     if isinstance(a, Alias) and is_none(b):  # mutation cannot turn an object into None
-        a = evaluator.aliases.shown(a, node)
+        a = evaluator.aliases.current_value(a, node)
     a, b = evaluator.rvalue(a, node), evaluator.rvalue(b, node)
     if isinstance(a, Cases) or isinstance(b, Cases):
-        return evaluator.holds_of(
-            a, lambda x: evaluator.holds_of(b, lambda y: _identical(evaluator, x, y, node), node), node
+        return evaluator.test_cases(
+            a, lambda x: evaluator.test_cases(b, lambda y: _identical(evaluator, x, y, node), node), node
         )
     if is_none(a) or is_none(b) or all(isinstance(arg, Static) and isinstance(arg.value, type) for arg in (a, b)):
         return equal(evaluator, a, b, node)
-    type_a, type_b = (_bare(arg) for arg in (a, b))
+    type_a, type_b = (_base_type(arg) for arg in (a, b))
     if isinstance(type_a, types.EnumType | types.BoolType) and type_a == type_b:
         return equal(evaluator, a, b, node)
     if types.BoolType() in (type_a, type_b):
@@ -94,18 +102,18 @@ def _identical(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     raise evaluator.refuse("is between values", "write ==", node)
 
 
-def _bare(value: Any) -> types.Type | None:
+def _base_type(value: Any) -> types.Type | None:
     value_type = value.type if isinstance(value, Value) else None
-    return value_type.of if isinstance(value_type, types.OptionalType) else value_type
+    return value_type.element_type if isinstance(value_type, types.OptionalType) else value_type
 
 
 def is_string(value: Any) -> bool:
     """Return whether a value is a string or an optional string."""
-    value_type = _bare(value)
+    value_type = _base_type(value)
     if isinstance(value, Static):
         return isinstance(value.value, str)
     return isinstance(value_type, LiteralType) or (
-        isinstance(value_type, types.EnumType) and issubclass(value_type.of, str)
+        isinstance(value_type, types.EnumType) and issubclass(value_type.element_type, str)
     )
 
 
@@ -115,59 +123,64 @@ def is_string(value: Any) -> bool:
 def less(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
     """Return ``a < b``, or ``a <= b`` unless ``strict``. Sets are ordered by inclusion."""
     if type(a) is Cases or type(b) is Cases:
-        return evaluator.holds_of(
-            a, lambda x: evaluator.holds_of(b, lambda y: less(evaluator, x, y, strict, node), node), node
+        return evaluator.test_cases(
+            a, lambda x: evaluator.test_cases(b, lambda y: less(evaluator, x, y, strict, node), node), node
         )
-    return _less(evaluator, ordinary(evaluator, a, ORDER, node), ordinary(evaluator, b, ORDER, node), strict, node)
+    return _less(evaluator, as_builtin(evaluator, a, ORDER, node), as_builtin(evaluator, b, ORDER, node), strict, node)
 
 
 def _less(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
     terms = evaluator.terms
-    a, b = evaluator.whole(evaluator.rvalue(a, node), node), evaluator.whole(evaluator.rvalue(b, node), node)
-    if not (is_of(a, types.IntType) and is_of(b, types.IntType)):
-        result = _less_other(evaluator, a, b, strict, node)
+    a, b = (
+        evaluator.unwrap_operand(evaluator.rvalue(a, node), node),
+        evaluator.unwrap_operand(evaluator.rvalue(b, node), node),
+    )
+    if not (has_type(a, types.IntType) and has_type(b, types.IntType)):
+        result = _less_non_integer(evaluator, a, b, strict, node)
         if result is not None:
             return result
     if is_counter(a) or is_counter(b):
-        x, y = compared(evaluator, a, b, node)
+        x, y = comparable_pair(evaluator, a, b, node)
     else:
         x, y = evaluator.number(a, node), evaluator.number(b, node)
     return terms.lt(x, y) if strict else terms.le(x, y)
 
 
-def _less_other(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr | None:
+def _less_non_integer(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr | None:
     """Compare non-integers. Return None for two integers."""
     terms = evaluator.terms
     if isinstance(a, Cases) or isinstance(b, Cases):
-        return evaluator.holds_of(
-            a, lambda x: evaluator.holds_of(b, lambda y: _less(evaluator, x, y, strict, node), node), node
+        return evaluator.test_cases(
+            a, lambda x: evaluator.test_cases(b, lambda y: _less(evaluator, x, y, strict, node), node), node
         )
     if is_set(a) and is_set(b):
-        return included(evaluator, a, b, strict, node)
-    if is_fraction(a) != is_fraction(b):
-        return _beside_fraction(evaluator, a, b, strict, node)
-    if is_fraction(a) or (is_string(a) and is_string(b)):
-        return evaluator.truth(tabulated(evaluator, operator.lt if strict else operator.le, [a, b], node), node)
-    a, b = (opened(terms, arg) if is_of(arg, ClassType) else arg for arg in (a, b))
-    are_records = all(isinstance(arg, Display) and arg.kind == "record" for arg in (a, b))
+        return is_subset(evaluator, a, b, strict, node)
+    if is_float(a) != is_float(b):
+        return _less_with_float(evaluator, a, b, strict, node)
+    if is_float(a) or (is_string(a) and is_string(b)):
+        return evaluator.truth(tabulate(evaluator, operator.lt if strict else operator.le, [a, b], node), node)
+    a, b = (to_instance(terms, arg) if has_type(arg, ClassType) else arg for arg in (a, b))
+    are_records = all(isinstance(arg, Aggregate) and arg.kind == "record" for arg in (a, b))
     if are_records and (a.cls is not b.cls or not a.cls.__dataclass_params__.order):
-        raise evaluator.fails(
+        raise evaluator.would_raise(
             f"{describe(a)} and {describe(b)} have no order", "compare fields, or declare @dataclass(order=True)", node
         )
     if are_records or (is_sequence(a) and is_sequence(b)):
-        if isinstance(a, Display) and isinstance(b, Display) and a.kind != b.kind:
-            raise evaluator.fails("a list and a tuple have no order", "make both tuples: tuple(...)", node)
-        return _less_sequence(evaluator, _in_order(evaluator, a, node), _in_order(evaluator, b, node), strict, node)
-    if any(isinstance(value_type := _bare(arg), types.EnumType) and not is_int_enum(value_type) for arg in (a, b)):
+        if isinstance(a, Aggregate) and isinstance(b, Aggregate) and a.kind != b.kind:
+            raise evaluator.would_raise("a list and a tuple have no order", "make both tuples: tuple(...)", node)
+        return _less_sequence(
+            evaluator, _dense_entries(evaluator, a, node), _dense_entries(evaluator, b, node), strict, node
+        )
+    if any(isinstance(value_type := _base_type(arg), types.EnumType) and not is_int_enum(value_type) for arg in (a, b)):
         raise evaluator.refuse(
             "enum members have no order", "derive the enum from IntEnum, or compare their .value", node
         )
     return None
 
 
-def _beside_fraction(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
+def _less_with_float(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
     """Compare an integer with a float, by rounding the float in the direction that preserves the result."""
-    terms, float_is_left = evaluator.terms, is_fraction(a)
+    terms, float_is_left = evaluator.terms, is_float(a)
     real, number = (a.value, evaluator.number(b, node)) if float_is_left else (b.value, evaluator.number(a, node))
     if not number.low <= real <= number.high:
         return terms.bool(real < number.low if float_is_left else number.high < real)
@@ -176,8 +189,8 @@ def _beside_fraction(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: N
     return terms.lt(x, y) if strict else terms.le(x, y)
 
 
-def _in_order(evaluator: Evaluator, value: Any, node: Node) -> Entries:
-    return dense(evaluator, value, node) if isinstance(value, Display) else entries_of(evaluator, value)
+def _dense_entries(evaluator: Evaluator, value: Any, node: Node) -> Entries:
+    return dense(evaluator, value, node) if isinstance(value, Aggregate) else entries_of(evaluator, value)
 
 
 def _less_sequence(evaluator: Evaluator, a: Entries, b: Entries, strict: bool, node: Node) -> Expr:
@@ -188,24 +201,24 @@ def _less_sequence(evaluator: Evaluator, a: Entries, b: Entries, strict: bool, n
         same = terms.or_(terms.not_(terms.and_(has_x, has_y)), equal(evaluator, x, y, node))
         decides = terms.and_(same_prefix, terms.not_(same))
         if decides is not terms.false:
-            below = evaluator.under(decides, lambda x=x, y=y: less(evaluator, x, y, True, node))  # type: ignore[misc]
+            below = evaluator.test_under(decides, lambda x=x, y=y: less(evaluator, x, y, True, node))  # type: ignore[misc]
             result = terms.or_(result, terms.and_(decides, below))
         same_prefix = terms.and_(same_prefix, same)
-    at_end = (terms.lt if strict else terms.le)(count_of(terms, a), count_of(terms, b))
+    at_end = (terms.lt if strict else terms.le)(count_present(terms, a), count_present(terms, b))
     return terms.or_(result, terms.and_(same_prefix, at_end))
 
 
 def as_masks(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[Value, Value] | None:
     """Convert two sets to one type. Return None if one of them may have elements outside that type."""
     try:
-        common = set_type(evaluator.terms, evaluator.frozen(a, node), evaluator.frozen(b, node))
-    except Conversion:
+        common = set_type(evaluator.terms, evaluator.snapshot(a, node), evaluator.snapshot(b, node))
+    except ConversionError:
         return None
-    (x, fits_a), (y, fits_b) = evaluator.fits(a, common, node), evaluator.fits(b, common, node)
+    (x, fits_a), (y, fits_b) = evaluator.try_convert(a, common, node), evaluator.try_convert(b, common, node)
     return (x, y) if x is not None and y is not None and fits_a is fits_b is evaluator.terms.true else None
 
 
-def included(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
+def is_subset(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
     terms, masks = evaluator.terms, as_masks(evaluator, a, b, node)
     if masks is None or isinstance(masks[0].type, WideSetType):
         subset = terms.and_(
@@ -214,7 +227,7 @@ def included(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> 
                 for item, present in entries_of(evaluator, a)
             )
         )
-        return terms.and_(subset, terms.not_(included(evaluator, b, a, False, node))) if strict else subset
+        return terms.and_(subset, terms.not_(is_subset(evaluator, b, a, False, node))) if strict else subset
     x, y = (mask.leaf for mask in masks)
     subset = terms.eq(terms.bitand(x, y), x)
     return terms.and_(subset, terms.not_(terms.eq(x, y))) if strict else subset
@@ -222,27 +235,27 @@ def included(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> 
 
 # Equality.
 
-_PLAIN = (types.BoolType, types.IntType, types.EnumType)
+_SIMPLE_TYPES = (types.BoolType, types.IntType, types.EnumType)
 
 
 def equal(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     """Evaluate ``a == b`` with Python's semantics."""
     terms = evaluator.terms
     a, b = evaluator.rvalue(a, node), evaluator.rvalue(b, node)
-    if type(a) is type(b) is Value and isinstance(a.type, _PLAIN) and (a.type is b.type or a.type == b.type):
+    if type(a) is type(b) is Value and isinstance(a.type, _SIMPLE_TYPES) and (a.type is b.type or a.type == b.type):
         return terms.eq(a.leaves[0], b.leaves[0])  # fast path
     if isinstance(a, Cases) or isinstance(b, Cases):
-        return evaluator.holds_of(
-            a, lambda x: evaluator.holds_of(b, lambda y: equal(evaluator, x, y, node), node), node
+        return evaluator.test_cases(
+            a, lambda x: evaluator.test_cases(b, lambda y: equal(evaluator, x, y, node), node), node
         )
     if is_none(a) or (isinstance(b, Value) and not isinstance(a, Value)):
         a, b = b, a
     if is_none(b):
-        return terms.not_(unwrap(terms, a)[1]) if is_of(a, types.OptionalType) else terms.bool(is_none(a))
+        return terms.not_(unwrap(terms, a)[1]) if has_type(a, types.OptionalType) else terms.bool(is_none(a))
     for x, y in ((a, b), (b, a)):
-        if is_of(x, types.OptionalType):
+        if has_type(x, types.OptionalType):
             inner, present = unwrap(terms, x)
-            if is_of(y, types.OptionalType):
+            if has_type(y, types.OptionalType):
                 inner_y, present_y = unwrap(terms, y)
                 same = equal(evaluator, inner, inner_y, node)
                 return terms.or_(
@@ -252,27 +265,27 @@ def equal(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     if type(a) is type(b) is Opaque and type(a.value) is type(b.value):
         return terms.bool(a.value is b.value or bool(a.value == b.value))  # as a list compares its elements
     if not (type(a) is type(b) is Value and a.type == b.type):  # the members of one enum are distinct
-        a, b = (evaluator.rvalue(ordinary(evaluator, operand, ["__eq__"], node), node) for operand in (a, b))
+        a, b = (evaluator.rvalue(as_builtin(evaluator, operand, ["__eq__"], node), node) for operand in (a, b))
     if type(a) is Opaque or type(b) is Opaque:
-        return evaluator.truth(tabulated(evaluator, operator.eq, [a, b], node), node)
+        return evaluator.truth(tabulate(evaluator, operator.eq, [a, b], node), node)
     if isinstance(b, Value) and not isinstance(a, Value):
         a, b = b, a
     if is_set(a) and is_set(b):
         masks = as_masks(evaluator, a, b, node)
         if masks is None:
-            return terms.and_(included(evaluator, a, b, False, node), included(evaluator, b, a, False, node))
+            return terms.and_(is_subset(evaluator, a, b, False, node), is_subset(evaluator, b, a, False, node))
         return _same_leaves(evaluator, *masks)
     if isinstance(b, Value):
         return _equal_values(evaluator, a, b, node)
-    if isinstance(b, Display):
-        return _equal_display(evaluator, a, b, node)
+    if isinstance(b, Aggregate):
+        return _equal_aggregate(evaluator, a, b, node)
     if isinstance(a, Static) and isinstance(b, Static) and not isinstance(a.value, types.Type):
         return terms.bool(bool(a.value == b.value))
-    if is_fraction(b) and isinstance(a, Value):
+    if is_float(b) and isinstance(a, Value):
         return terms.and_(less(evaluator, a, b, False, node), less(evaluator, b, a, False, node))
     if is_string(a) and is_string(b):
         return _equal_strings(evaluator, a, b, node)
-    raise _differ(evaluator, a, b, node)
+    raise _incomparable(evaluator, a, b, node)
 
 
 def _same_leaves(evaluator: Evaluator, a: Value, b: Value) -> Expr:
@@ -289,33 +302,33 @@ def _equal_strings(evaluator: Evaluator, a: Value, b: Any, node: Node) -> Expr:
     )
 
 
-def _equal_display(evaluator: Evaluator, a: Any, b: Display, node: Node) -> Expr:
+def _equal_aggregate(evaluator: Evaluator, a: Any, b: Aggregate, node: Node) -> Expr:
     terms = evaluator.terms
-    a = opened(terms, a) if is_of(a, ClassType) else a
-    if isinstance(a, Display) and (a.kind != b.kind or (a.kind == "record" and a.cls is not b.cls)):
+    a = to_instance(terms, a) if has_type(a, ClassType) else a
+    if isinstance(a, Aggregate) and (a.kind != b.kind or (a.kind == "record" and a.cls is not b.cls)):
         return terms.false
     if is_dict(a) and a.cls is b.cls is Counter:
         a, b = _without_zeros(evaluator, a, node), _without_zeros(evaluator, b, node)
     if is_dict(a) and not (a.cls is b.cls is OrderedDict):
-        same = [terms.eq(count_of(terms, a.entries(terms)), count_of(terms, b.entries(terms)))]
+        same = [terms.eq(count_present(terms, a.entries(terms)), count_present(terms, b.entries(terms)))]
         same += [
-            terms.or_(terms.not_(present), among(evaluator, pair, b.entries(terms), node))
+            terms.or_(terms.not_(present), equals_any(evaluator, pair, b.entries(terms), node))
             for pair, present in a.entries(terms)
         ]
         return terms.and_(*same)
-    if isinstance(a, Display) or (is_sequence(a) and is_sequence(b)):
+    if isinstance(a, Aggregate) or (is_sequence(a) and is_sequence(b)):
         return _equal_sequences(evaluator, a, b, node)
-    if is_of(a, (types.BagType, types.MapType)) and not is_set_display(b):
-        converted, fits = evaluator.fits(b, a.type, node)
+    if has_type(a, (types.BagType, types.MapType)) and not is_set_literal(b):
+        converted, fits = evaluator.try_convert(b, a.type, node)
         return terms.false if converted is None else terms.and_(fits, _equal_values(evaluator, a, converted, node))
-    raise _differ(evaluator, a, b, node)
+    raise _incomparable(evaluator, a, b, node)
 
 
-def _without_zeros(evaluator: Evaluator, counter: Display, node: Node) -> Display:
+def _without_zeros(evaluator: Evaluator, counter: Aggregate, node: Node) -> Aggregate:
     """Drop zero counts: ``Counter`` equality treats them as missing keys."""
     terms, zero = evaluator.terms, integer(evaluator.terms.int(0))
     entries = counter.entries(terms)
-    return counter.holding(
+    return counter.with_entries(
         [
             (pair, terms.and_(present, terms.not_(equal(evaluator, pair.items[1], zero, node))))
             for pair, present in entries
@@ -325,12 +338,14 @@ def _without_zeros(evaluator: Evaluator, counter: Display, node: Node) -> Displa
 
 def _equal_sequences(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     terms = evaluator.terms
-    x, y = (terms.length(arg.leaf) if isinstance(arg, Value) else count_of(terms, arg.entries(terms)) for arg in (a, b))
+    x, y = (
+        terms.length(arg.leaf) if isinstance(arg, Value) else count_present(terms, arg.entries(terms)) for arg in (a, b)
+    )
     same = [terms.eq(x, y)]
     if same[0] is terms.false or 0 in (x.high, y.high):
         return same[0]
     for (item_a, has_a), (item_b, has_b) in zip(
-        _in_order(evaluator, a, node), _in_order(evaluator, b, node), strict=False
+        _dense_entries(evaluator, a, node), _dense_entries(evaluator, b, node), strict=False
     ):
         absent = terms.false if has_b is terms.true else terms.not_(has_a)
         same.append(terms.or_(absent, equal(evaluator, item_a, item_b, node)))
@@ -342,19 +357,20 @@ def _equal_values(evaluator: Evaluator, a: Value, b: Value, node: Node) -> Expr:
     if isinstance(type_a, types.FifoType) and isinstance(type_b, types.FifoType):
         return _equal_sequences(evaluator, a, b, node)
     if isinstance(type_a, types.CounterType) or isinstance(type_b, types.CounterType):
-        return terms.eq(*compared(evaluator, a, b, node))
+        return terms.eq(*comparable_pair(evaluator, a, b, node))
     if (type_a == type_b and not type_a.holds_queue) or (
         isinstance(type_a, types.IntType) and isinstance(type_b, types.IntType)
     ):
         return _same_leaves(evaluator, a, b)
     if isinstance(type_a, ClassType) and isinstance(type_b, ClassType):
-        return equal(evaluator, opened(terms, a), opened(terms, b), node)
+        return equal(evaluator, to_instance(terms, a), to_instance(terms, b), node)
     if type(type_a) is types.RecordType and type(type_b) is types.RecordType and type_a.names == type_b.names:
         return terms.and_(*(equal(evaluator, field_of(a, k), field_of(b, k), node) for k in range(len(type_a.names))))
     if isinstance(type_a, types.MapType) and type_a == type_b:
-        width = len(type_a.of.leaves)
+        width = len(type_a.element_type.leaves)
         parts = (
-            [Value(type_a.of, arg.leaves[k : k + width]) for arg in (a, b)] for k in range(0, len(a.leaves), width)
+            [Value(type_a.element_type, arg.leaves[k : k + width]) for arg in (a, b)]
+            for k in range(0, len(a.leaves), width)
         )
         return terms.and_(*(equal(evaluator, x, y, node) for x, y in parts))
     if all(isinstance(side, types.IntType) or is_int_enum(side) for side in (type_a, type_b)):
@@ -365,24 +381,24 @@ def _equal_values(evaluator: Evaluator, a: Value, b: Value, node: Node) -> Expr:
 
 
 def _remedy(*values: Any) -> str:
-    for value_type in map(_bare, values):
+    for value_type in map(_base_type, values):
         if isinstance(value_type, types.EnumType):
             return f"compare with a member: {value_type}.{value_type.members[0].name}"
     return "compare values of one type"
 
 
-def _differ(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Exception:
+def _incomparable(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Exception:
     return evaluator.refuse(f"{describe(a)} compared with {describe(b)}", _remedy(a, b), node)
 
 
 # Membership.
 
 
-def among(evaluator: Evaluator, element: Any, entries: Entries, node: Node) -> Expr:
-    return evaluator.terms.or_(*hits(evaluator, element, entries, node))
+def equals_any(evaluator: Evaluator, element: Any, entries: Entries, node: Node) -> Expr:
+    return evaluator.terms.or_(*matches_of(evaluator, element, entries, node))
 
 
-def hits(evaluator: Evaluator, element: Any, entries: Entries, node: Node) -> list[Expr]:
+def matches_of(evaluator: Evaluator, element: Any, entries: Entries, node: Node) -> list[Expr]:
     """Return, for each entry, the condition that it is present and equals ``element``."""
     return [evaluator.terms.and_(present, equal(evaluator, element, item, node)) for item, present in entries]
 
@@ -393,55 +409,57 @@ def contains(evaluator: Evaluator, container: Any, element: Any, node: Node) -> 
     result = dispatch(evaluator, "in", [container, element], node, lambda a, b: truth(contains(evaluator, a, b, node)))
     if result is not None:
         return evaluator.truth(result, node)
-    container = evaluator.rvalue(evaluator.present(container, "in None", node), node)
+    container = evaluator.rvalue(evaluator.not_none(container, "in None", node), node)
     if isinstance(container, Cases):
-        return evaluator.holds_of(container, lambda case: contains(evaluator, case, element, node), node)
+        return evaluator.test_cases(container, lambda case: contains(evaluator, case, element, node), node)
     if is_string(container):
-        return evaluator.truth(tabulated(evaluator, operator.contains, [container, element], node), node)
+        return evaluator.truth(tabulate(evaluator, operator.contains, [container, element], node), node)
     domain = container.value if isinstance(container, Static) else None
     if (members := evaluator.enum_of(container)) is not None:
         domain = types.EnumType(members)
-        if type(members) is not EnumMeta or not is_of(element, types.EnumType) or element.type != domain:
-            return evaluator.truth(tabulated(evaluator, lambda value: value in members, [element], node), node)
-    if not isinstance(container, Display) and not _holds_enum_of(
+        if type(members) is not EnumMeta or not has_type(element, types.EnumType) or element.type != domain:
+            return evaluator.truth(tabulate(evaluator, lambda value: value in members, [element], node), node)
+    if not isinstance(container, Aggregate) and not _has_same_enum(
         evaluator, container if domain is None else domain, element
     ):
-        ordinary(evaluator, element, ["__eq__"], node)
-    if is_of(container, types.MapType):
-        return key_in(evaluator, container.type.domain, element, node)[1]
+        as_builtin(evaluator, element, ["__eq__"], node)
+    if has_type(container, types.MapType):
+        return to_map_key(evaluator, container.type.domain, element, node)[1]
     if isinstance(domain, types.Type) and domain.is_scalar:
-        return evaluator.fits(element, domain, node)[1]
+        return evaluator.try_convert(element, domain, node)[1]
     if isinstance(domain, range):
-        return among(evaluator, element, [(from_plain(terms, k), terms.true) for k in domain], node)
-    if is_of(container, MadeSet) or is_set_display(container):
-        demand_hashable(evaluator, sought(evaluator, element, node), "in a set", node)
-        demand_one_hash(evaluator, [element, *(item for item, _ in entries_of(evaluator, container))], node)
+        return equals_any(evaluator, element, [(from_plain(terms, k), terms.true) for k in domain], node)
+    if has_type(container, LocalSetType) or is_set_literal(container):
+        require_hashable(evaluator, lookup_key(evaluator, element, node), "in a set", node)
+        require_consistent_hash(evaluator, [element, *(item for item, _ in entries_of(evaluator, container))], node)
     if is_dict(container):
-        demand_hashable(evaluator, element, AS_KEY, node)
-        demand_one_hash(evaluator, [element, *(pair.items[0] for pair in container.items)], node)
-        return among(evaluator, element, [(pair.items[0], present) for pair, present in container.entries(terms)], node)
-    if is_of(container, types.SetType):
+        require_hashable(evaluator, element, AS_KEY, node)
+        require_consistent_hash(evaluator, [element, *(pair.items[0] for pair in container.items)], node)
+        return equals_any(
+            evaluator, element, [(pair.items[0], present) for pair, present in container.entries(terms)], node
+        )
+    if has_type(container, types.SetType):
         return _in_set(evaluator, container, element, node)
-    if is_of(container, (types.BagType, types.FifoType)) or (
-        isinstance(container, Display) and container.kind != "record"
+    if has_type(container, (types.BagType, types.FifoType)) or (
+        isinstance(container, Aggregate) and container.kind != "record"
     ):
         with terms.quantifying():
             entries = entries_of(evaluator, container)
-        return among(evaluator, element, entries, node)
+        return equals_any(evaluator, element, entries, node)
     raise evaluator.refuse(f"in {describe(container)}", "use in with a collection, a range or a domain", node)
 
 
-def _holds_enum_of(evaluator: Evaluator, container: Any, element: Any) -> bool:
+def _has_same_enum(evaluator: Evaluator, container: Any, element: Any) -> bool:
     """Return whether the elements or keys of a declared collection or domain have the enum type of ``element``."""
     declared = getattr(container, "type", container)
     while isinstance(declared, types.Type) and not isinstance(declared, types.EnumType):
-        declared = getattr(declared, "domain", getattr(declared, "of", None))
-    return isinstance(declared, types.EnumType) and set(classes_of(evaluator, element)) == {declared.of}
+        declared = getattr(declared, "domain", getattr(declared, "element_type", None))
+    return isinstance(declared, types.EnumType) and set(classes_of(evaluator, element)) == {declared.element_type}
 
 
-def key_in(evaluator: Evaluator, domain: types.Type, key: Any, node: Node) -> tuple[Value | None, Expr]:
+def to_map_key(evaluator: Evaluator, domain: types.Type, key: Any, node: Node) -> tuple[Value | None, Expr]:
     """Convert ``key`` to a map's key type. Also return the condition under which it is in the domain."""
-    converted, fits = evaluator.fits(key, domain, node)
+    converted, fits = evaluator.try_convert(key, domain, node)
     if converted is None and not is_none(key):
         raise evaluator.refuse(f"{describe(key)} is never a key of this map", f"keys of this map are of {domain}", node)
     return converted, fits
@@ -450,13 +468,18 @@ def key_in(evaluator: Evaluator, domain: types.Type, key: Any, node: Node) -> tu
 def _in_set(evaluator: Evaluator, container: Value, element: Any, node: Node) -> Expr:
     terms, declared = evaluator.terms, container.type
     assert isinstance(declared, types.SetType)
-    converted, fits = evaluator.fits(element, declared.of, node)
-    if converted is None and (is_none(element) or isinstance(declared, MadeSet)):
-        return among(evaluator, element, entries_of(evaluator, container), node)
+    converted, fits = evaluator.try_convert(element, declared.element_type, node)
+    if converted is None and (is_none(element) or isinstance(declared, LocalSetType)):
+        return equals_any(evaluator, element, entries_of(evaluator, container), node)
     if converted is None:
-        raise evaluator.refuse(f"{describe(element)} in a set of {declared.of}", f"elements are of {declared.of}", node)
+        raise evaluator.refuse(
+            f"{describe(element)} in a set of {declared.element_type}", f"elements are of {declared.element_type}", node
+        )
     if isinstance(declared, WideSetType):
         return terms.and_(
-            fits, terms.or_(*(terms.and_(matches, container.leaves[k]) for k, matches in places_of(terms, converted)))
+            fits,
+            terms.or_(
+                *(terms.and_(matches, container.leaves[k]) for k, matches in possible_ordinals(terms, converted))
+            ),
         )
-    return terms.and_(fits, has_bit(terms, container.leaf, terms.bit(place_in_type(terms, converted))))
+    return terms.and_(fits, has_bit(terms, container.leaf, terms.bit(ordinal_of(terms, converted))))

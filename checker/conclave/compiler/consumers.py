@@ -14,18 +14,18 @@ from typing import Any
 from conclave.compiler import dicts
 from conclave.compiler.comparison import equal
 from conclave.compiler.context import Footprint
-from conclave.compiler.conversion import NO_ORDER, SORT_IT
+from conclave.compiler.conversion import NO_ORDER, SORT_REMEDY
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.footprints import interferes, recording
-from conclave.compiler.iteration import Filler, is_ordered, listed, visit
-from conclave.compiler.symbolic_values import LIST, NONE, Box, Display, Method, cases_of, is_iterator, is_set
+from conclave.compiler.iteration import Filler, is_ordered, to_list, visit
+from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Method, cases_of, is_iterator, is_set
 from conclave.frontend.core import Node
 from conclave.language.values import STOP_WHEN_COVERED
 
 _FILLING = ("extend", "update", "difference_update")
-_OF_SETS = ("union", "intersection", "difference", "symmetric_difference", "issubset", "issuperset", "isdisjoint")
-_CONSUMING = (*_FILLING, *_OF_SETS, "intersection_update", "symmetric_difference_update", "join")
+_SET_METHODS = ("union", "intersection", "difference", "symmetric_difference", "issubset", "issuperset", "isdisjoint")
+_CONSUMING = (*_FILLING, *_SET_METHODS, "intersection_update", "symmetric_difference_update", "join")
 
 
 def consuming_method(evaluator: Evaluator, callee: Any) -> str | None:
@@ -37,10 +37,10 @@ def consuming_method(evaluator: Evaluator, callee: Any) -> str | None:
 
 
 def call_consuming(evaluator: Evaluator, callee: Any, name: str, arguments: Sequence[Any], node: Node) -> Any:
-    receiver = evaluator.each(callee, lambda method: method.receiver, node)
+    receiver = evaluator.map_cases(callee, lambda method: method.receiver, node)
 
     def call(name: str, *collections: Any) -> Any:
-        return evaluator.each(
+        return evaluator.map_cases(
             callee, lambda method: evaluator.apply(replace(method, name=name), collections, {}, node), node
         )
 
@@ -50,19 +50,19 @@ def call_consuming(evaluator: Evaluator, callee: Any, name: str, arguments: Sequ
         return NONE
     collections: list[Any] = []
 
-    def is_decided(taken: Display) -> Expr:
+    def is_decided(taken: Aggregate) -> Expr:
         if name in ("isdisjoint", "issuperset"):
             return evaluator.terms.not_(
-                evaluator.truth(call(name, taken.holding(taken.entries(evaluator.terms)[-1:])), node)
+                evaluator.truth(call(name, taken.with_entries(taken.entries(evaluator.terms)[-1:])), node)
             )
         remaining = call("intersection", *collections)
-        is_covered = evaluator.each(
+        is_covered = evaluator.map_cases(
             remaining, lambda case: evaluator.apply(Method("issubset", case), [taken], {}, node), node
         )
         return evaluator.terms.and_(evaluator.truth(remaining, node), evaluator.truth(is_covered, node))
 
     def content() -> list[Any]:
-        return [evaluator.frozen(method.receiver, node) for method, _ in cases_of(evaluator.terms, callee)]
+        return [evaluator.snapshot(method.receiver, node) for method, _ in cases_of(evaluator.terms, callee)]
 
     before, stops_early = content(), name in ("isdisjoint", "issuperset", *STOP_WHEN_COVERED)
     for argument in arguments:
@@ -70,7 +70,7 @@ def call_consuming(evaluator: Evaluator, callee: Any, name: str, arguments: Sequ
             argument = (
                 _take_until(evaluator, argument, is_decided, node)[0]
                 if stops_early
-                else listed(evaluator, argument, node)
+                else to_list(evaluator, argument, node)
             )
         collections.append(argument)
     if content() != before:
@@ -82,7 +82,7 @@ def call_consuming(evaluator: Evaluator, callee: Any, name: str, arguments: Sequ
 def occurs_in(evaluator: Evaluator, element: Any, iterator: Any, node: Node) -> Expr:
     """Evaluate ``element in iterator``."""
 
-    def is_match(taken: Display) -> Expr:
+    def is_match(taken: Aggregate) -> Expr:
         item, is_present = taken.entries(evaluator.terms)[-1]
         return evaluator.terms.and_(is_present, equal(evaluator, element, item, node))
 
@@ -90,15 +90,15 @@ def occurs_in(evaluator: Evaluator, element: Any, iterator: Any, node: Node) -> 
 
 
 def _take_until(
-    evaluator: Evaluator, iterator: Any, is_decided: Callable[[Display], Expr], node: Node
-) -> tuple[Display, Expr]:
+    evaluator: Evaluator, iterator: Any, is_decided: Callable[[Aggregate], Expr], node: Node
+) -> tuple[Aggregate, Expr]:
     """Return the elements up to the first that decides, and whether one does. Later elements are arbitrary."""
     terms, taken, decided = evaluator.terms, LIST, evaluator.terms.false
 
     def take(item: Any, is_present: Expr) -> None:
         nonlocal taken, decided
         if is_present is not terms.false:
-            taken = LIST.holding([*taken.entries(terms), (item, is_present)])
+            taken = LIST.with_entries([*taken.entries(terms), (item, is_present)])
             decided = terms.or_(decided, is_decided(taken))
 
     # Any element of a set may come first, so an exception for any of them is a model error.
@@ -125,7 +125,7 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
         nonlocal writes
         produced, first_change, writes_before = dict(footprint), len(context.history), context.writes
         footprint.clear()
-        evaluator.where(is_present, lambda: add(Display((item,))))
+        evaluator.eval_under(is_present, lambda: add(Aggregate((item,))))
         iterations.append((produced, dict(footprint)))
         footprint.clear()
         entries.append((item, is_present))
@@ -142,20 +142,20 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
         interferes(added, produced) for (_, added), (produced, _) in permutations([*iterations, (footprint, {})], 2)
     ):
         raise evaluator.refuse(
-            f"in {node.text}, a generator over a set reads the collection that it fills", SORT_IT, node
+            f"in {node.text}, a generator over a set reads the collection that it fills", SORT_REMEDY, node
         )
-    evaluator.each_object(
-        receiver, lambda case: _forget_order(evaluator, case, LIST.holding(entries, False), node), node
+    evaluator.map_objects(
+        receiver, lambda case: _forget_order(evaluator, case, LIST.with_entries(entries, False), node), node
     )
 
 
-def _forget_order(evaluator: Evaluator, receiver: Any, added: Display, node: Node) -> Any:
+def _forget_order(evaluator: Evaluator, receiver: Any, added: Aggregate, node: Node) -> Any:
     """Record that a collection received its elements in an unknown order."""
     content = evaluator.rvalue(receiver, node) if isinstance(receiver, Box) else evaluator.peek(receiver)
     if dicts.is_mapping(content):
-        dicts.of_pairs(evaluator, added, node)  # rejects duplicate keys
-    elif not isinstance(content, Display) and not is_set(evaluator.rvalue(receiver, node)):
-        raise evaluator.refuse(NO_ORDER, SORT_IT, node)
-    if isinstance(content, Display):
-        evaluator.write(receiver, content.holding(content.entries(evaluator.terms), False), node)
+        dicts.with_pairs(evaluator, added, node)  # rejects duplicate keys
+    elif not isinstance(content, Aggregate) and not is_set(evaluator.rvalue(receiver, node)):
+        raise evaluator.refuse(NO_ORDER, SORT_REMEDY, node)
+    if isinstance(content, Aggregate):
+        evaluator.write(receiver, content.with_entries(content.entries(evaluator.terms), False), node)
     return NONE

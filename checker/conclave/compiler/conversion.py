@@ -13,9 +13,9 @@ from conclave.compiler.symbolic_values import (
     LIST,
     NOTHING,
     SET,
+    Aggregate,
     Cases,
-    Display,
-    MadeSet,
+    LocalSetType,
     Opaque,
     Static,
     Value,
@@ -24,45 +24,45 @@ from conclave.compiler.symbolic_values import (
     describe,
     field_of,
     first_value,
+    from_cases,
     from_plain,
     integer,
     is_none,
     is_set,
-    is_set_display,
-    one_of,
-    place_in_type,
+    is_set_literal,
+    ordinal_of,
     scalar_index,
     unwrap,
 )
 from conclave.language import types
 from conclave.language.counters import counters_in
-from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType, own_attributes
+from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType, user_attributes
 from conclave.language.types import Type
 
-Check = Callable[[Expr, str], None]
+CheckCallback = Callable[[Expr, str], None]
 """Receives a condition that a conversion requires, and the message for its violation."""
 
 
-class Bound(str):
+class SpreadExceeded(str):
     """The message for a counter that exceeds its spread. This is a bound of the model, not a model error.
 
     ``truncated``: the counter narrowed to its spread, as queues, bags and messages store it.
     """
 
-    cut: Expr
+    truncated: Expr
 
-    def __new__(cls, counter_type: types.CounterType, truncated: Expr) -> Bound:
+    def __new__(cls, counter_type: types.CounterType, truncated: Expr) -> SpreadExceeded:
         self = super().__new__(cls, f"{counter_type} is at most {counter_type.spread} ahead of the lowest")
-        self.cut = truncated
+        self.truncated = truncated
         return self
 
 
-class Conversion(Exception):
+class ConversionError(Exception):
     """A value cannot have the requested type. The message says why."""
 
 
 NO_ORDER = "a list that was made from a set has no fixed order"
-SORT_IT = "sort the set where it is gone through: sorted(...)"
+SORT_REMEDY = "sort the set where it is gone through: sorted(...)"
 
 _SETS_DIFFER = "a set from a variable and one made here have no common type"
 
@@ -76,58 +76,58 @@ def choose(terms: Terms, condition: Expr, a: Any, b: Any) -> Any:
     if (
         not isinstance(a, Cases)
         and not isinstance(b, Cases)
-        and (joined := _joined(terms, condition, a, b)) is not None
+        and (joined := _merge_same_type(terms, condition, a, b)) is not None
     ):
         return joined
     sides = (a, condition), (b, terms.not_(condition))
-    return merged(
+    return merge_cases(
         terms, [(case, terms.and_(side, guard)) for value, side in sides for case, guard in cases_of(terms, value)]
     )
 
 
-def merged(terms: Terms, cases: Sequence[tuple[Any, Expr]]) -> Any:
+def merge_cases(terms: Terms, cases: Sequence[tuple[Any, Expr]]) -> Any:
     """Merge guarded values into as few cases as their types allow."""
     groups: list[tuple[Any, Expr]] = []
     for value, outer in reversed(cases):
         for case, inner in reversed(cases_of(terms, value)):
             guard = terms.and_(outer, inner)
             for k, (group, group_guard) in enumerate(groups if guard.high else ()):
-                joined = case if case is group or case == group else _joined(terms, guard, case, group)
+                joined = case if case is group or case == group else _merge_same_type(terms, guard, case, group)
                 if joined is not None:
                     groups[k] = joined, terms.or_(group_guard, guard)
                     break
             else:
                 groups += [(case, guard)] if guard.high else []
-    return one_of(groups[::-1]) if groups else NOTHING
+    return from_cases(groups[::-1]) if groups else NOTHING
 
 
-def _joined(terms: Terms, condition: Expr, a: Any, b: Any) -> Any:
+def _merge_same_type(terms: Terms, condition: Expr, a: Any, b: Any) -> Any:
     """Merge two values into one without ``Cases``. Return None if they have no common type."""
-    if not isinstance(a, (Value, Display)) and not isinstance(b, Value):
+    if not isinstance(a, (Value, Aggregate)) and not isinstance(b, Value):
         return None
-    are_aggregates = isinstance(a, Display) and isinstance(b, Display)
+    are_aggregates = isinstance(a, Aggregate) and isinstance(b, Aggregate)
     if are_aggregates and (a.kind, a.cls, a.missing) != (b.kind, b.cls, b.missing):
         return None
     if are_aggregates and a.kind != "set":
-        return _item_by_item(terms, condition, a, b)
+        return _merge_itemwise(terms, condition, a, b)
     try:
-        to_type = set_type(terms, a, b) if _are_made(a, b) else common_type(a, b)
+        to_type = set_type(terms, a, b) if _are_local_sets(a, b) else common_type(a, b)
         a, b = convert(terms, a, to_type), convert(terms, b, to_type)
-    except Conversion:
-        return _item_by_item(terms, condition, a, b) if are_aggregates else None
+    except ConversionError:
+        return _merge_itemwise(terms, condition, a, b) if are_aggregates else None
     leaves = tuple(terms.ite(condition, x, y) for x, y in zip(a.leaves, b.leaves, strict=True))
     return integer(leaves[0]) if isinstance(to_type, types.IntType) else Value(to_type, leaves)
 
 
-def _item_by_item(terms: Terms, condition: Expr, a: Display, b: Display) -> Display:
+def _merge_itemwise(terms: Terms, condition: Expr, a: Aggregate, b: Aggregate) -> Aggregate:
     pairs = zip_longest(a.entries(terms), b.entries(terms), fillvalue=(NOTHING, terms.false))
     entries = [(choose(terms, condition, x, y), terms.ite(condition, p, q)) for (x, p), (y, q) in pairs]
-    return a.holding(entries, b.is_ordered)
+    return a.with_entries(entries, b.is_ordered)
 
 
-def _are_made(*values: Any) -> bool:
+def _are_local_sets(*values: Any) -> bool:
     return all(
-        is_set_display(value) or (isinstance(value, Value) and isinstance(value.type, MadeSet)) for value in values
+        is_set_literal(value) or (isinstance(value, Value) and isinstance(value.type, LocalSetType)) for value in values
     )
 
 
@@ -139,56 +139,58 @@ def common_type(a: Any, b: Any) -> Type:
         if isinstance(non_none, Value):
             return non_none.type if isinstance(non_none.type, types.OptionalType) else types.OptionalType(non_none.type)
     if isinstance(a, Value) and isinstance(b, Value):
-        return _join(a.type, b.type)
+        return _join_types(a.type, b.type)
     if is_set(a) and is_set(b):
-        raise Conversion(_SETS_DIFFER)
-    raise Conversion(f"{describe(a)} and {describe(b)} have no common type")
+        raise ConversionError(_SETS_DIFFER)
+    raise ConversionError(f"{describe(a)} and {describe(b)} have no common type")
 
 
-def _join(a: Type, b: Type) -> Type:
+def _join_types(a: Type, b: Type) -> Type:
     if a == b:
         return a
     if isinstance(a, types.IntType) and isinstance(b, types.IntType):
         return types.IntType(min(a.least, b.least), max(a.most, b.most))
-    if isinstance(a, types.CounterType) and isinstance(b, types.CounterType) and a.is_like(b):
+    if isinstance(a, types.CounterType) and isinstance(b, types.CounterType) and a.is_comparable_to(b):
         return a if a.spread > b.spread else b
-    if isinstance(a, types.SetType) and isinstance(b, types.SetType) and MadeSet in (type(a), type(b)):
+    if isinstance(a, types.SetType) and isinstance(b, types.SetType) and LocalSetType in (type(a), type(b)):
         if type(a) is not type(b):
-            raise Conversion(_SETS_DIFFER)
-        return MadeSet(_join(a.of, b.of))
+            raise ConversionError(_SETS_DIFFER)
+        return LocalSetType(_join_types(a.element_type, b.element_type))
     if isinstance(a, types.OptionalType) or isinstance(b, types.OptionalType):
-        inner_a = a.of if isinstance(a, types.OptionalType) else a
-        inner_b = b.of if isinstance(b, types.OptionalType) else b
-        return types.OptionalType(_join(inner_a, inner_b))
-    raise Conversion(f"values of {a} and of {b} have no common type")
+        inner_a = a.element_type if isinstance(a, types.OptionalType) else a
+        inner_b = b.element_type if isinstance(b, types.OptionalType) else b
+        return types.OptionalType(_join_types(inner_a, inner_b))
+    raise ConversionError(f"values of {a} and of {b} have no common type")
 
 
-def made_set(terms: Terms, items: Sequence[tuple[Any, Expr]]) -> Value:
+def to_bit_set(terms: Terms, items: Sequence[tuple[Any, Expr]]) -> Value:
     """Return the bit mask of the items that are present. ``items`` must not be empty."""
     for item, _ in items:
         if not (isinstance(item, Value) and not isinstance(item.type, LiteralType)) and not is_none(item):
-            raise Conversion(f"a set of {describe(item)}")
+            raise ConversionError(f"a set of {describe(item)}")
     item_types = [item.type for item, _ in items if isinstance(item, Value)]
     if not item_types:
-        raise Conversion("a set of None alone")
-    element_type = reduce(_join, item_types)
+        raise ConversionError("a set of None alone")
+    element_type = reduce(_join_types, item_types)
     if len(item_types) < len(items) and not isinstance(element_type, types.OptionalType):
         element_type = types.OptionalType(element_type)
     if not element_type.is_numbered or counters_in(element_type):
-        raise Conversion(f"a set of {element_type}")
-    if element_type.size > types.MOST_PACKED_BITS:
-        raise Conversion(
-            f"a set over {element_type.size} possible elements; at most {types.MOST_PACKED_BITS} are possible,"
+        raise ConversionError(f"a set of {element_type}")
+    if element_type.size > types.MAX_PACKED_BITS:
+        raise ConversionError(
+            f"a set over {element_type.size} possible elements; at most {types.MAX_PACKED_BITS} are possible,"
         )
     bits, mask = [terms.false] * element_type.size, terms.int(0)
     for item, present in items:
-        ordinal = place_in_type(terms, convert(terms, item, element_type))
+        ordinal = ordinal_of(terms, convert(terms, item, element_type))
         if ordinal.is_const:
             bits[ordinal.data] = terms.or_(bits[ordinal.data], present)
         else:
             mask = terms.bitor(mask, terms.ite(present, terms.bit(ordinal), terms.int(0)))
     fixed_bits = terms.concat([(terms.number(bit), 1) for bit in bits])
-    return Value(MadeSet(element_type), (terms.bitor(mask, fixed_bits) if mask is not terms.int(0) else fixed_bits,))
+    return Value(
+        LocalSetType(element_type), (terms.bitor(mask, fixed_bits) if mask is not terms.int(0) else fixed_bits,)
+    )
 
 
 def set_type(terms: Terms, *sets: Any) -> types.SetType:
@@ -197,21 +199,23 @@ def set_type(terms: Terms, *sets: Any) -> types.SetType:
         if (
             isinstance(operand, Value)
             and isinstance(operand.type, types.SetType)
-            and not isinstance(operand.type, MadeSet)
+            and not isinstance(operand.type, LocalSetType)
         ):
             return operand.type
     set_types: list[Any] = [
-        as_set(terms, operand).type for operand in sets if not is_set_display(operand) or operand.items
+        as_set(terms, operand).type for operand in sets if not is_set_literal(operand) or operand.items
     ]
-    return MadeSet(reduce(_join, (declared.of for declared in set_types)) if set_types else types.IntType(0, 0))
+    return LocalSetType(
+        reduce(_join_types, (declared.element_type for declared in set_types)) if set_types else types.IntType(0, 0)
+    )
 
 
 def as_set(terms: Terms, value: Any) -> Value:
     """Return a set as a typed value. A set literal must not be empty."""
-    return made_set(terms, value.entries(terms)) if is_set_display(value) else value
+    return to_bit_set(terms, value.entries(terms)) if is_set_literal(value) else value
 
 
-def convert(terms: Terms, value: Any, to_type: Type, check: Check | None = None) -> Value:
+def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback | None = None) -> Value:
     """Convert ``value`` to a type, or raise ``ConversionError`` if it can never have that type.
 
     Conditions that the conversion depends on are passed to ``check(holds, problem)``.
@@ -233,10 +237,10 @@ def convert(terms: Terms, value: Any, to_type: Type, check: Check | None = None)
         if holds is terms.true:
             return
         if check is None:
-            raise Conversion(problem)
+            raise ConversionError(problem)
         check(holds, problem)
 
-    if isinstance(value, Opaque) and not own_attributes(type(value.value)) & {"__iter__", "__len__", "__getitem__"}:
+    if isinstance(value, Opaque) and not user_attributes(type(value.value)) & {"__iter__", "__len__", "__getitem__"}:
         value = value.base or value
     elif isinstance(value, Opaque) and isinstance(value.value, int | str):
         value = value.base
@@ -246,12 +250,12 @@ def convert(terms: Terms, value: Any, to_type: Type, check: Check | None = None)
         return _convert_optional(terms, value, to_type, check)
     if isinstance(to_type, UnionType) and not (isinstance(value, Value) and isinstance(value.type, types.OptionalType)):
         return _convert_variant(terms, value, to_type, check)
-    if isinstance(value, Display):
-        return _convert_display(terms, value, to_type, check, require)
+    if isinstance(value, Aggregate):
+        return _convert_aggregate(terms, value, to_type, check, require)
     if isinstance(value, Static) and isinstance(to_type, LiteralType) and to_type.contains(value.value):
         return constant(terms, to_type, value.value)
     if not isinstance(value, Value):
-        raise Conversion(f"{describe(value)} is no value of {to_type}")
+        raise ConversionError(f"{describe(value)} is no value of {to_type}")
     if isinstance(value.type, types.SetType) and isinstance(to_type, types.SetType):
         return _convert_set(terms, value, to_type, check, require)
     if isinstance(value.type, types.OptionalType):
@@ -260,7 +264,7 @@ def convert(terms: Terms, value: Any, to_type: Type, check: Check | None = None)
         return convert(terms, inner, to_type, check)
     if isinstance(value.type, LiteralType) and isinstance(to_type, LiteralType):
         strings = [(Static(string), terms.eq(value.leaf, terms.int(k))) for k, string in enumerate(value.type.strings)]
-        return convert(terms, one_of(strings), to_type, check)
+        return convert(terms, from_cases(strings), to_type, check)
     if is_int_enum(value.type) and isinstance(to_type, types.IntType):
         value = integer(member_number(terms, value))
     if isinstance(value.type, types.IntType) and isinstance(to_type, types.IntType):
@@ -273,31 +277,40 @@ def convert(terms: Terms, value: Any, to_type: Type, check: Check | None = None)
             else f"{leaf.low} is outside {to_type}",
         )
         return Value(to_type, (terms.narrow(leaf, to_type.least, to_type.most),))
-    if isinstance(to_type, types.CounterType) and to_type.is_like(value.type):
+    if isinstance(to_type, types.CounterType) and to_type.is_comparable_to(value.type):
         truncated = terms.narrow(value.leaf, 0, to_type.spread)
-        require(terms.le(value.leaf, terms.int(to_type.spread)), Bound(to_type, truncated))
+        require(terms.le(value.leaf, terms.int(to_type.spread)), SpreadExceeded(to_type, truncated))
         return Value(to_type, value.leaves)
-    if isinstance(value.type, types.FifoType) and isinstance(to_type, types.FifoType) and value.type.of == to_type.of:
+    if (
+        isinstance(value.type, types.FifoType)
+        and isinstance(to_type, types.FifoType)
+        and value.type.element_type == to_type.element_type
+    ):
         capacity = value.type.capacity
         require(
             terms.le(terms.length(value.leaf), terms.int(to_type.capacity)),
             f"a queue of capacity {to_type.capacity} is full",
         )
         return Value(
-            to_type, (queue_of(terms, to_type.of.bits, to_type.capacity, queue_elements(terms, value.leaf, capacity)),)
+            to_type,
+            (
+                queue_of(
+                    terms, to_type.element_type.bits, to_type.capacity, queue_elements(terms, value.leaf, capacity)
+                ),
+            ),
         )
     if isinstance(value.type, types.FifoType | types.BagType) and isinstance(to_type, types.FifoType | types.BagType):
-        return convert(terms, LIST.holding(elements_of(terms, value)), to_type, check)
+        return convert(terms, LIST.with_entries(elements_of(terms, value)), to_type, check)
     if type(value.type) is type(to_type) is types.RecordType and value.type.names == to_type.names:
         leaves: list[Expr] = []
         for k, part in enumerate(to_type.types):
             leaves.extend(convert(terms, field_of(value, k), part, check).leaves)
         return Value(to_type, tuple(leaves))
-    raise Conversion(f"{describe(value)} is no value of {to_type}")
+    raise ConversionError(f"{describe(value)} is no value of {to_type}")
 
 
 def is_int_enum(value_type: Type) -> bool:
-    return isinstance(value_type, types.EnumType) and issubclass(value_type.of, int)
+    return isinstance(value_type, types.EnumType) and issubclass(value_type.element_type, int)
 
 
 def member_number(terms: Terms, value: Value) -> Expr:
@@ -311,26 +324,31 @@ def elements_of(terms: Terms, value: Value) -> list[tuple[Any, Expr]]:
     assert isinstance(value_type, types.SetType | types.BagType | types.FifoType)
     if isinstance(value_type, WideSetType):
         return [
-            (single(terms, value_type.of, value_type.of.at(k)), present)
+            (singleton(terms, value_type.element_type, value_type.element_type.at(k)), present)
             for k, present in enumerate(value.leaves)
             if present.high
         ]
-    if isinstance(value_type, MadeSet):
+    if isinstance(value_type, LocalSetType):
         ones, zeros = _known_bits(value.leaf, {})
         return [
             (
-                single(terms, value_type.of, value_type.of.at(k)),
+                singleton(terms, value_type.element_type, value_type.element_type.at(k)),
                 terms.true if ones >> k & 1 else has_bit(terms, value.leaf, terms.int(1 << k)),
             )
-            for k in range(value_type.of.size)
+            for k in range(value_type.element_type.size)
             if not zeros >> k & 1
         ]
     if isinstance(value_type, types.SetType):
         return [
-            (single(terms, value_type.of, value_type.of.at(k)), has_bit(terms, value.leaf, terms.int(1 << k)))
-            for k in range(value_type.of.size)
+            (
+                singleton(terms, value_type.element_type, value_type.element_type.at(k)),
+                has_bit(terms, value.leaf, terms.int(1 << k)),
+            )
+            for k in range(value_type.element_type.size)
         ]
-    return [(unpack(terms, value_type.of, packed), present) for packed, present in packed_elements(terms, value)]
+    return [
+        (unpack(terms, value_type.element_type, packed), present) for packed, present in packed_elements(terms, value)
+    ]
 
 
 def _known_bits(mask: Expr, cache: dict[Expr, tuple[int, int]]) -> tuple[int, int]:
@@ -360,7 +378,7 @@ def has_bit(terms: Terms, mask: Expr, bit: Expr) -> Expr:
     return terms.not_(terms.eq(terms.bitand(mask, bit), terms.int(0)))
 
 
-def single(terms: Terms, value_type: Type, plain: Any) -> Any:
+def singleton(terms: Terms, value_type: Type, plain: Any) -> Any:
     """Return a constant. An integer gets the tightest type, which contains only that value."""
     return (
         from_plain(terms, plain)
@@ -369,21 +387,23 @@ def single(terms: Terms, value_type: Type, plain: Any) -> Any:
     )
 
 
-def _where(terms: Terms, condition: Expr, check: Check | None) -> Check | None:
+def _guarded(terms: Terms, condition: Expr, check: CheckCallback | None) -> CheckCallback | None:
     """Return ``check`` restricted to the states in which ``condition`` holds."""
     if check is None or condition is terms.true:
         return check
     return lambda holds, problem: check(terms.or_(terms.not_(condition), holds), problem)
 
 
-def _convert_cases(terms: Terms, value: Cases, to_type: Type, check: Check | None, require: Check) -> Value:
+def _convert_cases(
+    terms: Terms, value: Cases, to_type: Type, check: CheckCallback | None, require: CheckCallback
+) -> Value:
     """Convert each case. An inconvertible case is a model error, provided that some other case converts."""
     result: Value | None = None
     problems = []
     for case, guard in value.cases:
         try:
-            converted = convert(terms, case, to_type, _where(terms, guard, check))
-        except Conversion as problem:
+            converted = convert(terms, case, to_type, _guarded(terms, guard, check))
+        except ConversionError as problem:
             problems.append((guard, problem))
             continue
         pairs = zip(converted.leaves, (result or converted).leaves, strict=True)
@@ -395,27 +415,32 @@ def _convert_cases(terms: Terms, value: Cases, to_type: Type, check: Check | Non
     return result or first_value(terms, to_type)
 
 
-def _convert_variant(terms: Terms, value: Any, to_type: UnionType, check: Check | None) -> Value:
-    cls = value.cls if isinstance(value, Display) else getattr(getattr(value, "type", None), "cls", None)
+def _convert_variant(terms: Terms, value: Any, to_type: UnionType, check: CheckCallback | None) -> Value:
+    cls = value.cls if isinstance(value, Aggregate) else getattr(getattr(value, "type", None), "cls", None)
     k = next((k for k, variant in enumerate(to_type.variants) if variant.cls is cls), None)
     if k is None:
-        raise Conversion(f"{describe(value)} is no value of {to_type}")
+        raise ConversionError(f"{describe(value)} is no value of {to_type}")
     variant_value = convert(terms, value, to_type.variants[k], check)
     parts = [Value(to_type.types[0], (terms.int(k),)), *(first_value(terms, part) for part in to_type.types[1:])]
-    for at, position in enumerate(to_type.places[k]):
+    for at, position in enumerate(to_type.field_indices[k]):
         parts[position] = convert(terms, field_of(variant_value, at), to_type.types[position], check)
     return Value(to_type, tuple(leaf for part in parts for leaf in part.leaves))
 
 
-def _convert_set(terms: Terms, value: Value, to_type: types.SetType, check: Check | None, require: Check) -> Value:
-    old, new = value.type.of, to_type.of  # type: ignore[attr-defined]
+def _convert_set(
+    terms: Terms, value: Value, to_type: types.SetType, check: CheckCallback | None, require: CheckCallback
+) -> Value:
+    old, new = value.type.element_type, to_type.element_type  # type: ignore[attr-defined]
     if old == new:
         return Value(to_type, value.leaves)
     is_mask = not isinstance(value.type, WideSetType) and not isinstance(to_type, WideSetType)
     if not (old.is_scalar and new.is_scalar and is_mask) or LiteralType in (type(old), type(new)):
-        return convert(terms, SET.holding(elements_of(terms, value)), to_type, check)
-    _join(old, new)  # raises if the types are incompatible
-    moved, zeros = [terms.false] * new.size, _known_bits(value.leaf, {})[1] if isinstance(value.type, MadeSet) else 0
+        return convert(terms, SET.with_entries(elements_of(terms, value)), to_type, check)
+    _join_types(old, new)  # raises if the types are incompatible
+    moved, zeros = (
+        [terms.false] * new.size,
+        _known_bits(value.leaf, {})[1] if isinstance(value.type, LocalSetType) else 0,
+    )
     for ordinal, element in enumerate(old.values()):
         is_in = terms.false if zeros >> ordinal & 1 else terms.truth(terms.extract(value.leaf, ordinal, 1))
         if new.contains(element):
@@ -425,108 +450,112 @@ def _convert_set(terms: Terms, value: Value, to_type: types.SetType, check: Chec
     return Value(to_type, (terms.concat([(terms.number(bit), 1) for bit in moved]),))
 
 
-def _convert_optional(terms: Terms, value: Any, to_type: types.OptionalType, check: Check | None) -> Value:
+def _convert_optional(terms: Terms, value: Any, to_type: types.OptionalType, check: CheckCallback | None) -> Value:
     if is_none(value):
         return first_value(terms, to_type)
     present = terms.true
     inner = value
     if isinstance(value, Value) and isinstance(value.type, types.OptionalType):
         inner, present = unwrap(terms, value)
-        converted = convert(terms, inner, to_type.of, _where(terms, present, check))
+        converted = convert(terms, inner, to_type.element_type, _guarded(terms, present, check))
     else:
-        converted = convert(terms, value, to_type.of, check)
+        converted = convert(terms, value, to_type.element_type, check)
     if to_type.is_scalar:
-        index = terms.add(scalar_index(terms, to_type.of, converted.leaf), terms.int(1))
+        index = terms.add(scalar_index(terms, to_type.element_type, converted.leaf), terms.int(1))
         return Value(to_type, (terms.ite(present, index, terms.int(0)),))
-    blank = first_value(terms, to_type.of)
+    blank = first_value(terms, to_type.element_type)
     leaves = [terms.ite(present, x, y) for x, y in zip(converted.leaves, blank.leaves, strict=True)]
     return Value(to_type, (present, *leaves))
 
 
-def _convert_display(terms: Terms, value: Display, to_type: Type, check: Check | None, require: Check) -> Value:
+def _convert_aggregate(
+    terms: Terms, value: Aggregate, to_type: Type, check: CheckCallback | None, require: CheckCallback
+) -> Value:
     entries, is_listed = value.entries(terms), value.kind in ("tuple", "list")
 
     def elements(inner: Type) -> Iterator[tuple[Value, Expr]]:
-        return ((convert(terms, item, inner, _where(terms, present, check)), present) for item, present in entries)
+        return ((convert(terms, item, inner, _guarded(terms, present, check)), present) for item, present in entries)
 
     if isinstance(to_type, types.SetType) and (value.kind == "set" or (is_listed and not value.items)):
         result = first_value(terms, to_type)
-        for element, present in elements(to_type.of):
+        for element, present in elements(to_type.element_type):
             result = with_element(terms, result, element, present)
         return result
     if is_listed and isinstance(to_type, types.BagType):
         bag = first_value(terms, to_type)
-        for k, (element, present) in enumerate(elements(to_type.of)):
+        for k, (element, present) in enumerate(elements(to_type.element_type)):
             grown, has_space = bag_add(terms, bag, element)
             if k >= to_type.most:
                 require(terms.or_(terms.not_(present), has_space), f"a bag of at most {to_type.most} elements is full")
             bag = choose(terms, present, grown, bag)
         return bag
     if is_listed and not value.is_ordered:
-        raise Conversion(NO_ORDER)
+        raise ConversionError(NO_ORDER)
     if is_listed and isinstance(to_type, types.FifoType):
         queue = first_value(terms, to_type).leaf
-        for element, present in elements(to_type.of):
+        for element, present in elements(to_type.element_type):
             queue = terms.ite(present, terms.push(queue, pack(terms, element)), queue)
         if len(entries) > to_type.capacity:
-            fits = terms.le(count_of(terms, entries), terms.int(to_type.capacity))
+            fits = terms.le(count_present(terms, entries), terms.int(to_type.capacity))
             require(fits, f"a queue of capacity {to_type.capacity} is full")
         return Value(to_type, (queue,))
     if value.kind == "dict" and isinstance(to_type, types.MapType):
         return _convert_dict(terms, value, to_type, check, require)
     parts: Sequence[Type] | None = None
     if is_listed and isinstance(to_type, types.MapType):
-        parts = [to_type.of] * len(to_type.keys)
+        parts = [to_type.element_type] * len(to_type.keys)
     elif isinstance(to_type, ClassType) and (
         value.cls is to_type.cls or (is_listed and issubclass(to_type.cls, tuple))
     ):
         parts = to_type.types
     if parts is None or len(parts) != len(entries):
-        raise Conversion(f"{describe(value)} is no value of {to_type}")
+        raise ConversionError(f"{describe(value)} is no value of {to_type}")
     require(terms.and_(*(present for _, present in entries)), f"too few elements for {to_type}")
     converted = [convert(terms, item, part, check) for item, part in zip(value.items, parts, strict=True)]
     return Value(to_type, tuple(leaf for field in converted for leaf in field.leaves))
 
 
-def _convert_dict(terms: Terms, value: Display, to_type: types.MapType, check: Check | None, require: Check) -> Value:
-    parts, has_key = [first_value(terms, to_type.of)] * len(to_type.keys), [terms.false] * len(to_type.keys)
+def _convert_dict(
+    terms: Terms, value: Aggregate, to_type: types.MapType, check: CheckCallback | None, require: CheckCallback
+) -> Value:
+    parts, has_key = [first_value(terms, to_type.element_type)] * len(to_type.keys), [terms.false] * len(to_type.keys)
     for pair, present in value.entries(terms):
         key, item = (
-            convert(terms, side, side_type, _where(terms, present, check))
-            for side, side_type in zip(pair.items, (to_type.domain, to_type.of), strict=True)
+            convert(terms, side, side_type, _guarded(terms, present, check))
+            for side, side_type in zip(pair.items, (to_type.domain, to_type.element_type), strict=True)
         )
         for k in range(len(parts)):
-            hit = terms.and_(present, terms.eq(place_in_type(terms, key), terms.int(k)))
+            hit = terms.and_(present, terms.eq(ordinal_of(terms, key), terms.int(k)))
             leaves = tuple(terms.ite(hit, x, y) for x, y in zip(item.leaves, parts[k].leaves, strict=True))
-            parts[k], has_key[k] = Value(to_type.of, leaves), terms.or_(has_key[k], hit)
+            parts[k], has_key[k] = Value(to_type.element_type, leaves), terms.or_(has_key[k], hit)
     require(terms.and_(*has_key), f"a dict lacks a key of {to_type}")
     return Value(to_type, tuple(leaf for part in parts for leaf in part.leaves))
 
 
 def with_element(terms: Terms, container: Value, element: Value, present: Expr) -> Value:
-    ordinal = place_in_type(terms, element)
+    ordinal = ordinal_of(terms, element)
     if not isinstance(container.type, WideSetType):
         return Value(
             container.type, (terms.bitor(container.leaf, terms.ite(present, terms.bit(ordinal), terms.int(0))),)
         )
     leaves = list(container.leaves)
-    for k, matches in places_of(terms, element):
+    for k, matches in possible_ordinals(terms, element):
         leaves[k] = terms.or_(leaves[k], terms.and_(present, matches))
     return Value(container.type, tuple(leaves))
 
 
-def places_of(terms: Terms, value: Value) -> list[tuple[int, Expr]]:
+def possible_ordinals(terms: Terms, value: Value) -> list[tuple[int, Expr]]:
     """Return the ordinals that a value may have in its type, each with the condition that it does."""
     value_type = value.type
     if not isinstance(value_type, types.RecordType) or isinstance(value_type, UnionType):
-        ordinal = place_in_type(terms, value)
+        ordinal = ordinal_of(terms, value)
         return [
             (k, terms.eq(ordinal, terms.int(k)))
             for k in range(max(ordinal.low, 0), min(ordinal.high + 1, value_type.size))
         ]
     ordinals = [(0, terms.true)]  # field by field, so that constant fields rule out most ordinals
     for k, part in enumerate(value_type.types):
-        field_ordinals = places_of(terms, field_of(value, k))
+        field_ordinals = possible_ordinals(terms, field_of(value, k))
         ordinals = [
             (at * part.size + ordinal, terms.and_(before, matches))
             for at, before in ordinals
@@ -535,5 +564,5 @@ def places_of(terms: Terms, value: Value) -> list[tuple[int, Expr]]:
     return ordinals
 
 
-def count_of(terms: Terms, entries: Iterable[tuple[Any, Expr]]) -> Expr:
+def count_present(terms: Terms, entries: Iterable[tuple[Any, Expr]]) -> Expr:
     return reduce(terms.add, (terms.number(present) for _, present in entries), terms.int(0))

@@ -14,13 +14,15 @@ from conclave.language.types import CounterType
 
 def is_counter(value: Any) -> bool:
     value_type = value.type if isinstance(value, Value) else None
-    return isinstance(value_type.of if isinstance(value_type, types.OptionalType) else value_type, CounterType)
+    return isinstance(
+        value_type.element_type if isinstance(value_type, types.OptionalType) else value_type, CounterType
+    )
 
 
-def compared(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[Expr, Expr]:
+def comparable_pair(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[Expr, Expr]:
     """Return the expressions of two counters of the same kind. Only their difference is meaningful."""
-    a, b = (evaluator.present(value, "None where a number is needed", node) for value in (a, b))
-    if not (is_counter(a) and is_counter(b) and a.type.is_like(b.type)):
+    a, b = (evaluator.not_none(value, "None where a number is needed", node) for value in (a, b))
+    if not (is_counter(a) and is_counter(b) and a.type.is_comparable_to(b.type)):
         kind = a.type if is_counter(a) else b.type
         raise evaluator.refuse(
             f"{describe(b if is_counter(a) else a)} beside a {kind}, which is known by its distance from others only",
@@ -30,19 +32,19 @@ def compared(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[Expr, Ex
     return a.leaf, b.leaf
 
 
-def counted(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node) -> Value:
+def counter_arithmetic(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node) -> Value:
     terms = evaluator.terms
     if op == "-" and is_counter(a) and is_counter(b):
-        return integer(terms.sub(*compared(evaluator, a, b, node)))
+        return integer(terms.sub(*comparable_pair(evaluator, a, b, node)))
     if op == "+" and is_counter(a) != is_counter(b):
         counter, addend = (a, b) if is_counter(a) else (b, a)
         counter, increment = (
-            evaluator.present(counter, "None where a number is needed", node),
+            evaluator.not_none(counter, "None where a number is needed", node),
             evaluator.number(addend, node),
         )
         if increment.low >= 0:
             total = terms.add(counter.leaf, increment)
-            return Value(counter.type.up_to(total.high), (total,))
+            return Value(counter.type.with_spread(total.high), (total,))
     kind = next(value.type for value in (a, b) if is_counter(value))
     raise evaluator.refuse(
         f"{node.text}: a {kind} only grows",

@@ -8,33 +8,33 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.compiler import parts
-from conclave.compiler.comparison import equal, hits, key_in
-from conclave.compiler.conversion import SORT_IT, Conversion, convert, single
+from conclave.compiler.comparison import equal, matches_of, to_map_key
+from conclave.compiler.conversion import SORT_REMEDY, ConversionError, convert, singleton
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.hashing import AS_KEY, demand_hashable, demand_one_hash
-from conclave.compiler.iteration import GoingOn, Visit, demand_no_map, listed, visit
-from conclave.compiler.lists import part_asked
+from conclave.compiler.hashing import AS_KEY, require_consistent_hash, require_hashable
+from conclave.compiler.iteration import Visitor, WantsMore, reject_map, to_list, visit
+from conclave.compiler.lists import constant_key
 from conclave.compiler.sequences import sliced
-from conclave.compiler.sorting import in_order
-from conclave.compiler.special_methods import SEQUENCE, ordinary
+from conclave.compiler.sorting import sort_elements
+from conclave.compiler.special_methods import SEQUENCE, as_builtin
 from conclave.compiler.symbolic_values import (
     DICT,
     NONE,
     NOTHING,
+    Aggregate,
     Box,
     Cases,
-    Display,
     Opaque,
     Place,
     Static,
     Stream,
     Value,
     describe,
+    has_type,
     integer,
     is_dict,
     is_none,
-    is_of,
     is_sequence,
     scalar_index,
 )
@@ -42,109 +42,112 @@ from conclave.frontend.core import Builtin, Node
 from conclave.language import types
 
 
-def _hits(evaluator: Evaluator, table: Display, key: Any, node: Node) -> list[Expr]:
-    demand_hashable(evaluator, key, AS_KEY, node)
-    demand_one_hash(evaluator, [key, *(pair.items[0] for pair in table.items)], node)
-    return hits(evaluator, key, [(pair.items[0], present) for pair, present in table.entries(evaluator.terms)], node)
+def _key_matches(evaluator: Evaluator, table: Aggregate, key: Any, node: Node) -> list[Expr]:
+    require_hashable(evaluator, key, AS_KEY, node)
+    require_consistent_hash(evaluator, [key, *(pair.items[0] for pair in table.items)], node)
+    return matches_of(
+        evaluator, key, [(pair.items[0], present) for pair, present in table.entries(evaluator.terms)], node
+    )
 
 
-def _found(evaluator: Evaluator, table: Display, matches: list[Expr], otherwise: Any) -> Any:
+def _select_value(evaluator: Evaluator, table: Aggregate, matches: list[Expr], otherwise: Any) -> Any:
     for hit, pair in zip(reversed(matches), reversed(table.items), strict=True):
         otherwise = otherwise if hit is evaluator.terms.false else evaluator.choose(hit, pair.items[1], otherwise)
     return otherwise
 
 
-def _table(evaluator: Evaluator, base: Any, key: Any) -> Display:
-    table: Display = evaluator.context.inside_of(base, part_asked(key)) if isinstance(base, Box) else base
+def _load_table(evaluator: Evaluator, base: Any, key: Any) -> Aggregate:
+    table: Aggregate = evaluator.context.load_box(base, constant_key(key)) if isinstance(base, Box) else base
     return table
 
 
 def look_up(evaluator: Evaluator, base: Any, key: Any, node: Node) -> Any:
     """Evaluate ``base[key]``, including ``defaultdict`` and ``Counter``."""
-    table = _table(evaluator, base, key)
+    table = _load_table(evaluator, base, key)
     if table.missing is not None:
-        present = evaluator.terms.or_(*_hits(evaluator, table, key, node))
-        fresh = evaluator.where(
-            evaluator.terms.not_(present), lambda: evaluator.held(evaluator.apply(table.missing, [], {}, node), node)
+        present = evaluator.terms.or_(*_key_matches(evaluator, table, key, node))
+        fresh = evaluator.eval_under(
+            evaluator.terms.not_(present),
+            lambda: evaluator.to_object(evaluator.apply(table.missing, [], {}, node), node),
         )
         return _setdefault(evaluator, base, node, key, fresh)
-    matches = _hits(evaluator, table, key, node)
+    matches = _key_matches(evaluator, table, key, node)
     if table.cls is Counter:
-        return _found(evaluator, table, matches, integer(evaluator.terms.int(0)))
+        return _select_value(evaluator, table, matches, integer(evaluator.terms.int(0)))
     evaluator.check(evaluator.terms.or_(*matches), "the dict has no such key", node)
-    return _found(evaluator, table, matches, NOTHING)
+    return _select_value(evaluator, table, matches, NOTHING)
 
 
-def with_entry(evaluator: Evaluator, table: Display, key: Any, value: Any, present: Expr, node: Node) -> Display:
+def with_entry(evaluator: Evaluator, table: Aggregate, key: Any, value: Any, present: Expr, node: Node) -> Aggregate:
     """Return the dict with ``key`` set to ``value`` if ``present`` holds. Existing keys keep their order."""
-    terms, matches = evaluator.terms, _hits(evaluator, table, key, node)
-    key = evaluator.frozen(key, node)
+    terms, matches = evaluator.terms, _key_matches(evaluator, table, key, node)
+    key = evaluator.snapshot(key, node)
     entries = [
-        (Display((pair.items[0], evaluator.choose(terms.and_(present, hit), value, pair.items[1]))), is_in)
+        (Aggregate((pair.items[0], evaluator.choose(terms.and_(present, hit), value, pair.items[1]))), is_in)
         for (pair, is_in), hit in zip(table.entries(terms), matches, strict=True)
     ]
     is_new = terms.and_(present, terms.not_(terms.or_(*matches)))
-    return table.holding([*entries, (Display((key, value)), is_new)])
+    return table.with_entries([*entries, (Aggregate((key, value)), is_new)])
 
 
 def assign(evaluator: Evaluator, base: Any, key: Any, value: Any, node: Node) -> None:
     """Execute ``base[key] = value``. A key added in a loop over a set makes the dict's order unknown."""
-    box = evaluator.changeable(base, node)
+    box = evaluator.lvalue(base, node)
     assert isinstance(box, Box)
-    old = _table(evaluator, box, key)
+    old = _load_table(evaluator, box, key)
     new = with_entry(evaluator, old, key, value, evaluator.terms.true, node)
     if len(new.items) > len(old.items) and evaluator.context.is_shared(box):
         new = replace(new, is_ordered=False)
-    evaluator.assign_inside(box, new, part_asked(key))
+    evaluator.store_item(box, new, constant_key(key))
 
 
 def is_mapping(value: Any) -> bool:
-    return is_dict(value) or is_of(value, types.MapType)
+    return is_dict(value) or has_type(value, types.MapType)
 
 
 def _as_dict(evaluator: Evaluator, source: Any, node: Node) -> Any:
     is_constant = type(source) is Opaque and hasattr(source.value, "keys")
-    return ordinary(evaluator, source, [*SEQUENCE, "keys", "items"], node) if is_constant else source
+    return as_builtin(evaluator, source, [*SEQUENCE, "keys", "items"], node) if is_constant else source
 
 
-def of_pairs(evaluator: Evaluator, source: Any, node: Node, table: Display = DICT) -> Display:
+def with_pairs(evaluator: Evaluator, source: Any, node: Node, table: Aggregate = DICT) -> Aggregate:
     """Return ``table`` updated from a dict, a map, or a collection of pairs."""
     if type(evaluator.peek(source)) is Cases:
-        merged = evaluator.each_object(source, lambda case: of_pairs(evaluator, case, node, table), node)
+        merged = evaluator.map_objects(source, lambda case: with_pairs(evaluator, case, node, table), node)
         return table if merged is NOTHING else merged
     source = _as_dict(evaluator, source, node)
-    pairs = listed(evaluator, _items(evaluator, source, node) if is_mapping(evaluator.peek(source)) else source, node)
+    pairs = to_list(evaluator, _items(evaluator, source, node) if is_mapping(evaluator.peek(source)) else source, node)
     keys = []
     for pair, present in pairs.entries(evaluator.terms):
-        key_value = evaluator.rvalue(ordinary(evaluator, pair, ["__iter__"], node), node)
+        key_value = evaluator.rvalue(as_builtin(evaluator, pair, ["__iter__"], node), node)
         if (
-            not isinstance(key_value, Display)
+            not isinstance(key_value, Aggregate)
             or not is_sequence(key_value)
             or len(key_value.items) != 2
-            or key_value.there
+            or key_value.presence
         ):
             raise evaluator.refuse(f"a dict of {describe(key_value)}", "give it pairs: (key, value)", node)
         table = with_entry(evaluator, table, *key_value.items, present, node)
         keys.append(key_value.items[0])
     if not pairs.is_ordered and any(equal(evaluator, a, b, node).high for k, a in enumerate(keys) for b in keys[:k]):
-        raise evaluator.refuse(f"in {node.text}, the order of a set decides which value a key gets", SORT_IT, node)
+        raise evaluator.refuse(f"in {node.text}, the order of a set decides which value a key gets", SORT_REMEDY, node)
     return table if pairs.is_ordered else replace(table, is_ordered=False)
 
 
-def demand_mapping(evaluator: Evaluator, source: Any, node: Node) -> Any:
+def require_mapping(evaluator: Evaluator, source: Any, node: Node) -> Any:
     """Reject ``**source`` if Python would."""
     content = evaluator.peek(_as_dict(evaluator, source, node))
-    if not is_dict(content) and not is_of(content, (types.MapType, types.OptionalType)):
-        raise evaluator.fails(f"** before {describe(content)}", "make a dict of it: dict(...)", node)
+    if not is_dict(content) and not has_type(content, (types.MapType, types.OptionalType)):
+        raise evaluator.would_raise(f"** before {describe(content)}", "make a dict of it: dict(...)", node)
     return NONE
 
 
-def counted(evaluator: Evaluator, collection: Any, node: Builtin) -> Display:
+def make_counter(evaluator: Evaluator, collection: Any, node: Builtin) -> Aggregate:
     terms, table = evaluator.terms, replace(DICT, cls=Counter)
     if is_dict(evaluator.peek(_as_dict(evaluator, collection, node))):
-        return of_pairs(evaluator, collection, node, table)
-    demand_no_map(evaluator, collection, node.arguments[0])
-    elements = listed(evaluator, collection, node)
+        return with_pairs(evaluator, collection, node, table)
+    reject_map(evaluator, collection, node.arguments[0])
+    elements = to_list(evaluator, collection, node)
     for item, present in elements.entries(terms):
         count = terms.add(evaluator.number(look_up(evaluator, table, item, node), node), terms.int(1))
         table = with_entry(evaluator, table, item, integer(count), present, node)
@@ -156,16 +159,16 @@ def map_entry(evaluator: Evaluator, base: Any, key: Any, node: Node) -> Any:
     map_type: types.MapType = base.type
     domain = map_type.domain
     if type(base) is Place and type(key) is Value and type(key.type) is types.IntType and key.leaves[0].is_const:
-        k = map_type.places.get(key.leaves[0].data) if type(domain) is types.IntType else None
+        k = map_type.int_key_indices.get(key.leaves[0].data) if type(domain) is types.IntType else None
         if k is not None:  # fast path
-            return parts.known_element(evaluator, base, k)
+            return parts.constant_element(evaluator, base, k)
 
     def require(holds: Expr, problem: str) -> None:
         evaluator.check(holds, f"{problem}, the domain of the map", node)
 
     try:
         converted = convert(evaluator.terms, evaluator.rvalue(key, node), domain, require)
-    except Conversion as problem:
+    except ConversionError as problem:
         raise evaluator.refuse(str(problem), f"keys of this map are of {domain}", node) from None
     return parts.entry(evaluator, base, scalar_index(evaluator.terms, domain, converted.leaf), node)
 
@@ -174,30 +177,30 @@ def _view(pick: Callable[[Any, Any], Any]) -> Callable[..., Stream]:
     """Return the method ``values`` or ``items``. Its view reads each entry only when a loop reaches it."""
 
     def method(evaluator: Evaluator, receiver: Any, node: Node) -> Stream:
-        terms, base = evaluator.terms, evaluator.held(receiver, node)
+        terms, base = evaluator.terms, evaluator.to_object(receiver, node)
 
-        def visit_map(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
+        def visit_map(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
             map_type = base.type
             for k, key in enumerate(map_type.keys):
                 if wants_more is None or wants_more() is not terms.false:
-                    value = evaluator.held(parts.entry(evaluator, base, terms.int(k), node), node)
-                    on_item(pick(single(terms, map_type.domain, key), value), terms.true)
+                    value = evaluator.to_object(parts.entry(evaluator, base, terms.int(k), node), node)
+                    on_item(pick(singleton(terms, map_type.domain, key), value), terms.true)
             return True
 
-        def visit_dict(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
+        def visit_dict(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
             def entry(key: Any, present: Expr) -> None:
                 table = evaluator.rvalue(base, node)
                 candidates = [pair.items[1] for pair in table.items if pair.items[0] is key] if is_dict(table) else []
                 value = (
                     candidates[0]
                     if len(candidates) == 1
-                    else evaluator.where(present, lambda: _get_any(evaluator, base, key, node))
+                    else evaluator.eval_under(present, lambda: _get_any(evaluator, base, key, node))
                 )
                 on_item(pick(key, value), present)
 
             return visit(evaluator, base, node, entry, wants_more)
 
-        if is_of(base, types.MapType):
+        if has_type(base, types.MapType):
             return Stream(visit_map, is_view=True)
         return Stream(visit_dict, evaluator.peek(base).is_ordered, is_view=True)
 
@@ -205,30 +208,30 @@ def _view(pick: Callable[[Any, Any], Any]) -> Callable[..., Stream]:
 
 
 def _get_any(evaluator: Evaluator, base: Any, key: Any, node: Node) -> Any:
-    return evaluator.each_object(base, lambda case: _get(evaluator, case, node, key, NOTHING), node)
+    return evaluator.map_objects(base, lambda case: _get(evaluator, case, node, key, NOTHING), node)
 
 
-_items = _view(lambda key, value: Display((key, value)))
+_items = _view(lambda key, value: Aggregate((key, value)))
 
 
 def _keys(evaluator: Evaluator, receiver: Any, node: Node) -> Stream:
-    base = Static(receiver.type.domain) if is_of(receiver, types.MapType) else receiver
+    base = Static(receiver.type.domain) if has_type(receiver, types.MapType) else receiver
 
-    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
+    def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         return visit(evaluator, base, node, on_item, wants_more)
 
     return Stream(produce, getattr(evaluator.peek(base), "is_ordered", True), is_view=True)
 
 
 def _get(evaluator: Evaluator, receiver: Any, node: Node, key: Any, default: Any = NONE, /) -> Any:
-    if not is_of(receiver, types.MapType):
-        table = _table(evaluator, receiver, key)
-        return _found(evaluator, table, _hits(evaluator, table, key, node), default)
-    converted, fits = key_in(evaluator, receiver.type.domain, key, node)
+    if not has_type(receiver, types.MapType):
+        table = _load_table(evaluator, receiver, key)
+        return _select_value(evaluator, table, _key_matches(evaluator, table, key, node), default)
+    converted, fits = to_map_key(evaluator, receiver.type.domain, key, node)
     if converted is None:
         return default
     value = parts.entry(evaluator, receiver, scalar_index(evaluator.terms, receiver.type.domain, converted.leaf), node)
-    return evaluator.choose(fits, evaluator.held(value, node), default)
+    return evaluator.choose(fits, evaluator.to_object(value, node), default)
 
 
 def _setdefault(evaluator: Evaluator, receiver: Any, node: Node, key: Any, default: Any = NONE, /) -> Any:
@@ -238,33 +241,33 @@ def _setdefault(evaluator: Evaluator, receiver: Any, node: Node, key: Any, defau
 
 
 def pop(evaluator: Evaluator, receiver: Any, node: Node, key: Any, default: Any = None, /) -> Any:
-    terms, box, table = evaluator.terms, evaluator.changeable(receiver, node), evaluator.rvalue(receiver, node)
-    matches = _hits(evaluator, table, key, node)
+    terms, box, table = evaluator.terms, evaluator.lvalue(receiver, node), evaluator.rvalue(receiver, node)
+    matches = _key_matches(evaluator, table, key, node)
     if default is None:
         evaluator.check(terms.or_(*matches), "the dict has no such key", node)
     pairs = zip(table.entries(terms), matches, strict=True)
     evaluator.write(
-        box, table.holding([(pair, terms.and_(present, terms.not_(hit))) for (pair, present), hit in pairs]), node
+        box, table.with_entries([(pair, terms.and_(present, terms.not_(hit))) for (pair, present), hit in pairs]), node
     )
-    return _found(evaluator, table, matches, NOTHING if default is None else default)
+    return _select_value(evaluator, table, matches, NOTHING if default is None else default)
 
 
 def _update(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
-    target = evaluator.changeable(receiver, node)
+    target = evaluator.lvalue(receiver, node)
     if isinstance(target, Box):
         if evaluator.peek(target).cls is Counter:
             raise evaluator.refuse("update on a Counter", "count in a loop: counts[key] += 1", node)
-        if type(other) is Display and len(other.items) == 1 and other.there is None:
-            key, value = of_pairs(evaluator, other, node).items[0].items
+        if type(other) is Aggregate and len(other.items) == 1 and other.presence is None:
+            key, value = with_pairs(evaluator, other, node).items[0].items
             assign(
                 evaluator, target, key, value, node
             )  # keeps the entries in place, so a loop over the dict can continue
         else:
-            evaluator.write(target, of_pairs(evaluator, other, node, evaluator.rvalue(target, node)), node)
+            evaluator.write(target, with_pairs(evaluator, other, node, evaluator.rvalue(target, node)), node)
         return NONE
-    for pair, present in of_pairs(evaluator, other, node).entries(evaluator.terms):
+    for pair, present in with_pairs(evaluator, other, node).entries(evaluator.terms):
         key, value = pair.items
-        evaluator.where(
+        evaluator.eval_under(
             present,
             lambda: evaluator.write(map_entry(evaluator, target, key, node), value, node, in_place=False),  # noqa: B023
         )
@@ -272,13 +275,13 @@ def _update(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> A
 
 
 def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
-    evaluator.write(evaluator.changeable(receiver, node), evaluator.peek(receiver).holding([]), node)
+    evaluator.write(evaluator.lvalue(receiver, node), evaluator.peek(receiver).with_entries([]), node)
     return NONE
 
 
 def _most_common(evaluator: Evaluator, receiver: Any, node: Node, count: Any = None, /) -> Any:
-    pairs = listed(evaluator, _items(evaluator, receiver, node), node)
-    ranked = in_order(evaluator, pairs, lambda pair: pair.items[1], evaluator.terms.true, node)
+    pairs = to_list(evaluator, _items(evaluator, receiver, node), node)
+    ranked = sort_elements(evaluator, pairs, lambda pair: pair.items[1], evaluator.terms.true, node)
     if count is None or is_none(count):
         return evaluator.box(ranked)
     limit, zero = evaluator.number(count, node), evaluator.terms.int(0)
@@ -287,7 +290,7 @@ def _most_common(evaluator: Evaluator, receiver: Any, node: Node, count: Any = N
     )
 
 
-OF_MAPS: dict[str, Callable[..., Any]] = {
+MAP_METHODS: dict[str, Callable[..., Any]] = {
     "keys": _keys,
     "values": _view(lambda key, value: value),
     "items": _items,
@@ -295,5 +298,5 @@ OF_MAPS: dict[str, Callable[..., Any]] = {
     "update": _update,
 }
 
-METHODS: dict[str, Callable[..., Any]] = OF_MAPS | {"setdefault": _setdefault, "pop": pop, "clear": _clear}
-OF_COUNTERS: dict[str, Callable[..., Any]] = METHODS | {"most_common": _most_common}
+METHODS: dict[str, Callable[..., Any]] = MAP_METHODS | {"setdefault": _setdefault, "pop": pop, "clear": _clear}
+COUNTER_METHODS: dict[str, Callable[..., Any]] = METHODS | {"most_common": _most_common}

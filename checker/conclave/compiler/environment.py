@@ -14,7 +14,7 @@ from conclave.frontend.lowering import lower
 from conclave.language import types
 
 
-def is_within(evaluator: Evaluator, value_type: types.Type, value: Any) -> Expr:
+def in_range(evaluator: Evaluator, value_type: types.Type, value: Any) -> Expr:
     """Return the condition that an integer is in the range of a type. It is true for all other values."""
     if (
         not isinstance(value_type, types.IntType)
@@ -32,11 +32,11 @@ def is_up(evaluator: Evaluator, process: Value, node: Node | None = None) -> Exp
     """Return the condition that a node or party takes steps and receives messages. See ``Model.is_up``."""
     party_type, terms = evaluator.model.party_type, evaluator.terms
     if party_type is None or not isinstance(process.type, types.IntType):
-        return _asked(evaluator, "is_alive", [process], node)
-    is_party = is_within(evaluator, party_type, process)
+        return _call_hook(evaluator, "is_alive", [process], node)
+    is_party = in_range(evaluator, party_type, process)
     as_party = terms.narrow(process.leaf, party_type.least, party_type.most)
-    party_up = evaluator.under(is_party, lambda: _party_is_up(evaluator, party_type, as_party))
-    node_up = evaluator.under(terms.not_(is_party), lambda: _asked(evaluator, "is_alive", [process], node))
+    party_up = evaluator.test_under(is_party, lambda: _party_is_up(evaluator, party_type, as_party))
+    node_up = evaluator.test_under(terms.not_(is_party), lambda: _call_hook(evaluator, "is_alive", [process], node))
     return terms.or_(terms.and_(is_party, party_up), terms.and_(terms.not_(is_party), node_up))
 
 
@@ -49,22 +49,22 @@ def _party_is_up(evaluator: Evaluator, party_type: types.IntType, party: Expr) -
 
 
 def never_returns(evaluator: Evaluator, process: Value) -> Expr:
-    return _asked(evaluator, "never_returns", [process])
+    return _call_hook(evaluator, "never_returns", [process])
 
 
-def stands_still(evaluator: Evaluator, process: Value, may_hang: bool) -> Expr:
+def is_stalled(evaluator: Evaluator, process: Value, may_hang: bool) -> Expr:
     """Return the condition that a node is paused or, for a rule that ``may_hang``, hung."""
     names = [name for name in ("is_paused", *(["is_hung"] if may_hang else [])) if hasattr(type(evaluator.model), name)]
-    return evaluator.terms.or_(*(_asked(evaluator, name, [process]) for name in names))
+    return evaluator.terms.or_(*(_call_hook(evaluator, name, [process]) for name in names))
 
 
-def gets_through(evaluator: Evaluator, source: Value, target: Value, node: Node) -> Expr:
+def is_deliverable(evaluator: Evaluator, source: Value, target: Value, node: Node) -> Expr:
     """Return the condition that a message enters its link: the target is up, and the model's ``reaches`` holds."""
     up = is_up(evaluator, target, node)
-    return evaluator.terms.and_(up, _asked(evaluator, "reaches", [source, target], node))
+    return evaluator.terms.and_(up, _call_hook(evaluator, "reaches", [source, target], node))
 
 
-def _asked(evaluator: Evaluator, name: str, args: list[Value], node: Node | None = None) -> Expr:
+def _call_hook(evaluator: Evaluator, name: str, args: list[Value], node: Node | None = None) -> Expr:
     """Call a pure Boolean method of the model. The result is true if the model has no such method."""
     function = getattr(type(evaluator.model), name, None)
     if function is None:

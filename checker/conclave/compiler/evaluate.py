@@ -6,19 +6,19 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
-from conclave.compiler import comparison, consumers, dicts, local_names, operators, sets, subscripts
+from conclave.compiler import comparison, consumers, dicts, local_variables, operators, sets, subscripts
 from conclave.compiler.attributes import attribute
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.functions import BUILTINS
-from conclave.compiler.iteration import generator, listed
-from conclave.compiler.iterators import all_there
+from conclave.compiler.iteration import generator, to_list
+from conclave.compiler.iterators import fixed_arguments
 from conclave.compiler.reductions import reduce
 from conclave.compiler.symbolic_values import (
     DICT,
     NOTHING,
+    Aggregate,
     Closure,
-    Display,
     Frame,
     Method,
     Place,
@@ -27,8 +27,8 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
     from_plain,
+    has_type,
     is_iterator,
-    is_of,
     truth,
     unwrap,
 )
@@ -40,7 +40,7 @@ from conclave.language.domains import Record
 
 def _outer(evaluator: Evaluator, node: core.Outer, frame: Frame) -> Any:
     try:
-        return evaluator.static(frame.function.outer(node.name), node)
+        return evaluator.from_python(frame.function.outer(node.name), node)
     except KeyError:
         raise evaluator.refuse(f"{node.name} is not defined here", "define it at the top of the file", node) from None
 
@@ -62,70 +62,70 @@ def _index(evaluator: Evaluator, node: core.Index, frame: Frame) -> Any:
 
 def _slice(evaluator: Evaluator, node: core.Slice, frame: Frame) -> Any:
     base = evaluator.evaluate(node.base, frame)
-    return subscripts.part(evaluator, base, subscripts.bounds_of(evaluator, node, frame), node)
+    return subscripts.get_slice(evaluator, base, subscripts.bounds_of(evaluator, node, frame), node)
 
 
-def _items(evaluator: Evaluator, nodes: Sequence[core.Expression], kind: str, frame: Frame) -> Display:
+def _items(evaluator: Evaluator, nodes: Sequence[core.Expression], kind: str, frame: Frame) -> Aggregate:
     terms, is_ordered = evaluator.terms, True
     entries: list[tuple[Any, Expr]] = []
     for node in nodes:
         if isinstance(node, core.Spread):
-            spread = listed(evaluator, evaluator.evaluate(node.value, frame), node.value)
+            spread = to_list(evaluator, evaluator.evaluate(node.value, frame), node.value)
             entries, is_ordered = entries + spread.entries(terms), is_ordered and spread.is_ordered
         else:
-            entries.append((evaluator.keep(node, frame), terms.true))
-    return Display((), kind).holding(entries, is_ordered)
+            entries.append((evaluator.eval_object(node, frame), terms.true))
+    return Aggregate((), kind).with_entries(entries, is_ordered)
 
 
-def _display(evaluator: Evaluator, node: core.Display, frame: Frame) -> Any:
+def _collection_literal(evaluator: Evaluator, node: core.CollectionLiteral, frame: Frame) -> Any:
     if node.kind == "dict":
         table = DICT
         for item in node.items:
             source = (
-                evaluator.keep(item.value, frame)
+                evaluator.eval_object(item.value, frame)
                 if isinstance(item, core.Spread)
-                else Display((evaluator.keep(item, frame),))
+                else Aggregate((evaluator.eval_object(item, frame),))
             )
             if isinstance(item, core.Spread):
-                evaluator.each(source, partial(dicts.demand_mapping, evaluator, node=item), item)
-            table = dicts.of_pairs(evaluator, source, item, table)
+                evaluator.map_cases(source, partial(dicts.require_mapping, evaluator, node=item), item)
+            table = dicts.with_pairs(evaluator, source, item, table)
         return evaluator.box(table)
     literal = _items(evaluator, node.items, node.kind, frame)
     if node.kind == "set":
-        literal = sets.written(evaluator, literal.entries(evaluator.terms), node)
+        literal = sets.literal(evaluator, literal.entries(evaluator.terms), node)
     return literal if node.kind == "tuple" else evaluator.box(literal)
 
 
 def _binary(evaluator: Evaluator, node: core.Binary, frame: Frame) -> Any:
-    left = evaluator.keep(node.left, frame)
-    return operators.binary(evaluator, node.operator, left, evaluator.keep(node.right, frame), node)
+    left = evaluator.eval_object(node.left, frame)
+    return operators.binary(evaluator, node.operator, left, evaluator.eval_object(node.right, frame), node)
 
 
 def _compare(evaluator: Evaluator, node: core.Compare, frame: Frame) -> Value:
-    left, right = evaluator.keep(node.left, frame), evaluator.keep(node.right, frame)
+    left, right = evaluator.eval_object(node.left, frame), evaluator.eval_object(node.right, frame)
     if node.is_negated:
         return truth(evaluator.terms.not_(comparison.compare(evaluator, "!=", left, right, node)))
     if node.relation != "in":
         return truth(comparison.compare(evaluator, node.relation, left, right, node))
     if is_iterator(right):
         return truth(consumers.occurs_in(evaluator, left, right, node.right))
-    right = listed(evaluator, right, node.right) if isinstance(right, Stream) else right
+    right = to_list(evaluator, right, node.right) if isinstance(right, Stream) else right
     return truth(comparison.contains(evaluator, right, left, node))
 
 
 def _truth(evaluator: Evaluator, node: core.Truth, frame: Frame) -> Value:
     obj = evaluator.evaluate(node.value, frame)
-    inner = obj.type.of if is_of(obj, types.OptionalType) else None
+    inner = obj.type.element_type if has_type(obj, types.OptionalType) else None
     if isinstance(inner, types.IntType) and inner.contains(0) and not isinstance(node.value, core.Local):
         remedy = f"write {node.text} is not None; if 0 is to count as false, write {node.text} not in (None, 0)"
         evaluator.warn("truth", f"{node.text} is false for 0 as well as for None", remedy, node)
     check_condition(evaluator, obj, node.value)
-    return truth(_tested(evaluator, obj, node))
+    return truth(_truth_value(evaluator, obj, node))
 
 
-def _tested(evaluator: Evaluator, obj: Any, node: core.Node) -> Expr:
+def _truth_value(evaluator: Evaluator, obj: Any, node: core.Node) -> Expr:
     is_view = isinstance(obj, Stream) and obj.is_view
-    return evaluator.truth(listed(evaluator, obj, node) if is_view else obj, node)
+    return evaluator.truth(to_list(evaluator, obj, node) if is_view else obj, node)
 
 
 def _junction(evaluator: Evaluator, node: core.Junction, frame: Frame) -> Any:
@@ -136,9 +136,9 @@ def _junction(evaluator: Evaluator, node: core.Junction, frame: Frame) -> Any:
     def operand(part: core.Expression) -> Expr:
         if node.is_condition:
             return evaluator.condition(part, frame)
-        value = evaluator.keep(part, frame)
-        is_last = part is node.operands[-1] and not is_of(value, types.BoolType)
-        values.append((value, terms.true if is_last else _tested(evaluator, value, part)))
+        value = evaluator.eval_object(part, frame)
+        is_last = part is node.operands[-1] and not has_type(value, types.BoolType)
+        values.append((value, terms.true if is_last else _truth_value(evaluator, value, part)))
         evaluator.context.reach(part, values[-1][1])
         return values[-1][1]
 
@@ -146,7 +146,7 @@ def _junction(evaluator: Evaluator, node: core.Junction, frame: Frame) -> Any:
         reached = result if node.is_and else terms.not_(result)
         if reached is terms.false:
             break
-        holds = evaluator.under(reached, lambda part=part: operand(part))  # type: ignore[misc]
+        holds = evaluator.test_under(reached, lambda part=part: operand(part))  # type: ignore[misc]
         result = terms.and_(result, holds) if node.is_and else terms.or_(result, holds)
     if all(isinstance(value, Value) and isinstance(value.type, types.BoolType) for value, _ in values):
         return truth(result)
@@ -165,22 +165,22 @@ def _conditional(evaluator: Evaluator, node: core.Conditional, frame: Frame) -> 
     values = [NOTHING, NOTHING]
 
     def side(k: int, part: core.Expression) -> None:
-        values[k] = evaluator.keep(part, frame)
+        values[k] = evaluator.eval_object(part, frame)
 
     evaluator.context.branch(condition, lambda: side(0, node.then), lambda: side(1, node.otherwise))
     return evaluator.choose(condition, *values)
 
 
 def _let(evaluator: Evaluator, node: core.Let, frame: Frame) -> Any:
-    local_names.let(evaluator, node.name, evaluator.keep(node.value, frame), frame)
+    local_variables.let(evaluator, node.name, evaluator.eval_object(node.value, frame), frame)
     return evaluator.evaluate(node.result, frame)
 
 
 def _lambda(evaluator: Evaluator, node: core.Lambda, frame: Frame) -> Closure:
     scope: Frame | None = frame
     while scope is not None:
-        scope.is_captured, scope = True, scope.around
-    return Closure(node.function, frame, {name: evaluator.keep(value, frame) for name, value in node.defaults})
+        scope.is_captured, scope = True, scope.enclosing
+    return Closure(node.function, frame, {name: evaluator.eval_object(value, frame) for name, value in node.defaults})
 
 
 def _record_type(evaluator: Evaluator, callee: core.Outer, frame: Frame) -> Static | None:
@@ -196,18 +196,18 @@ def _call(evaluator: Evaluator, node: core.Call, frame: Frame) -> Any:
     callee: Any = _record_type(evaluator, node.callee, frame) if type(node.callee) is core.Outer else None
     callee = callee or evaluator.evaluate(node.callee, frame)
     if isinstance(callee, Method) and isinstance(callee.receiver, Place) and callee.receiver.optional:
-        arguments: Sequence[Any] = [evaluator.quiet(arg, "an argument that", frame) for arg in node.arguments]
+        arguments: Sequence[Any] = [evaluator.eval_pure(arg, "an argument that", frame) for arg in node.arguments]
     elif core.Spread in map(type, node.arguments):
         unpacked = _items(evaluator, node.arguments, "tuple", frame)
-        arguments = all_there(evaluator, unpacked, node)
+        arguments = fixed_arguments(evaluator, unpacked, node)
     else:
-        arguments = [evaluator.keep(arg, frame) for arg in node.arguments]
-    keywords = {name: evaluator.keep(value, frame) for name, value in node.keywords} if node.keywords else {}
+        arguments = [evaluator.eval_object(arg, frame) for arg in node.arguments]
+    keywords = {name: evaluator.eval_object(value, frame) for name, value in node.keywords} if node.keywords else {}
     return evaluator.apply(callee, arguments, keywords, node)
 
 
 def _builtin(evaluator: Evaluator, node: core.Builtin, frame: Frame) -> Any:
-    return BUILTINS[node.name](evaluator, node, *[evaluator.keep(arg, frame) for arg in node.arguments])
+    return BUILTINS[node.name](evaluator, node, *[evaluator.eval_object(arg, frame) for arg in node.arguments])
 
 
 def _spread(evaluator: Evaluator, node: core.Spread, frame: Frame) -> Any:
@@ -220,7 +220,7 @@ def _refused(evaluator: Evaluator, node: core.Refused, frame: Frame) -> Any:
 
 EXPRESSIONS: dict[type[core.Expression], Callable[[Evaluator, Any, Frame], Any]] = {
     core.Constant: lambda evaluator, node, frame: from_plain(evaluator.terms, node.value),
-    core.Local: local_names.read,
+    core.Local: local_variables.read,
     core.Outer: _outer,
     core.Super: _super,
     core.Attribute: lambda evaluator, node, frame: attribute(
@@ -229,7 +229,7 @@ EXPRESSIONS: dict[type[core.Expression], Callable[[Evaluator, Any, Frame], Any]]
     core.Index: _index,
     core.Slice: _slice,
     core.Spread: _spread,
-    core.Display: _display,
+    core.CollectionLiteral: _collection_literal,
     core.Unary: lambda evaluator, node, frame: operators.unary(
         evaluator, node.operator, evaluator.value(node.operand, frame), node
     ),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
-from conclave.compiler.expr import Expr, Op, descend
+from conclave.compiler.expr import Expr, Op, postorder
 from conclave.compiler.system import CellState, Instance, TransitionSystem
 
 _BINARY: dict[Op, Callable[[Any, Any], Any]] = {
@@ -28,7 +28,7 @@ _BINARY: dict[Op, Callable[[Any, Any], Any]] = {
 
 def evaluate(roots: Sequence[Expr], cells: Sequence[Any]) -> list[Any]:
     """Evaluate expressions in the state ``cells``. Booleans may be returned as 0 and 1."""
-    values = _values(list(descend(roots)), cells)
+    values = _values(list(postorder(roots)), cells)
     return [values[root] for root in roots]
 
 
@@ -87,24 +87,24 @@ def value_of(expr: Expr, args: list[Any], cells: Sequence[Any]) -> Any:
     raise AssertionError(op)
 
 
-class Evaluation:
+class StepEvaluator:
     """Computes the successors of concrete states, evaluating each shared expression once per state."""
 
     def __init__(self, system: TransitionSystem) -> None:
         self.system = system
         roots: list[Expr] = []
         for instance in system.instances:
-            roots += [instance.guard, instance.fault, *instance.updates.values()]
+            roots += [instance.guard, instance.error, *instance.updates.values()]
             if instance.message_code is not None:
                 roots.append(instance.message_code)
-        self._steps = list(descend(roots))
+        self._steps = list(postorder(roots))
 
     def successors(self, cells: CellState) -> Iterator[tuple[Instance, int, CellState | None]]:
         """Yield the instance, label and successor of each enabled step. The successor is None for a model error."""
         values = _values(self._steps, cells)
         for instance in self.system.instances:
             label = instance.label + (0 if instance.message_code is None else values[instance.message_code])
-            if values[instance.fault]:
+            if values[instance.error]:
                 yield instance, label, None
             elif values[instance.guard]:
                 after = list(cells)
@@ -116,4 +116,4 @@ class Evaluation:
 
 def successors(system: TransitionSystem, cells: CellState) -> Iterator[tuple[Instance, int, CellState | None]]:
     """Return the enabled steps of one state. For many states, ``StepEvaluator`` is faster."""
-    return Evaluation(system).successors(cells)
+    return StepEvaluator(system).successors(cells)

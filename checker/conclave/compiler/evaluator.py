@@ -18,24 +18,24 @@ from conclave.compiler.aliases import Aliases
 from conclave.compiler.context import Change, Context
 from conclave.compiler.conversion import (
     NO_ORDER,
-    SORT_IT,
-    Bound,
-    Conversion,
+    SORT_REMEDY,
+    ConversionError,
+    SpreadExceeded,
     choose,
     convert,
-    count_of,
+    count_present,
     is_int_enum,
     member_number,
-    merged,
+    merge_cases,
 )
 from conclave.compiler.expr import Expr
 from conclave.compiler.nested_loops import NestedLoops
 from conclave.compiler.symbolic_values import (
     NOTHING,
+    Aggregate,
     Alias,
     Box,
     Cases,
-    Display,
     Frame,
     Method,
     Opaque,
@@ -43,13 +43,13 @@ from conclave.compiler.symbolic_values import (
     Static,
     Stream,
     Value,
+    as_rule_value,
     describe,
     from_plain,
+    has_type,
     integer,
     is_instance_type,
     is_none,
-    is_of,
-    seen,
     truth,
     unwrap,
 )
@@ -61,10 +61,10 @@ from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.warnings import ModelWarning, warn
 
-_SIMPLE = frozenset({types.IntType, types.BoolType, types.EnumType})
+_SIMPLE_TYPES = frozenset({types.IntType, types.BoolType, types.EnumType})
 
 
-class WouldFail(ModelMistake):
+class WouldRaise(ModelMistake):
     """Python would raise an exception here. If it does so for only some cases of a value, those are model errors."""
 
 
@@ -76,20 +76,20 @@ class Evaluator(ABC):
         self.context = context
         self.terms = context.terms
         self.aliases = Aliases(context)
-        self.running: list[Frame] = []
+        self.call_stack: list[Frame] = []
         self.nested_loops = NestedLoops()
         self.mistakes: list[ModelMistake] | None = None
         """If set, mistakes are collected here and execution continues after each."""
-        self.only_looks = False
+        self.in_pure_call = False
         """Whether arguments were replaced by their values for memoization, and so cannot be mutated."""
         self.consumer_changes: set[int] = set()
         """The indices in ``Context.history`` of the changes by which an iterator fills a collection."""
         self.names_read: list[tuple[Frame, str]] | None = None
         """The local variables read while ``zip`` computes the elements of an iterator in advance."""
 
-    def within(self, context: Context) -> Evaluator:
+    def with_context(self, context: Context) -> Evaluator:
         evaluator = type(self)(self.model, context)
-        evaluator.running, evaluator.nested_loops = self.running, self.nested_loops
+        evaluator.call_stack, evaluator.nested_loops = self.call_stack, self.nested_loops
         return evaluator
 
     @abstractmethod
@@ -101,15 +101,15 @@ class Evaluator(ABC):
         """Assign an object (see ``to_object``) to a target."""
 
     @abstractmethod
-    def apply(self, callee: Any, arguments: Sequence[Any], named: dict[str, Any], node: Node) -> Any:
+    def apply(self, callee: Any, arguments: Sequence[Any], keywords: dict[str, Any], node: Node) -> Any:
         """Call any kind of callee. The arguments are objects (see ``to_object``)."""
 
     @abstractmethod
-    def call(self, function: Any, arguments: Sequence[Any], named: dict[str, Any], position: Position | None) -> Any:
+    def call(self, function: Any, arguments: Sequence[Any], keywords: dict[str, Any], position: Position | None) -> Any:
         """Inline a Python function or a ``Closure`` at the call site ``position``, and return its result."""
 
     @abstractmethod
-    def own_truth(self, thing: Any, node: Node) -> Any:
+    def custom_truth(self, obj: Any, node: Node) -> Any:
         """Return the truth value of an object whose class defines one, else None."""
 
     # Messages.
@@ -117,9 +117,9 @@ class Evaluator(ABC):
     def refuse(self, problem: str, remedy: str, node: Node) -> ModelMistake:
         return ModelMistake(problem, remedy, node.position)
 
-    def fails(self, problem: str, remedy: str, node: Node) -> ModelMistake:
+    def would_raise(self, problem: str, remedy: str, node: Node) -> ModelMistake:
         """Return a mistake for an operation on which Python also raises an exception."""
-        return WouldFail(problem, remedy, node.position)
+        return WouldRaise(problem, remedy, node.position)
 
     def warn(self, kind: str, problem: str, remedy: str, node: Node) -> None:
         warn(self.model, ModelWarning(kind, problem, remedy, node.position))
@@ -131,15 +131,15 @@ class Evaluator(ABC):
 
     # Reading.
 
-    def held(self, obj: Any, node: Node) -> Any:
+    def to_object(self, obj: Any, node: Node) -> Any:
         """Return the object that a local variable would be bound to: scalars are read, mutable places aliased."""
         kind = type(obj)
         if kind is Place:
             if obj.type.is_scalar:
                 return self.context.load(obj)
-            return self.rvalue(obj, node) if is_instance_type(obj.type) else self.aliases.of(obj)
+            return self.rvalue(obj, node) if is_instance_type(obj.type) else self.aliases.create(obj)
         if kind is Value:
-            return obj if type(obj.type) in _SIMPLE else seen(self.terms, obj)
+            return obj if type(obj.type) in _SIMPLE_TYPES else as_rule_value(self.terms, obj)
         if kind is Alias and (obj.type.is_scalar or is_instance_type(obj.type)):
             return self.rvalue(obj, node)
         return obj
@@ -148,37 +148,39 @@ class Evaluator(ABC):
         """Return the current value of an object. The items of an ``Aggregate`` are not dereferenced."""
         kind = type(obj)
         if kind is Value:
-            return obj if type(obj.type) in _SIMPLE else seen(self.terms, obj)
+            return obj if type(obj.type) in _SIMPLE_TYPES else as_rule_value(self.terms, obj)
         if kind is Place:
-            return seen(self.terms, self.context.load(obj))
+            return as_rule_value(self.terms, self.context.load(obj))
         if kind is Box:
-            return self.rvalue(self.context.inside_of(obj), node)
+            return self.rvalue(self.context.load_box(obj), node)
         if kind is Alias:
             value, warning = self.aliases.read(obj, node)
             if warning is not None:
                 warn(self.model, warning)
-            return seen(self.terms, value)
+            return as_rule_value(self.terms, value)
         if kind is Cases and any(isinstance(case, (Box, Alias, Value)) for case, _ in obj.cases):
-            return merged(self.terms, [(self._case(case, guard, node), guard) for case, guard in obj.cases])
+            return merge_cases(
+                self.terms, [(self._rvalue_under(case, guard, node), guard) for case, guard in obj.cases]
+            )
         return obj
 
-    def _case(self, obj: Any, guard: Expr, node: Node) -> Any:
+    def _rvalue_under(self, obj: Any, guard: Expr, node: Node) -> Any:
         path, self.context.path = self.context.path, self.terms.and_(self.context.path, guard)
         value = self.rvalue(obj, node)
         self.context.path = path
         return value
 
-    def frozen(self, obj: Any, node: Node) -> Any:
+    def snapshot(self, obj: Any, node: Node) -> Any:
         """Return the current value of an object, dereferenced recursively."""
         value = self.rvalue(obj, node)
-        if type(value) is Display:
-            return replace(value, items=tuple(self.frozen(item, node) for item in value.items))
+        if type(value) is Aggregate:
+            return replace(value, items=tuple(self.snapshot(item, node) for item in value.items))
         if type(value) is Cases and value.cases:
-            return Cases(tuple((self.frozen(case, node), guard) for case, guard in value.cases))
+            return Cases(tuple((self.snapshot(case, node), guard) for case, guard in value.cases))
         return value
 
-    def keep(self, node: Expression, frame: Frame) -> Any:
-        return self.held(self.evaluate(node, frame), node)
+    def eval_object(self, node: Expression, frame: Frame) -> Any:
+        return self.to_object(self.evaluate(node, frame), node)
 
     def value(self, node: Expression, frame: Frame) -> Any:
         return self.rvalue(self.evaluate(node, frame), node)
@@ -189,20 +191,20 @@ class Evaluator(ABC):
         self.context.reach(node, result.leaves[0])
         return result.leaves[0]
 
-    def quiet(self, node: Expression, role: str, frame: Frame) -> Any:
+    def eval_pure(self, node: Expression, role: str, frame: Frame) -> Any:
         """Like ``eval_object``, but reject side effects. ``role`` names the expression in the message."""
         effects = self.context.effects
-        value = self.keep(node, frame)
+        value = self.eval_object(node, frame)
         if self.context.effects != effects:
             problem = f"{role} may change the state or disable the step"
             raise self.refuse(problem, "compute it on a line of its own before", node)
         return value
 
-    def static(self, value: Any, node: Node) -> Any:
+    def from_python(self, value: Any, node: Node) -> Any:
         """Return the symbolic value of a Python object, such as a global constant."""
         if isinstance(value, (Parameter, Domain)):
             problem = f"{node.text} is a declaration, not its value in this model"
-            raise self.refuse(problem, _through_self(type(self.model), value, node.text), node)
+            raise self.refuse(problem, _self_remedy(type(self.model), value, node.text), node)
         symbolic = from_plain(self.terms, value)
         is_mutable = isinstance(value, (list, set, dict)) or (
             is_record_class(type(value)) and not is_frozen(type(value))
@@ -221,7 +223,7 @@ class Evaluator(ABC):
     def choose(self, condition: Expr, a: Any, b: Any) -> Any:
         return choose(self.terms, condition, a, b)
 
-    def under(self, condition: Expr, compute: Callable[[], Expr]) -> Expr:
+    def test_under(self, condition: Expr, compute: Callable[[], Expr]) -> Expr:
         """Execute ``compute`` under ``condition``. Return its Boolean result, or false if it is unreachable."""
         if condition is self.terms.true:
             return compute()
@@ -229,13 +231,13 @@ class Evaluator(ABC):
         self.context.branch(condition, lambda: result.append(compute()), lambda: None)
         return result[-1]
 
-    def where(self, condition: Expr, compute: Callable[[], Any]) -> Any:
+    def eval_under(self, condition: Expr, compute: Callable[[], Any]) -> Any:
         """Execute ``compute`` under ``condition``. Return its result, or ``NOTHING`` if it is unreachable."""
         result = [NOTHING]
         self.context.branch(condition, lambda: result.append(compute()), lambda: None)
         return result[-1]
 
-    def each(self, obj: Any, compute: Callable[[Any], Any], node: Node) -> Any:
+    def map_cases(self, obj: Any, compute: Callable[[Any], Any], node: Node) -> Any:
         """Apply ``compute`` to an object. For ``Cases``, apply it to each case under its guard and merge the
         results.
         """
@@ -246,22 +248,22 @@ class Evaluator(ABC):
         def attempt(case: Any) -> Any:
             start = context.path
             try:
-                return self.held(self.each(case, compute, node), node)
-            except WouldFail as failure:
+                return self.to_object(self.map_cases(case, compute, node), node)
+            except WouldRaise as failure:
                 if context.path is not start or context.base is not start:
                     raise
                 failures.append(failure)
                 context.check(self.terms.false, failure.problem, failure.position)
                 return NOTHING
 
-        results = [(self.where(guard, lambda case=case: attempt(case)), guard) for case, guard in obj.cases]  # type: ignore[misc]
+        results = [(self.eval_under(guard, lambda case=case: attempt(case)), guard) for case, guard in obj.cases]  # type: ignore[misc]
         if failures and len(failures) == len(results):
             raise failures[-1]
-        return merged(self.terms, results)
+        return merge_cases(self.terms, results)
 
-    def holds_of(self, obj: Any, compute: Callable[[Any], Expr], node: Node) -> Expr:
+    def test_cases(self, obj: Any, compute: Callable[[Any], Expr], node: Node) -> Expr:
         """Like ``map_cases``, for a function that returns a condition."""
-        result = self.each(obj, lambda case: truth(compute(case)), node)
+        result = self.map_cases(obj, lambda case: truth(compute(case)), node)
         return self.terms.false if result is NOTHING else result.leaves[0]
 
     # Conversions.
@@ -270,28 +272,28 @@ class Evaluator(ABC):
         """Convert a value to a type, with a check if the conversion may fail."""
 
         def require(holds: Expr, problem: str) -> None:
-            if isinstance(problem, Bound):
+            if isinstance(problem, SpreadExceeded):
                 self.context.bound(holds, problem)
-                self.context.cut.add(problem.cut)
+                self.context.truncated.add(problem.truncated)
             else:
                 self.check(holds, problem, node)
 
         if type(value) is Value and value.type is value_type:
             return value
         try:
-            return convert(self.terms, self.frozen(value, node), value_type, require)
-        except Conversion as problem:
+            return convert(self.terms, self.snapshot(value, node), value_type, require)
+        except ConversionError as problem:
             raise self.refuse(
-                str(problem), SORT_IT if str(problem) == NO_ORDER else self.how_to_make(value_type), node
+                str(problem), SORT_REMEDY if str(problem) == NO_ORDER else self.type_remedy(value_type), node
             ) from None
 
-    def stored(self, obj: Any, value_type: types.Type, node: Node) -> Value:
+    def to_stored(self, obj: Any, value_type: types.Type, node: Node) -> Value:
         """Convert an object for storing it in the state. See ``Context.defer_range_checks``."""
         context, value = self.context, self.rvalue(obj, node)
         if isinstance(value_type, types.IntType) and type(value) is Cases:
-            value = self.each(value, lambda case: self._as_number(case, value_type, node), node)
+            value = self.map_cases(value, lambda case: self._as_number(case, value_type, node), node)
         source_type = value.type if isinstance(value, Value) else None
-        source_type = source_type.of if isinstance(source_type, types.OptionalType) else source_type
+        source_type = source_type.element_type if isinstance(source_type, types.OptionalType) else source_type
         if not isinstance(value_type, types.IntType) or source_type is None:
             return self.convert(value, value_type, node)
         if is_int_enum(source_type):
@@ -300,7 +302,7 @@ class Evaluator(ABC):
         if not context.keeps_numbers or not isinstance(source_type, types.IntType):
             before = len(context.checks)
             result = self.convert(value, value_type, node)
-            context.leaves_range |= len(context.checks) > before
+            context.may_overflow |= len(context.checks) > before
             return result
         leaf, terms = self.convert(value, source_type, node).leaf, self.terms
         holds = terms.and_(terms.le(terms.int(value_type.least), leaf), terms.le(leaf, terms.int(value_type.most)))
@@ -310,11 +312,11 @@ class Evaluator(ABC):
     def _as_number(self, value: Any, value_type: types.Type, node: Node) -> Value:
         value = value.base or value if isinstance(value, Opaque) else value
         if not isinstance(value, Value) or isinstance(value.type, types.BoolType):
-            raise self.fails(f"{describe(value)} is no value of {value_type}", self.how_to_make(value_type), node)
+            raise self.would_raise(f"{describe(value)} is no value of {value_type}", self.type_remedy(value_type), node)
         return integer(self.number(value, node))
 
-    def how_to_make(self, wanted: types.Type) -> str:
-        inner = wanted.of if isinstance(wanted, types.OptionalType) else wanted
+    def type_remedy(self, wanted: types.Type) -> str:
+        inner = wanted.element_type if isinstance(wanted, types.OptionalType) else wanted
         inner = inner.variants[0] if isinstance(inner, UnionType) else inner
         if isinstance(inner, types.EnumType):
             return f"write a member: {inner}.{inner.members[0].name}"
@@ -338,45 +340,45 @@ class Evaluator(ABC):
             isinstance(value, Domain) and name not in self.model.variables and self.model._resolve(value) == value_type
         )
 
-    def fits(self, value: Any, value_type: types.Type, node: Node) -> tuple[Value | None, Expr]:
+    def try_convert(self, value: Any, value_type: types.Type, node: Node) -> tuple[Value | None, Expr]:
         """Return the converted value (None if it never converts) and the condition under which it converts."""
         conditions: list[Expr] = []
 
         def require(holds: Expr, problem: str) -> None:
-            conditions.extend([] if isinstance(problem, Bound) else [holds])
+            conditions.extend([] if isinstance(problem, SpreadExceeded) else [holds])
 
         try:
-            converted = convert(self.terms, self.frozen(value, node), value_type, require)
-        except Conversion:
+            converted = convert(self.terms, self.snapshot(value, node), value_type, require)
+        except ConversionError:
             return None, self.terms.false
         return converted, self.terms.and_(*conditions)
 
-    def present(self, base: Any, problem: str, node: Node) -> Any:
+    def not_none(self, base: Any, problem: str, node: Node) -> Any:
         """Unwrap an optional value or place, with a model error for None. Other objects are returned unchanged."""
         if is_none(base):
-            raise self.fails(problem, "ask for None before: if ... is not None", node)
-        if not is_of(base, types.OptionalType) or is_instance_type(base.type):
+            raise self.would_raise(problem, "ask for None before: if ... is not None", node)
+        if not has_type(base, types.OptionalType) or is_instance_type(base.type):
             return base
         inner: Any
         if isinstance(base, Value) or base.type.is_scalar:
             inner, present = unwrap(self.terms, self.rvalue(base, node))
         else:
             place = base.place if isinstance(base, Alias) else base
-            payload = place.part(base.type.of, 1, place.text)._replace(optional=True, depth=place.depth)
+            payload = place.part(base.type.element_type, 1, place.text)._replace(optional=True, depth=place.depth)
             if isinstance(base, Alias):
-                copy, present = unwrap(self.terms, self.aliases.shown(base, node))
+                copy, present = unwrap(self.terms, self.aliases.current_value(base, node))
                 inner = self.aliases.part(base, payload, copy)
                 if self.aliases.is_live(base) is self.terms.true:
-                    self.aliases.wake(inner)
+                    self.aliases.make_live(inner)
             else:
                 inner, present = payload, self.context.load(place.part(types.BoolType(), 0, place.text)).leaf
         self.check(present, problem, node)
         return inner
 
-    def whole(self, value: Any, node: Node) -> Any:
+    def unwrap_operand(self, value: Any, node: Node) -> Any:
         """Unwrap an operand that is an optional set or another optional compound value."""
         if isinstance(value, Value) and not value.type.is_scalar:
-            return self.present(value, "None as an operand", node)
+            return self.not_none(value, "None as an operand", node)
         return value
 
     def number(self, obj: Any, node: Node) -> Expr:
@@ -385,16 +387,16 @@ class Evaluator(ABC):
             return obj.leaves[0]
         value = self.rvalue(obj, node)
         if type(value) is Cases:
-            result = self.each(value, lambda case: integer(self.number(case, node)), node)
+            result = self.map_cases(value, lambda case: integer(self.number(case, node)), node)
             return self.terms.int(0) if result is NOTHING else result.leaves[0]
         if isinstance(value, Opaque) and isinstance(value.value, int):
             value = value.base
         remedy = "compute with numbers only"
         if isinstance(value, Value):
-            value_type = value.type.of if isinstance(value.type, types.OptionalType) else value.type
+            value_type = value.type.element_type if isinstance(value.type, types.OptionalType) else value.type
             if isinstance(value_type, (types.IntType, types.BoolType)) or is_int_enum(value_type):
                 value = (
-                    value if value_type is value.type else self.present(value, "None where a number is needed", node)
+                    value if value_type is value.type else self.not_none(value, "None where a number is needed", node)
                 )
                 return (
                     member_number(self.terms, value)
@@ -403,7 +405,7 @@ class Evaluator(ABC):
                 )
             if isinstance(value_type, types.CounterType):
                 remedy = f"it is known by its distance from others only: compare two of {value.type}"
-        refuse = self.fails if is_none(value) else self.refuse
+        refuse = self.would_raise if is_none(value) else self.refuse
         raise refuse(f"{describe(value)} where a number is needed", remedy, node)
 
     def truth(self, obj: Any, node: Node) -> Expr:
@@ -411,19 +413,21 @@ class Evaluator(ABC):
         if type(obj) is Value and type(obj.type) is types.BoolType:  # fast path
             return obj.leaves[0]
         value_type = obj.type if isinstance(obj, Alias) else None
-        if isinstance(value_type, types.OptionalType) and isinstance(value_type.of, types.RecordType):
-            obj = self.aliases.shown(obj, node)  # mutation cannot turn a record into None
+        if isinstance(value_type, types.OptionalType) and isinstance(value_type.element_type, types.RecordType):
+            obj = self.aliases.current_value(obj, node)  # mutation cannot turn a record into None
         terms, value = self.terms, self.rvalue(obj, node)
         if isinstance(value, Cases):
-            return self.holds_of(value, lambda case: self.truth(case, node), node)
-        value = self.own_truth(value, node) or value
+            return self.test_cases(value, lambda case: self.truth(case, node), node)
+        value = self.custom_truth(value, node) or value
         if isinstance(value, Value):
             return self._truth_of_value(value, node)
         if value is NOTHING:  # the method always raises an exception
             return terms.false
-        if isinstance(value, Display):
+        if isinstance(value, Aggregate):
             return (
-                terms.true if value.kind == "record" else terms.lt(terms.int(0), count_of(terms, value.entries(terms)))
+                terms.true
+                if value.kind == "record"
+                else terms.lt(terms.int(0), count_present(terms, value.entries(terms)))
             )
         if isinstance(value, Static) and isinstance(value.value, str | float | range | None):
             return terms.bool(bool(value.value))
@@ -460,7 +464,7 @@ class Evaluator(ABC):
 
     # Writing.
 
-    def changeable(self, obj: Any, node: Node) -> Place | Box:
+    def lvalue(self, obj: Any, node: Node) -> Place | Box:
         """Return the place or box behind an object. Raise ``ModelMistake`` if the object is immutable."""
         if isinstance(obj, Alias):
             return self.aliases.place(obj, node)
@@ -468,7 +472,7 @@ class Evaluator(ABC):
             return obj
         if not isinstance(obj, Box):
             remedy = "change a copy, and assign that: new = old.copy()"
-            if isinstance(obj, Display) and obj.kind in ("tuple", "record"):
+            if isinstance(obj, Aggregate) and obj.kind in ("tuple", "record"):
                 remedy = "make a new one" + (": dataclasses.replace(old, field=...)" if obj.kind == "record" else "")
             raise self.refuse(f"{node.text} changes {describe(obj)} that cannot change", remedy, node)
         if obj.constant is not None:
@@ -481,37 +485,37 @@ class Evaluator(ABC):
             raise self.refuse(problem, "assign it to the variable after the last change, or assign a .copy()", node)
         return obj
 
-    def _note(self, change: Change, node: Node) -> None:
-        if (warning := self.aliases.note(change, node)) is not None:
+    def _record(self, change: Change, node: Node) -> None:
+        if (warning := self.aliases.record(change, node)) is not None:
             warn(self.model, warning)
 
     def write(self, target: Place | Box, value: Any, node: Node, in_place: bool = True) -> None:
         context = self.context
-        self._note(Change(target, context.path, in_place), node)
+        self._record(Change(target, context.path, in_place), node)
         if isinstance(target, Place):
-            context.store(target, self.stored(value, target.type, node), node.position)
+            context.store(target, self.to_stored(value, target.type, node), node.position)
             if type(value) in (Alias, Box):
                 self.aliases.share(target, value)
-            self.note_stored(value, target)
+            self.record_stored(value, target)
         else:
-            context.refill(target, value)
+            context.store_box(target, value)
 
     def update(self, target: Place | Box, k: int, change: Callable[[Expr], Expr], node: Node) -> None:
         """Replace leaf ``k`` of a place or a boxed value with ``change(old_value)``."""
         context = self.context
-        self._note(Change(target, context.path, True), node)
+        self._record(Change(target, context.path, True), node)
         if isinstance(target, Place):
             context.update(target, k, change, node.position)
         else:
-            value_type, leaves = context.inside_of(target)
-            context.refill(target, Value(value_type, (*leaves[:k], change(leaves[k]), *leaves[k + 1 :])))
+            value_type, leaves = context.load_box(target)
+            context.store_box(target, Value(value_type, (*leaves[:k], change(leaves[k]), *leaves[k + 1 :])))
 
-    def assign_inside(self, box: Box, content: Any, part: Any) -> None:
+    def store_item(self, box: Box, content: Any, part: Any) -> None:
         """Store a list or dict that differs only at the index or key ``part``. See ``Context.load_box``."""
         self.context.history.append(Change(box, self.context.path, False))
-        self.context.refill(box, content, part)
+        self.context.store_box(box, content, part)
 
-    def each_object(self, obj: Any, compute: Callable[[Any], Any], node: Node) -> Any:
+    def map_objects(self, obj: Any, compute: Callable[[Any], Any], node: Node) -> Any:
         """Like ``map_cases``, but also split on ``Cases`` inside a box, so that ``compute`` never sees them."""
         context = self.context
 
@@ -524,11 +528,11 @@ class Evaluator(ABC):
                 context.heap = {**context.heap, reference: case}
                 return compute(reference)
 
-            return self.each(content, with_content, node)
+            return self.map_cases(content, with_content, node)
 
-        return self.each(obj, split_box, node)
+        return self.map_cases(obj, split_box, node)
 
-    def note_stored(self, obj: Any, target: Place | Box) -> None:
+    def record_stored(self, obj: Any, target: Place | Box) -> None:
         """Record that boxes were copied into a state variable, where Python would see their later changes."""
         if type(obj) is not Value and isinstance(target, Place):
             for box in self.boxes_in(obj):
@@ -539,7 +543,7 @@ class Evaluator(ABC):
         if type(obj) is Box:
             yield obj
         for child in (
-            content.items if type(content) is Display else [child for child, _ in getattr(content, "cases", ())]
+            content.items if type(content) is Aggregate else [child for child, _ in getattr(content, "cases", ())]
         ):
             yield from self.boxes_in(child)
 
@@ -548,7 +552,7 @@ class Evaluator(ABC):
         return self.context.heap.get(obj, obj.first) if type(obj) is Box else obj
 
 
-def _through_self(cls: type, declaration: Parameter | Domain[Any], written: str) -> str:
+def _self_remedy(cls: type, declaration: Parameter | Domain[Any], written: str) -> str:
     """Return advice for a rule that names a declaration directly instead of through ``self``."""
     for name in dir(cls):
         if inspect.getattr_static(cls, name, None) is declaration:

@@ -7,49 +7,49 @@ from contextlib import nullcontext
 from dataclasses import dataclass, field
 from typing import Any
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, ModelMistake, Position
 from conclave.base.stack import deep_stack
 from conclave.compiler import assignments, subscripts
 from conclave.compiler.context import Fork
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr, Kind, TooLarge
+from conclave.compiler.expr import Expr, Sort, TooLarge
 from conclave.compiler.iteration import is_ordered, visit
-from conclave.compiler.local_names import Names, merged
-from conclave.compiler.loop_ends import Survivors
-from conclave.compiler.sequences import demand_order
-from conclave.compiler.set_order import Turns
+from conclave.compiler.local_variables import Names, merge_names
+from conclave.compiler.loop_termination import RunningStates
+from conclave.compiler.sequences import require_order
+from conclave.compiler.set_order import OrderCheck
 from conclave.compiler.symbolic_values import (
-    BOXES,
+    BOX_NUMBERS,
     NONE,
     NOTHING,
+    Aggregate,
     Cases,
     Closure,
-    Display,
     Frame,
     Stream,
     Value,
+    has_type,
     is_iterator,
     is_none,
-    is_of,
 )
 from conclave.compiler.truth_tests import NO_RESULT, check_result, forgets_return, is_predicate
 from conclave.frontend import core
 from conclave.frontend.binding import bind, default_of
-from conclave.frontend.core import MOST_WHILE_TURNS, TOO_MANY_TURNS, Block
+from conclave.frontend.core import MAX_WHILE_ITERATIONS, TOO_MANY_ITERATIONS, Block
 from conclave.frontend.lowering import lower
 from conclave.language.types import BoolType
 
-Ways = list[tuple[Expr, Names]]
+Jumps = list[tuple[Expr, Names]]
 """The paths that left a block early, each with its local variables at that point."""
 
 
 @dataclass
-class Loop:
+class LoopJumps:
     """The pending ``break`` and ``continue`` paths of a loop."""
 
-    broken: Ways = field(default_factory=list)
-    continued: Ways = field(default_factory=list)
+    broken: Jumps = field(default_factory=list)
+    continued: Jumps = field(default_factory=list)
 
 
 def execute_function(
@@ -60,42 +60,42 @@ def execute_function(
     function = callee.function if is_inner else lower(callee)
     if function.refusals and evaluator.mistakes is None:
         raise function.refusals[0]
-    if any(frame.function is function for frame in evaluator.running):
+    if any(frame.function is function for frame in evaluator.call_stack):
         remedy = "recursion is not part of the language: use a loop, with a list of what is left to do"
         raise ModelMistake(f"{function.name} calls itself, directly or through others", remedy, position)
 
     def default(name: str) -> Any:
-        return callee.defaults[name] if is_inner else evaluator.static(default_of(function, name), function)
+        return callee.defaults[name] if is_inner else evaluator.from_python(default_of(function, name), function)
 
-    names = bind(function, arguments, keywords, position, default, lambda rest: Display(tuple(rest)))
-    frame = Frame(function, names, evaluator.context.path, callee.around if is_inner else None)
-    evaluator.running.append(frame)
+    names = bind(function, arguments, keywords, position, default, lambda rest: Aggregate(tuple(rest)))
+    frame = Frame(function, names, evaluator.context.path, callee.enclosing if is_inner else None)
+    evaluator.call_stack.append(frame)
     try:
         writes = evaluator.context.writes
-        if len(evaluator.running) > 1:
+        if len(evaluator.call_stack) > 1:
             result = Executor(evaluator, frame).result()
         else:
             with deep_stack():
                 result = Executor(evaluator, frame).result()
-        if not is_of(result, BoolType) and is_predicate(evaluator, callee):
+        if not has_type(result, BoolType) and is_predicate(evaluator, callee):
             check_result(evaluator, function, result)
         return (
             NO_RESULT if is_none(result) and writes == evaluator.context.writes and forgets_return(function) else result
         )
     except RecursionError:
-        if len(evaluator.running) > 1:
+        if len(evaluator.call_stack) > 1:
             raise
         problem = f"{function.name} is nested too deeply: it goes through hundreds of calls, or of ifs that return"
         raise ModelMistake(problem, "look values up in a dict or a tuple, or write a loop", function.position) from None
     finally:
-        evaluator.running.pop()
+        evaluator.call_stack.pop()
 
 
 class Executor:
     def __init__(self, evaluator: Evaluator, frame: Frame) -> None:
-        self.run, self.frame = evaluator, frame
+        self.evaluator, self.frame = evaluator, frame
         self.context, self.terms = evaluator.context, evaluator.terms
-        self.loops: list[Loop] = []
+        self.loops: list[LoopJumps] = []
         self.returns: list[tuple[Expr, Any, Names]] = []
         self.ended = 0
         """The number of paths that have ended in this function, by a return or a failure."""
@@ -111,13 +111,13 @@ class Executor:
             return NOTHING if self.ended else NONE
         _, result, frame.names = self.returns[-1]
         for condition, value, names in reversed(self.returns[:-1]):
-            result = self.run.choose(condition, value, result)
+            result = self.evaluator.choose(condition, value, result)
             if frame.is_captured and not isinstance(result, Value):
-                frame.names = merged(self.run, condition, names, frame.names)
+                frame.names = merge_names(self.evaluator, condition, names, frame.names)
         return result
 
     def block(self, statements: Block) -> None:
-        context, evaluator = self.context, self.run
+        context, evaluator = self.context, self.evaluator
         for k, statement in enumerate(statements):
             if context.path is self.terms.false:
                 return
@@ -126,7 +126,7 @@ class Executor:
             try:
                 if type(statement) is not core.If:
                     _STATEMENTS[type(statement)](self, statement)
-                elif self._decide(statement, statements[k + 1 :]):
+                elif self._if(statement, statements[k + 1 :]):
                     return
             except (TooLarge, ModelMistake, Disabled) as problem:
                 if isinstance(problem, TooLarge):
@@ -137,35 +137,38 @@ class Executor:
                     raise problem from None
                 context.path, context.base, context.enabled = path, base, self.terms.true
                 if isinstance(problem, ModelMistake):
-                    self._go_on(statement, problem, evaluator.mistakes)
+                    self._recover(statement, problem, evaluator.mistakes)
 
-    def _go_on(self, statement: core.Statement, mistake: ModelMistake, mistakes: list[ModelMistake]) -> None:
+    def _recover(self, statement: core.Statement, mistake: ModelMistake, mistakes: list[ModelMistake]) -> None:
         """Record a mistake and continue, to find more. Names that the statement assigns become ``NOTHING``."""
         mistakes.append(mistake)
         self.frame.names |= dict.fromkeys(core.assigned(statement), NOTHING)
         if isinstance(statement, core.Return):
             self.returns.append((self.context.path, NOTHING, self.frame.names))
-            self._end()
+            self._end_path()
         elif isinstance(statement, core.If):
-            self._either(self._unknown(), lambda: self.block(statement.then), lambda: self.block(statement.otherwise))
+            self._branch(
+                self._fresh_condition(), lambda: self.block(statement.then), lambda: self.block(statement.otherwise)
+            )
         elif isinstance(statement, core.For | core.While):
-            self.loops.append(Loop())
-            self._either(self._unknown(), lambda: self._turn(statement.body), lambda: None)
+            self.loops.append(LoopJumps())
+            self._branch(self._fresh_condition(), lambda: self._iterate(statement.body), lambda: None)
             self.loops.pop()
 
-    def _unknown(self) -> Expr:
-        return self.terms.cell(-next(BOXES) - 3, 0, 1, Kind.BOOL)
+    def _fresh_condition(self) -> Expr:
+        return self.terms.cell(-next(BOX_NUMBERS) - 3, 0, 1, Sort.BOOL)
 
-    def _asks_parameter(self, node: core.Expression) -> bool:
+    def _reads_parameter(self, node: core.Expression) -> bool:
         return any(
-            isinstance(child, core.Attribute) and child.name in self.run.model.parameters for child in core.walk(node)
+            isinstance(child, core.Attribute) and child.name in self.evaluator.model.parameters
+            for child in core.walk(node)
         )
 
-    def _decide(self, node: core.If, rest: Block) -> bool:
+    def _if(self, node: core.If, rest: Block) -> bool:
         """Execute an ``if``. When one side jumps away, execute ``rest`` inside the other side and return True."""
-        condition = self.run.condition(node.condition, self.frame)
-        if condition.is_const and self.run.mistakes is not None and self._asks_parameter(node.condition):
-            condition = self._unknown()  # other parameter values may take the other side
+        condition = self.evaluator.condition(node.condition, self.frame)
+        if condition.is_const and self.evaluator.mistakes is not None and self._reads_parameter(node.condition):
+            condition = self._fresh_condition()  # other parameter values may take the other side
         if condition.is_const:
             self.block(node.then if condition.data else node.otherwise)
             return False
@@ -173,14 +176,14 @@ class Executor:
 
         def side(body: Block, opposite: Block) -> None:
             self.block(body)
-            if self.context.path is not self.terms.false and _leaves(opposite):
+            if self.context.path is not self.terms.false and _always_jumps(opposite):
                 absorbed.append(True)
                 self.block(rest)
 
-        self._either(condition, lambda: side(node.then, node.otherwise), lambda: side(node.otherwise, node.then))
+        self._branch(condition, lambda: side(node.then, node.otherwise), lambda: side(node.otherwise, node.then))
         return bool(absorbed)
 
-    def _either(self, condition: Expr, then: Callable[[], None], otherwise: Callable[[], None]) -> None:
+    def _branch(self, condition: Expr, then: Callable[[], None], otherwise: Callable[[], None]) -> None:
         frame, before = self.frame, self.frame.names
         live: list[Names] = []
 
@@ -190,19 +193,19 @@ class Executor:
             live.extend([] if self.context.path is self.terms.false else [frame.names])
 
         self.context.branch(condition, lambda: side(then), lambda: side(otherwise))
-        frame.names = merged(self.run, condition, *live) if len(live) == 2 else live[0] if live else before
+        frame.names = merge_names(self.evaluator, condition, *live) if len(live) == 2 else live[0] if live else before
 
     def _evaluate(self, node: core.Evaluate) -> None:
-        self.run.evaluate(node.value, self.frame)
+        self.evaluator.evaluate(node.value, self.frame)
 
     def _assign(self, node: core.Assign) -> None:
-        self.run.assign(node.target, self.run.keep(node.value, self.frame), node, self.frame)
+        self.evaluator.assign(node.target, self.evaluator.eval_object(node.value, self.frame), node, self.frame)
 
     def _update(self, node: core.Update) -> None:
-        assignments.update(self.run, node, self.frame)
+        assignments.update(self.evaluator, node, self.frame)
 
     def _delete(self, node: core.Delete) -> None:
-        evaluator, frame, target = self.run, self.frame, node.target
+        evaluator, frame, target = self.evaluator, self.frame, node.target
         base = evaluator.evaluate(target.base, frame)
         is_slice = isinstance(target, core.Slice)
         subscript = (
@@ -210,47 +213,49 @@ class Executor:
             if is_slice
             else subscripts.key_of(evaluator, base, target, frame)  # type: ignore[arg-type]
         )
-        evaluator.each_object(base, lambda case: subscripts.delete(evaluator, case, subscript, target), node)
+        evaluator.map_objects(base, lambda case: subscripts.delete(evaluator, case, subscript, target), node)
 
     def _return(self, node: core.Return) -> None:
-        value = self.run.keep(node.value, self.frame)
+        value = self.evaluator.eval_object(node.value, self.frame)
         self.returns.append((self.context.path, value, self.frame.names))
-        self._end()
+        self._end_path()
 
-    def _end(self) -> None:
+    def _end_path(self) -> None:
         self.ended += 1
         self.context.path = self.terms.false
 
     def _assert(self, node: core.Assert) -> None:
-        holds = self.run.condition(node.condition, self.frame)
+        holds = self.evaluator.condition(node.condition, self.frame)
         self.context.check(holds, "an assertion fails", node.position, is_assertion=True)
 
     def _fail(self, node: core.Fail) -> None:
         self.context.check(self.terms.false, node.problem, node.position)
-        self._end()
+        self._end_path()
 
     def _break(self, node: core.Break) -> None:
-        self._leave(self.loops[-1].broken)
+        self._jump(self.loops[-1].broken)
 
     def _continue(self, node: core.Continue) -> None:
-        self._leave(self.loops[-1].continued)
+        self._jump(self.loops[-1].continued)
 
-    def _leave(self, jumps: Ways) -> None:
+    def _jump(self, jumps: Jumps) -> None:
         """End the current path, to be resumed by ``_rejoin``."""
         jumps.append((self.context.path, self.frame.names))
         self.context.path = self.terms.false
 
-    def _rejoin(self, jumps: Ways, union: Expr | None) -> None:
+    def _rejoin(self, jumps: Jumps, union: Expr | None) -> None:
         """Merge ``jumps`` into the current path. ``union`` is the combined path condition, if it is known."""
         context, terms, frame = self.context, self.terms, self.frame
         for path, names in jumps:
-            frame.names = names if context.path is terms.false else merged(self.run, path, names, frame.names)
+            frame.names = (
+                names if context.path is terms.false else merge_names(self.evaluator, path, names, frame.names)
+            )
             context.path = terms.or_(context.path, path)
         if jumps and union is not None:
             context.path = union
 
     def _loop(self, unroll: Callable[[], None], otherwise: Block) -> None:
-        start, ended, loop = self.context.path, self.ended, Loop()
+        start, ended, loop = self.context.path, self.ended, LoopJumps()
         self.loops.append(loop)
         try:
             unroll()
@@ -261,7 +266,7 @@ class Executor:
         has_jumped = self.loops and outer_jumps != len(self.loops[-1].broken) + len(self.loops[-1].continued)
         self._rejoin(loop.broken, start if self.ended == ended and not has_jumped else None)
 
-    def _turn(self, body: Block) -> None:
+    def _iterate(self, body: Block) -> None:
         loop = self.loops[-1]
         start, ended = self.context.path, self.ended + len(loop.broken)
         self.block(body)
@@ -269,7 +274,7 @@ class Executor:
         loop.continued.clear()
 
     def _for(self, node: core.For) -> None:
-        evaluator, frame, context, terms = self.run, self.frame, self.context, self.terms
+        evaluator, frame, context, terms = self.evaluator, self.frame, self.context, self.terms
         collection = evaluator.evaluate(node.over, frame)
         is_lazy = isinstance(collection, Stream) or is_iterator(collection)
         order_check = (
@@ -277,28 +282,28 @@ class Executor:
             if is_ordered(
                 evaluator, evaluator.rvalue(collection, node) if isinstance(collection, Cases) else collection, node
             )
-            else Turns(evaluator, node, frame)
+            else OrderCheck(evaluator, node, frame)
         )
 
         def body(item: Any) -> None:
-            with nullcontext() if order_check is None else order_check.turn():
+            with nullcontext() if order_check is None else order_check.iteration():
                 evaluator.assign(node.target, item, node, frame)
-                self._turn(node.body)
+                self._iterate(node.body)
 
         def iterate(item: Any, present: Expr) -> None:
-            keep_going()
+            check_deadlines()
             before = frame.names
-            self._either(present, lambda: body(item), lambda: None)
+            self._branch(present, lambda: body(item), lambda: None)
             if is_lazy and context.path is not terms.false and not present.is_const:
                 # A generator has already put this in the path condition.
-                frame.names = merged(evaluator, present, frame.names, before)
+                frame.names = merge_names(evaluator, present, frame.names, before)
 
         def unroll() -> None:
             in_order = visit(
                 evaluator, collection, node.over, iterate, lambda: terms.bool(context.path is not terms.false)
             )
             if order_check is None:
-                demand_order(evaluator, in_order, node.over)
+                require_order(evaluator, in_order, node.over)
             else:
                 order_check.finish()
 
@@ -307,15 +312,15 @@ class Executor:
     def _while(self, node: core.While) -> None:
         """Nest each iteration inside the previous one, so that interval bounds show when the loop must end."""
         context, frame, false = self.context, self.frame, self.terms.false
-        loops = self.run.nested_loops
+        loops = self.evaluator.nested_loops
 
         def unroll() -> None:
             entered: list[tuple[Fork, Names]] = []
-            survivors = Survivors()
-            for done in range(MOST_WHILE_TURNS + 1):
-                keep_going()
+            survivors = RunningStates()
+            for done in range(MAX_WHILE_ITERATIONS + 1):
+                check_deadlines()
                 frame.start = context.path
-                condition = false if context.path is false else self.run.condition(node.condition, frame)
+                condition = false if context.path is false else self.evaluator.condition(node.condition, frame)
                 if condition is false:
                     break
                 if not condition.is_const:
@@ -323,19 +328,19 @@ class Executor:
                         break
                     entered.append((context.fork(condition), frame.names))
                 frame.names = dict(frame.names)
-                if done == MOST_WHILE_TURNS:
-                    context.check(false, TOO_MANY_TURNS, node.position)
+                if done == MAX_WHILE_ITERATIONS:
+                    context.check(false, TOO_MANY_ITERATIONS, node.position)
                 else:
                     loops.enter(done + 1)  # the total number of iterations is unknown
                     try:
-                        loops.turn(node)
-                        self._turn(node.body)
+                        loops.count_iteration(node)
+                        self._iterate(node.body)
                     finally:
                         loops.leave()
             for fork, names in reversed(entered):
                 is_reachable = context.path is not false
                 context.join(fork, lambda: None)
-                frame.names = merged(self.run, fork.condition, frame.names, names) if is_reachable else names
+                frame.names = merge_names(self.evaluator, fork.condition, frame.names, names) if is_reachable else names
 
         self._loop(unroll, node.otherwise)
 
@@ -355,9 +360,9 @@ _STATEMENTS: dict[type[core.Statement], Callable[[Executor, Any], None]] = {
 }
 
 
-def _leaves(body: Block) -> bool:
+def _always_jumps(body: Block) -> bool:
     """Return whether every path through a block ends in ``return``, ``break`` or ``continue``."""
     last = body[-1] if body else None
     if isinstance(last, core.Return | core.Break | core.Continue):
         return True
-    return isinstance(last, core.If) and _leaves(last.then) and _leaves(last.otherwise)
+    return isinstance(last, core.If) and _always_jumps(last.then) and _always_jumps(last.otherwise)

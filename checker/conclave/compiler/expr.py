@@ -13,10 +13,10 @@ from contextlib import AbstractContextManager, nullcontext
 from typing import Any
 
 from conclave.base.quick_enum import QuickEnum
-from conclave.language.tables import BITS, NOT_ASKED, Column
+from conclave.language.tables import NO_KEY, WORD_BITS, Column
 
 
-class Kind(QuickEnum):
+class Sort(QuickEnum):
     """The sort of an expression."""
 
     BOOL = "bool"
@@ -69,7 +69,7 @@ class Expr:
     opposite: Expr | None
     """The negation of a Boolean expression, cached once it has been built."""
 
-    def __init__(self, op: Op, kind: Kind, args: tuple[Expr, ...], data: Any, low: int, high: int, number: int) -> None:
+    def __init__(self, op: Op, kind: Sort, args: tuple[Expr, ...], data: Any, low: int, high: int, number: int) -> None:
         self.op = op
         self.kind = kind
         self.args = args
@@ -87,7 +87,7 @@ class Expr:
 def show(expr: Expr, name_of: Callable[[int], str] = lambda cell: f"#{cell}") -> str:
     """Format an expression. ``name_of`` gives the name of a cell."""
     if expr.op is Op.CONST:
-        return str(bool(expr.data)) if expr.kind is Kind.BOOL else str(expr.data)
+        return str(bool(expr.data)) if expr.kind is Sort.BOOL else str(expr.data)
     cell = cell_of(expr)
     if cell is not None:
         return name_of(cell)
@@ -97,7 +97,7 @@ def show(expr: Expr, name_of: Callable[[int], str] = lambda cell: f"#{cell}") ->
     return f"{expr.op.value}({', '.join(parts)})"
 
 
-_LARGEST = 2**62
+_MAX_MAGNITUDE = 2**62
 
 
 class TooLarge(Exception):
@@ -108,22 +108,22 @@ class Terms:
     """Expression factory. Two expressions from the same factory are equal if and only if they are the same object."""
 
     def __init__(self) -> None:
-        self._known: dict[tuple[Any, ...], Expr] = {}
+        self._interned: dict[tuple[Any, ...], Expr] = {}
         self._numbers: dict[builtins.int, Expr] = {}
         self._junctions: dict[tuple[Op, tuple[Expr, ...]], Expr] = {}
-        self.false = self._make(Op.CONST, Kind.BOOL, (), 0, 0, 0)
-        self.true = self._make(Op.CONST, Kind.BOOL, (), 1, 1, 1)
+        self.false = self._make(Op.CONST, Sort.BOOL, (), 0, 0, 0)
+        self.true = self._make(Op.CONST, Sort.BOOL, (), 1, 1, 1)
 
     def _make(
-        self, op: Op, kind: Kind, args: tuple[Expr, ...], data: Any, low: builtins.int, high: builtins.int
+        self, op: Op, kind: Sort, args: tuple[Expr, ...], data: Any, low: builtins.int, high: builtins.int
     ) -> Expr:
         key = (op, kind, data, low, high, args)
-        expr = self._known.get(key)
+        expr = self._interned.get(key)
         if expr is None:
-            if kind is Kind.INT and not (low > -_LARGEST and high < _LARGEST):
+            if kind is Sort.INT and not (low > -_MAX_MAGNITUDE and high < _MAX_MAGNITUDE):
                 raise TooLarge
-            expr = Expr(op, kind, args, data, low, high, len(self._known))
-            self._known[key] = expr
+            expr = Expr(op, kind, args, data, low, high, len(self._interned))
+            self._interned[key] = expr
         return expr
 
     # Literals and cells.
@@ -131,21 +131,21 @@ class Terms:
     def int(self, value: builtins.int) -> Expr:
         expr = self._numbers.get(value)
         if expr is None:
-            expr = self._numbers[value] = self._make(Op.CONST, Kind.INT, (), value, value, value)
+            expr = self._numbers[value] = self._make(Op.CONST, Sort.INT, (), value, value, value)
         return expr
 
     def bool(self, value: builtins.bool) -> Expr:
         return self.true if value else self.false
 
-    def cell(self, number: builtins.int, low: builtins.int, high: builtins.int, kind: Kind) -> Expr:
+    def cell(self, number: builtins.int, low: builtins.int, high: builtins.int, kind: Sort) -> Expr:
         """Return the value of a scalar cell before the step."""
         return self._make(Op.CELL, kind, (), number, low, high)
 
     def fifo_cell(self, number: builtins.int, bits: builtins.int, capacity: builtins.int) -> Expr:
-        return self._make(Op.FIFO_CELL, Kind.FIFO, (), (number, bits, capacity), 0, 0)
+        return self._make(Op.FIFO_CELL, Sort.FIFO, (), (number, bits, capacity), 0, 0)
 
     def fifo_empty(self, bits: builtins.int, capacity: builtins.int) -> Expr:
-        return self._make(Op.FIFO_EMPTY, Kind.FIFO, (), (bits, capacity), 0, 0)
+        return self._make(Op.FIFO_EMPTY, Sort.FIFO, (), (bits, capacity), 0, 0)
 
     # Booleans.
 
@@ -159,25 +159,25 @@ class Terms:
         elif a.op is Op.LE:
             expr = self.lt(a.args[1], a.args[0])
         else:
-            expr = self._make(Op.NOT, Kind.BOOL, (a,), None, 0, 1)
+            expr = self._make(Op.NOT, Sort.BOOL, (a,), None, 0, 1)
         a.opposite, expr.opposite = expr, a
         return expr
 
     def and_(self, *parts: Expr) -> Expr:
         if len(parts) == 2 and (parts[0] is self.true or parts[1] is self.true):  # fast path
             return parts[parts[0] is self.true]
-        return self._known_junction(Op.AND, parts, self.true, self.false)
+        return self._cached_junction(Op.AND, parts, self.true, self.false)
 
     def or_(self, *parts: Expr) -> Expr:
-        return self._known_junction(Op.OR, parts, self.false, self.true)
+        return self._cached_junction(Op.OR, parts, self.false, self.true)
 
-    def _known_junction(self, op: Op, parts: tuple[Expr, ...], neutral: Expr, absorbing: Expr) -> Expr:
+    def _cached_junction(self, op: Op, parts: tuple[Expr, ...], neutral: Expr, absorbing: Expr) -> Expr:
         key = (op, parts)
         expr = self._junctions.get(key)
         if expr is None:
             is_flat = len(parts) == 2 and parts[0].op not in _JUNCTIONS and parts[1].op not in _JUNCTIONS
             if is_flat and parts[0] is not parts[1] and parts[0].opposite is not parts[1]:
-                expr = self._make(op, Kind.BOOL, parts, None, 0, 1)  # fast path
+                expr = self._make(op, Sort.BOOL, parts, None, 0, 1)  # fast path
             else:
                 expr = self._junction(op, parts, neutral, absorbing)
             self._junctions[key] = expr
@@ -211,7 +211,7 @@ class Terms:
             return neutral
         if len(flat) == 1:
             return next(iter(flat))
-        return self._make(op, Kind.BOOL, tuple(flat), None, 0, 1)
+        return self._make(op, Sort.BOOL, tuple(flat), None, 0, 1)
 
     def eq(self, a: Expr, b: Expr) -> Expr:
         if a is b:
@@ -223,7 +223,7 @@ class Terms:
         if a.is_const:
             a, b = b, a
         if b.is_const:
-            if a.kind is Kind.BOOL:
+            if a.kind is Sort.BOOL:
                 return a if b.data else self.not_(a)
             if a.op is Op.ITE and (a.args[1].is_const or a.args[2].is_const):
                 return self.ite(a.args[0], self.eq(a.args[1], b), self.eq(a.args[2], b))
@@ -233,7 +233,7 @@ class Terms:
                 return self.eq(a.args[0], self.int(b.data - a.args[1].data))
         elif a.number > b.number:
             a, b = b, a
-        return self._make(Op.EQ, Kind.BOOL, (a, b), None, 0, 1)
+        return self._make(Op.EQ, Sort.BOOL, (a, b), None, 0, 1)
 
     def lt(self, a: Expr, b: Expr) -> Expr:
         if a.high < b.low:
@@ -251,9 +251,9 @@ class Terms:
 
     def _order(self, op: Op, a: Expr, b: Expr) -> Expr:
         """Build a comparison, and link it to its negation if that exists."""
-        expr = self._make(op, Kind.BOOL, (a, b), None, 0, 1)
+        expr = self._make(op, Sort.BOOL, (a, b), None, 0, 1)
         if expr.opposite is None:
-            negation = self._known.get((Op.LE if op is Op.LT else Op.LT, Kind.BOOL, None, 0, 1, (b, a)))
+            negation = self._interned.get((Op.LE if op is Op.LT else Op.LT, Sort.BOOL, None, 0, 1, (b, a)))
             if negation is not None:
                 expr.opposite, negation.opposite = negation, expr
         return expr
@@ -270,14 +270,14 @@ class Terms:
                 return a
             if a.op is Op.ADD and a.args[1].is_const:
                 return self.add(a.args[0], self.int(a.args[1].data + b.data))
-        return self._make(Op.ADD, Kind.INT, (a, b), None, a.low + b.low, a.high + b.high)
+        return self._make(Op.ADD, Sort.INT, (a, b), None, a.low + b.low, a.high + b.high)
 
     def sub(self, a: Expr, b: Expr) -> Expr:
         if b.is_const:
             return self.add(a, self.int(-b.data))
         if a is b:
             return self.int(0)
-        return self._make(Op.SUB, Kind.INT, (a, b), None, a.low - b.high, a.high - b.low)
+        return self._make(Op.SUB, Sort.INT, (a, b), None, a.low - b.high, a.high - b.low)
 
     def mul(self, a: Expr, b: Expr) -> Expr:
         if a.is_const:
@@ -290,7 +290,7 @@ class Terms:
             if b.data == 1:
                 return a
         corners = [x * y for x in (a.low, a.high) for y in (b.low, b.high)]
-        return self._make(Op.MUL, Kind.INT, (a, b), None, min(corners), max(corners))
+        return self._make(Op.MUL, Sort.INT, (a, b), None, min(corners), max(corners))
 
     def floordiv(self, a: Expr, b: Expr) -> Expr:
         if a.is_const and b.is_const and b.data:
@@ -299,7 +299,7 @@ class Terms:
             return a
         divisors = [y for y in (b.low, b.high, -1, 1) if y and b.low <= y <= b.high] or [1]
         corners = [x // y for x in (a.low, a.high) for y in divisors]
-        return self._make(Op.FLOORDIV, Kind.INT, (a, b), None, min(corners), max(corners))
+        return self._make(Op.FLOORDIV, Sort.INT, (a, b), None, min(corners), max(corners))
 
     def mod(self, a: Expr, b: Expr) -> Expr:
         """Return the remainder, which has the sign of the divisor."""
@@ -309,7 +309,7 @@ class Terms:
             return self.sub(a, self.int(a.low // b.data * b.data))
         low = min(0, b.low + 1)
         high = max(0, b.high - 1)
-        return self._make(Op.MOD, Kind.INT, (a, b), None, low, high)
+        return self._make(Op.MOD, Sort.INT, (a, b), None, low, high)
 
     def ite(self, condition: Expr, a: Expr, b: Expr) -> Expr:
         if condition.is_const:
@@ -324,7 +324,7 @@ class Terms:
             b = b.args[2]
         if a is b:
             return a
-        if a.kind is Kind.BOOL:
+        if a.kind is Sort.BOOL:
             if a.is_const:
                 return self.or_(condition, b) if a.data else self.and_(self.not_(condition), b)
             if b.is_const:
@@ -340,12 +340,12 @@ class Terms:
             return selected
         if all(item is items[0] for item in items):
             return items[0]
-        if items[0].kind is Kind.FIFO or len(items) == 2:
+        if items[0].kind is Sort.FIFO or len(items) == 2:
             expr = items[-1]
             for k in range(len(items) - 2, -1, -1):
                 expr = self.ite(self.eq(index, self.int(k)), items[k], expr)
             return expr
-        if items[0].kind is Kind.INT and all(
+        if items[0].kind is Sort.INT and all(
             item.is_const and item.data == items[0].data + k for k, item in enumerate(items)
         ):
             return self.narrow(self.add(index, items[0]), items[0].data, items[-1].data)
@@ -359,15 +359,15 @@ class Terms:
         if a.high < low or a.low > high:  # the check always fails, so any value in range will do
             return self.int(low)
         low, high = max(low, a.low), min(high, a.high)
-        return self._make(Op.NARROW, Kind.INT, (a,), None, low, high)
+        return self._make(Op.NARROW, Sort.INT, (a,), None, low, high)
 
     def number(self, a: Expr) -> Expr:
         """Convert a Boolean to 0 or 1."""
-        return self.ite(a, self.int(1), self.int(0)) if a.kind is Kind.BOOL else a
+        return self.ite(a, self.int(1), self.int(0)) if a.kind is Sort.BOOL else a
 
     def truth(self, a: Expr) -> Expr:
         """Convert 0 or 1 to a Boolean."""
-        return a if a.kind is Kind.BOOL else self.not_(self.eq(a, self.int(0)))
+        return a if a.kind is Sort.BOOL else self.not_(self.eq(a, self.int(0)))
 
     # Masks and packed values.
 
@@ -375,7 +375,7 @@ class Terms:
         if a.is_const and b.is_const:
             return self.int(function(a.data, b.data))
         high = (1 << max(a.high, b.high).bit_length()) - 1
-        return self._make(op, Kind.INT, (a, b), None, 0, min(a.high, b.high) if op is Op.BITAND else high)
+        return self._make(op, Sort.INT, (a, b), None, 0, min(a.high, b.high) if op is Op.BITAND else high)
 
     def bitand(self, a: Expr, b: Expr) -> Expr:
         return self._bits(Op.BITAND, a, b, lambda x, y: x & y)
@@ -389,12 +389,12 @@ class Terms:
     def bit(self, place: Expr) -> Expr:
         if place.is_const:
             return self.int(1 << place.data)
-        return self._make(Op.BIT, Kind.INT, (place,), None, 1 << max(place.low, 0), 1 << min(place.high, 61))
+        return self._make(Op.BIT, Sort.INT, (place,), None, 1 << max(place.low, 0), 1 << min(place.high, 61))
 
     def popcount(self, a: Expr) -> Expr:
         if a.is_const:
             return self.int(a.data.bit_count())
-        return self._make(Op.POPCOUNT, Kind.INT, (a,), None, 0, a.high.bit_length())
+        return self._make(Op.POPCOUNT, Sort.INT, (a,), None, 0, a.high.bit_length())
 
     def extract(self, a: Expr, shift: builtins.int, width: builtins.int) -> Expr:
         """Return the ``width`` bits of ``a`` that start at bit ``shift``."""
@@ -410,7 +410,7 @@ class Terms:
                 if offset <= shift and shift + width <= offset + size:
                     return self.extract(arg, shift - offset, width)
                 offset += size
-        return self._make(Op.EXTRACT, Kind.INT, (a,), (shift, width), 0, (1 << width) - 1)
+        return self._make(Op.EXTRACT, Sort.INT, (a,), (shift, width), 0, (1 << width) - 1)
 
     def concat(self, parts: Sequence[tuple[Expr, builtins.int]]) -> Expr:
         """Concatenate (value, width) pairs, the first in the lowest bits. Each value must fit its width."""
@@ -426,13 +426,13 @@ class Terms:
                 offset += width
             return self.int(value)
         widths = tuple(width for _, width in parts)
-        return self._make(Op.CONCAT, Kind.INT, tuple(part for part, _ in parts), widths, 0, (1 << sum(widths)) - 1)
+        return self._make(Op.CONCAT, Sort.INT, tuple(part for part, _ in parts), widths, 0, (1 << sum(widths)) - 1)
 
     def entry(self, column: Column, key: Expr) -> Expr:
         """Return the word stored for ``key`` in a column of a live table."""
-        if key.is_const and (column.table.is_total or key.data == NOT_ASKED):
+        if key.is_const and (column.table.is_total or key.data == NO_KEY):
             return self.int(column.word(key.data))
-        return self._make(Op.ENTRY, Kind.INT, (key,), column, 0, (1 << BITS) - 1)
+        return self._make(Op.ENTRY, Sort.INT, (key,), column, 0, (1 << WORD_BITS) - 1)
 
     # Queues.
 
@@ -446,15 +446,15 @@ class Terms:
         return (data[-2], data[-1])
 
     def push(self, queue: Expr, element: Expr) -> Expr:
-        return self._make(Op.PUSH, Kind.FIFO, (queue, element), self.shape(queue), 0, 0)
+        return self._make(Op.PUSH, Sort.FIFO, (queue, element), self.shape(queue), 0, 0)
 
     def prepend(self, queue: Expr, element: Expr) -> Expr:
-        return self._make(Op.PREPEND, Kind.FIFO, (queue, element), self.shape(queue), 0, 0)
+        return self._make(Op.PREPEND, Sort.FIFO, (queue, element), self.shape(queue), 0, 0)
 
     def pop(self, queue: Expr) -> Expr:
         if queue.op is Op.FIFO_EMPTY:
             return queue
-        return self._make(Op.POP, Kind.FIFO, (queue,), self.shape(queue), 0, 0)
+        return self._make(Op.POP, Sort.FIFO, (queue,), self.shape(queue), 0, 0)
 
     def without(self, queue: Expr, index: Expr) -> Expr:
         """Return the queue without its element at ``index``. The result is unspecified if there is none."""
@@ -473,9 +473,9 @@ class Terms:
             return self.int(0)
         if queue.op is Op.ITE:
             return self.ite(queue.args[0], self.length(queue.args[1]), self.length(queue.args[2]))
-        return self._make(Op.LENGTH, Kind.INT, (queue,), None, 0, self.longest(queue))
+        return self._make(Op.LENGTH, Sort.INT, (queue,), None, 0, self.max_length(queue))
 
-    def longest(self, queue: Expr) -> builtins.int:
+    def max_length(self, queue: Expr) -> builtins.int:
         """Return an upper bound on a queue's length. A subclass may return more than the capacity."""
         return self.shape(queue)[1]
 
@@ -487,13 +487,13 @@ class Terms:
         bits, _ = self.shape(queue)
         if queue.op is Op.FIFO_EMPTY or bits == 0:
             return self.int(0)
-        return self._make(Op.ITEM, Kind.INT, (queue, index), None, 0, (1 << bits) - 1)
+        return self._make(Op.ITEM, Sort.INT, (queue, index), None, 0, (1 << bits) - 1)
 
 
 _JUNCTIONS = frozenset({Op.CONST, Op.AND, Op.OR})
 
 
-def descend(roots: Iterable[Expr], skip: Container[Expr] = ()) -> Iterable[Expr]:
+def postorder(roots: Iterable[Expr], skip: Container[Expr] = ()) -> Iterable[Expr]:
     """Yield each subexpression of ``roots`` once, arguments first. Do not enter the expressions in ``skip``."""
     seen: set[Expr] = set()
     for root in roots:
@@ -510,7 +510,7 @@ def descend(roots: Iterable[Expr], skip: Container[Expr] = ()) -> Iterable[Expr]
             stack.extend((arg, False) for arg in expr.args if arg not in seen)
 
 
-def all_below(roots: Iterable[Expr]) -> list[Expr]:
+def subterms(roots: Iterable[Expr]) -> list[Expr]:
     """Return the subexpressions of ``roots`` in no particular order. This is three times as fast as ``postorder``."""
     queue = list(dict.fromkeys(roots))
     seen = set(queue)
@@ -530,4 +530,4 @@ def cell_of(expr: Expr) -> int | None:
 
 
 def cells_in(roots: Iterable[Expr]) -> frozenset[int]:
-    return frozenset(cell for expr in all_below(roots) if (cell := cell_of(expr)) is not None)
+    return frozenset(cell for expr in subterms(roots) if (cell := cell_of(expr)) is not None)

@@ -10,24 +10,24 @@ from collections.abc import Callable, Sequence
 from itertools import product
 from typing import Any
 
-from conclave.compiler.conversion import count_of
+from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.special_methods import own_method
+from conclave.compiler.special_methods import custom_method
 from conclave.compiler.symbolic_values import (
+    Aggregate,
     Alias,
     Cases,
-    Display,
     Opaque,
     Static,
     Text,
     Value,
+    has_type,
     is_dict,
-    is_of,
     is_sequence,
     unwrap,
 )
-from conclave.compiler.tabulation import MOST_ROWS, tabulated_over
+from conclave.compiler.tabulation import MAX_ROWS, tabulate_rows
 from conclave.frontend.core import Node
 from conclave.language import types
 
@@ -59,19 +59,19 @@ class _Part(_Indexed, int):
         return ""
 
 
-def formatted(evaluator: Evaluator, apply: Callable[..., str], values: Sequence[Any], node: Node) -> Text:
+def format_values(evaluator: Evaluator, apply: Callable[..., str], values: Sequence[Any], node: Node) -> Text:
     """Call ``apply`` on stand-ins for ``values``. An exception is a model error."""
-    tabulated_over(evaluator, lambda *row: bool(apply(*row)), _rows(evaluator, values), node)
+    tabulate_rows(evaluator, lambda *row: bool(apply(*row)), _rows(evaluator, values), node)
     return Text()
 
 
-def with_percent(evaluator: Evaluator, template: Any, value: Any, node: Node) -> Text:
-    return formatted(evaluator, lambda a, b: a % b, [template, value], node)
+def percent_format(evaluator: Evaluator, template: Any, value: Any, node: Node) -> Text:
+    return format_values(evaluator, lambda a, b: a % b, [template, value], node)
 
 
 def _rows(evaluator: Evaluator, values: Sequence[Any]) -> _Rows:
     columns = [_stand_ins(evaluator, value) for value in values]
-    if math.prod(map(len, columns)) > MOST_ROWS:
+    if math.prod(map(len, columns)) > MAX_ROWS:
         return []
     return [
         (tuple(stand_in for stand_in, _ in row), evaluator.terms.and_(*(guard for _, guard in row)))
@@ -95,18 +95,18 @@ def _stand_ins(evaluator: Evaluator, obj: Any) -> _Rows:
         return [(value.value, terms.true)]
     if isinstance(value, Value) and value.type.is_scalar:
         return [(1 if isinstance(value.type, types.IntType) else value.type.at(0), terms.true)]
-    if own_method(evaluator, value, ["__format__", "__int__", "__index__", "__float__"]):
+    if custom_method(evaluator, value, ["__format__", "__int__", "__index__", "__float__"]):
         return [(_Part(), terms.true)]
-    if isinstance(value, Display) and value.kind == "tuple":
-        if value.there is None:
+    if isinstance(value, Aggregate) and value.kind == "tuple":
+        if value.presence is None:
             return [(_Tuple(row), guard) for row, guard in _rows(evaluator, value.items)]
-        length = count_of(terms, value.entries(terms))
+        length = count_present(terms, value.entries(terms))
         return [(_Tuple([_Part()] * k), terms.eq(length, terms.int(k))) for k in range(len(value.items) + 1)]
     if (
         is_sequence(value)
         or is_dict(value)
-        or is_of(value, types.MapType)
-        or own_method(evaluator, value, ["__getitem__"])
+        or has_type(value, types.MapType)
+        or custom_method(evaluator, value, ["__getitem__"])
     ):
         return [(_Indexed(), terms.true)]
     return [("" if isinstance(value, Text) else _Object(), terms.true)]

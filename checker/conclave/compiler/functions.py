@@ -11,58 +11,58 @@ from typing import Any
 from conclave.compiler import dicts, iterators, records
 from conclave.compiler.attributes import attribute
 from conclave.compiler.comparison import is_string
-from conclave.compiler.conversion import Conversion, as_set, count_of
+from conclave.compiler.conversion import ConversionError, as_set, count_present
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.formatting import formatted
-from conclave.compiler.iteration import listed, visit
+from conclave.compiler.formatting import format_values
+from conclave.compiler.iteration import to_list, visit
 from conclave.compiler.queues import size_of
-from conclave.compiler.sequences import demand_order
-from conclave.compiler.special_methods import SEQUENCE, classes_of, dispatch, ordinary
+from conclave.compiler.sequences import require_order
+from conclave.compiler.special_methods import SEQUENCE, as_builtin, classes_of, dispatch
 from conclave.compiler.symbolic_values import (
     DICT,
     NONE,
     NOTHING,
+    Aggregate,
     Cases,
-    Display,
     Static,
     Stream,
     Text,
     Value,
     describe,
     from_plain,
+    has_type,
     integer,
-    is_of,
     is_sequence,
-    is_set_display,
+    is_set_literal,
     truth,
     unwrap,
 )
-from conclave.compiler.tabulation import is_fraction, tabulated
+from conclave.compiler.tabulation import is_float, tabulate
 from conclave.frontend.core import Builtin
 from conclave.language import types
 from conclave.language.data_types import WideSetType
 
 
 def _when(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
-    _demand_rule(evaluator, node)
+    _require_rule(evaluator, node)
     evaluator.context.reach(node, condition.leaf)
     evaluator.context.guard(condition.leaf)
     return NONE
 
 
 def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
-    _demand_rule(evaluator, node)
+    _require_rule(evaluator, node)
     shown = {
         name: parameter.show(evaluator.model.parameters[name])
         for name, parameter in evaluator.model.declared_parameters.items()
     }
     evaluator.context.reach(node, condition.leaf)
-    evaluator.context.bound(condition.leaf, node.arguments[0].at.as_read(shown))
+    evaluator.context.bound(condition.leaf, node.arguments[0].at.simplified_text(shown))
     return NONE
 
 
-def _demand_rule(evaluator: Evaluator, node: Builtin) -> None:
+def _require_rule(evaluator: Evaluator, node: Builtin) -> None:
     if not evaluator.context.writable:
         raise evaluator.refuse(f"{node.name} in a property", "properties return a truth value: use if, and, or", node)
 
@@ -73,34 +73,34 @@ def _len(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
         return result
     if isinstance(obj, Static) and (isinstance(obj.value, types.Type | range) or evaluator.enum_of(obj)):
         return from_plain(terms, len(obj.value))
-    if is_of(obj, types.MapType):
+    if has_type(obj, types.MapType):
         return from_plain(terms, len(obj.type.keys))
-    value = evaluator.rvalue(evaluator.present(obj, "len of None", node), node)
+    value = evaluator.rvalue(evaluator.not_none(obj, "len of None", node), node)
     if isinstance(value, Cases):
-        return evaluator.each(value, lambda case: _len(evaluator, node, case), node)
+        return evaluator.map_cases(value, lambda case: _len(evaluator, node, case), node)
     if is_string(value):
-        return tabulated(evaluator, len, [value], node)
-    if is_set_display(value):
-        with suppress(Conversion):
-            value = as_set(terms, evaluator.frozen(value, node))
-    if is_of(value, types.SetType) and not is_of(value, WideSetType):
+        return tabulate(evaluator, len, [value], node)
+    if is_set_literal(value):
+        with suppress(ConversionError):
+            value = as_set(terms, evaluator.snapshot(value, node))
+    if has_type(value, types.SetType) and not has_type(value, WideSetType):
         return integer(terms.popcount(value.leaf))
-    if is_of(value, types.BagType | types.FifoType):
+    if has_type(value, types.BagType | types.FifoType):
         return integer(size_of(evaluator, value))
     is_view = isinstance(value, Stream) and value.is_view
-    if is_view or is_of(value, WideSetType) or (isinstance(value, Display) and value.kind != "record"):
-        return integer(count_of(terms, listed(evaluator, value, node).entries(terms)))
+    if is_view or has_type(value, WideSetType) or (isinstance(value, Aggregate) and value.kind != "record"):
+        return integer(count_present(terms, to_list(evaluator, value, node).entries(terms)))
     remedy = (
         "count its elements: sum(1 for ...)" if isinstance(value, Stream) else "use len with a collection or a domain"
     )
-    raise evaluator.fails(f"len of {describe(value)}", remedy, node)
+    raise evaluator.would_raise(f"len of {describe(value)}", remedy, node)
 
 
 def _abs(evaluator: Evaluator, node: Builtin, value: Any) -> Any:
     if (result := dispatch(evaluator, "abs", [value], node, partial(_abs, evaluator, node))) is not None:
         return result
-    if is_fraction(value):
-        return tabulated(evaluator, abs, [value], node)
+    if is_float(value):
+        return tabulate(evaluator, abs, [value], node)
     terms, number = evaluator.terms, evaluator.number(value, node)
     negative = terms.lt(number, terms.int(0))
     return integer(terms.ite(negative, terms.sub(terms.int(0), number), number))
@@ -109,20 +109,20 @@ def _abs(evaluator: Evaluator, node: Builtin, value: Any) -> Any:
 def _int(evaluator: Evaluator, node: Builtin, value: Any) -> Any:
     if (result := dispatch(evaluator, "int", [value], node, partial(_int, evaluator, node))) is not None:
         return result
-    needs_table = is_fraction(value) or is_string(value)
-    return tabulated(evaluator, int, [value], node) if needs_table else integer(evaluator.number(value, node))
+    needs_table = is_float(value) or is_string(value)
+    return tabulate(evaluator, int, [value], node) if needs_table else integer(evaluator.number(value, node))
 
 
 def _is_sequence(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
     def test(value: Any) -> Any:
-        if is_of(value, types.OptionalType):
+        if has_type(value, types.OptionalType):
             inner, present = unwrap(evaluator.terms, value)
             return evaluator.terms.and_(present, test(inner))
         if any(issubclass(cls, Sequence) and not issubclass(cls, str) for cls in classes_of(evaluator, value)):
-            value = evaluator.peek(ordinary(evaluator, value, SEQUENCE, node))
+            value = evaluator.peek(as_builtin(evaluator, value, SEQUENCE, node))
         return evaluator.terms.bool(is_sequence(value))
 
-    return truth(evaluator.holds_of(evaluator.rvalue(obj, node), test, node))
+    return truth(evaluator.test_cases(evaluator.rvalue(obj, node), test, node))
 
 
 def _match_argument(evaluator: Evaluator, node: Builtin, obj: Any, cls: Static, index: Value) -> Any:
@@ -134,33 +134,35 @@ def _match_argument(evaluator: Evaluator, node: Builtin, obj: Any, cls: Static, 
     return attribute(evaluator, obj, names[index.leaf.data], node)
 
 
-def _fold(evaluator: Evaluator, node: Builtin, function: Any, collection: Any, initial: Display) -> Any:
+def _fold(evaluator: Evaluator, node: Builtin, function: Any, collection: Any, initial: Aggregate) -> Any:
     terms = evaluator.terms
     total, has_total = (initial.items[0], terms.true) if initial.items else (NOTHING, terms.false)
 
     def take(item: Any, present: Expr) -> None:
         nonlocal total, has_total
-        combined = evaluator.where(
+        combined = evaluator.eval_under(
             terms.and_(present, has_total),
-            lambda: evaluator.held(evaluator.apply(function, [total, item], {}, node), node),
+            lambda: evaluator.to_object(evaluator.apply(function, [total, item], {}, node), node),
         )
         total, has_total = (
             evaluator.choose(present, evaluator.choose(has_total, combined, item), total),
             terms.or_(has_total, present),
         )
 
-    demand_order(evaluator, visit(evaluator, collection, node, take), node)
+    require_order(evaluator, visit(evaluator, collection, node, take), node)
     evaluator.check(has_total, "reduce of nothing", node)
     return total
 
 
 def _replace(evaluator: Evaluator, node: Builtin, record: Any, fields: Any) -> Any:
     keywords = {pair.items[0].value: pair.items[1] for pair in evaluator.peek(fields).items}
-    return evaluator.each_object(record, lambda case: records.replaced(evaluator, case, keywords, node), node)
+    return evaluator.map_objects(record, lambda case: records.replace_fields(evaluator, case, keywords, node), node)
 
 
 def _copy(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
-    return evaluator.each_object(obj, lambda case: records.copied(evaluator, case, node, node.name == "deepcopy"), node)
+    return evaluator.map_objects(
+        obj, lambda case: records.copy_object(evaluator, case, node, node.name == "deepcopy"), node
+    )
 
 
 BUILTINS: dict[str, Callable[..., Any]] = iterators.BUILTINS | {
@@ -177,12 +179,12 @@ BUILTINS: dict[str, Callable[..., Any]] = iterators.BUILTINS | {
     "copy": _copy,
     "deepcopy": _copy,
     "replace": _replace,
-    "counter": lambda evaluator, node, collection: evaluator.each_object(
-        collection, lambda case: evaluator.box(dicts.counted(evaluator, case, node)), node
+    "counter": lambda evaluator, node, collection: evaluator.map_objects(
+        collection, lambda case: evaluator.box(dicts.make_counter(evaluator, case, node)), node
     ),
     "defaultdict": lambda evaluator, node, factory: evaluator.box(replace(DICT, missing=factory)),
     "text": lambda evaluator, node, values, template: (
-        formatted(evaluator, template.value.format, values.items, node) if template.value else Text()
+        format_values(evaluator, template.value.format, values.items, node) if template.value else Text()
     ),
     "print": lambda evaluator, node, values: NONE,
 }

@@ -7,38 +7,38 @@ from contextlib import contextmanager, nullcontext
 from functools import lru_cache, partial
 from typing import Any
 
-from conclave.base.deadline import keep_going
-from conclave.compiler.comparison import Entries, among, entries_of, is_string
-from conclave.compiler.conversion import SORT_IT, Conversion, as_set, count_of, single
+from conclave.base.deadline import check_deadlines
+from conclave.compiler.comparison import Entries, entries_of, equals_any, is_string
+from conclave.compiler.conversion import SORT_REMEDY, ConversionError, as_set, count_present, singleton
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr, Kind
+from conclave.compiler.expr import Expr, Sort
 from conclave.compiler.footprints import unrecorded
 from conclave.compiler.packing import packed_elements, unpack
-from conclave.compiler.rebuild import rebuilt_for_each
-from conclave.compiler.special_methods import dispatch, ordinary
+from conclave.compiler.special_methods import as_builtin, dispatch
+from conclave.compiler.substitution import substitute_each
 from conclave.compiler.symbolic_values import (
-    BOXES,
+    BOX_NUMBERS,
     LIST,
     NOTHING,
+    Aggregate,
     Alias,
     Box,
     Cases,
-    Clash,
-    Display,
     Frame,
-    MadeSet,
+    LocalSetType,
     Opaque,
     Place,
+    Poison,
     Static,
     Stream,
     Value,
     describe,
     from_plain,
+    has_type,
     is_dict,
     is_iterator,
-    is_of,
     is_set,
-    is_set_display,
+    is_set_literal,
     truth,
 )
 from conclave.frontend import core
@@ -46,23 +46,23 @@ from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.counters import counters_in
 
-FEW = 4
+MIN_GENERIC_SCAN = 4
 """A queue or bag with fewer slots is scanned element by element."""
 
-UNKNOWN = -2
+GENERIC_ELEMENT = -2
 """The pseudo cell that represents an arbitrary element."""
 
-MOST_TURNS = 10_000
+MAX_ITERATIONS = 10_000
 
-Visit = Callable[[Any, Expr], None]
+Visitor = Callable[[Any, Expr], None]
 """Receives an element, as an object (see ``Evaluator.to_object``), and its presence condition."""
 
-GoingOn = Callable[[], Expr] | None
+WantsMore = Callable[[], Expr] | None
 """Called before each element. Returns the condition that the consumer continues: ``any`` stops at a hit."""
 
-_PATH = core.Local, core.Attribute, core.Index, core.Constant
-_LOOP = "loop over a domain, a range, a collection, or the messages between two nodes"
-_AFTER = Clash("a name of a comprehension is read after that has ended", "pass it as a default: lambda j=j: ...")
+_ACCESS_PATH = core.Local, core.Attribute, core.Index, core.Constant
+_LOOP_REMEDY = "loop over a domain, a range, a collection, or the messages between two nodes"
+_EXPIRED = Poison("a name of a comprehension is read after that has ended", "pass it as a default: lambda j=j: ...")
 
 
 class Filler(partial[None]):
@@ -73,8 +73,8 @@ def visit(
     evaluator: Evaluator,
     collection: Any,
     node: Node,
-    on_item: Visit,
-    wants_more: GoingOn = None,
+    on_item: Visitor,
+    wants_more: WantsMore = None,
     is_all: bool | None = None,
 ) -> bool:
     """Call ``on_item`` for every element. Return whether Python guarantees this order.
@@ -83,7 +83,7 @@ def visit(
     """
     context, terms = evaluator.context, evaluator.terms
     if isinstance(collection, Stream):
-        if not collection.is_view and any(not context.exclude(context.path, path) for path in collection.used):
+        if not collection.is_view and any(not context.are_disjoint(context.path, path) for path in collection.used):
             problem = f"{node.text} uses an iterator that has been used before"
             raise evaluator.refuse(problem, "make a list of it where it is created: list(...)", node)
         collection.used.append(context.path)
@@ -93,59 +93,61 @@ def visit(
             _visit_case(evaluator, case, guard, node, on_item, wants_more) for case, guard in collection.cases
         ]
         return all(have_order)
-    elements = listed(evaluator, collection, node)
+    elements = to_list(evaluator, collection, node)
     since, entries = len(context.history), elements.entries(terms)
     evaluator.nested_loops.enter(len(entries))
     try:
         for k, (item, present) in enumerate(entries):
             if wants_more is not None and wants_more() is terms.false:
                 return elements.is_ordered
-            if len(context.history) > since and is_unsettled(evaluator, collection, since, node):
-                current = listed(evaluator, collection, node)
+            if len(context.history) > since and has_item_writes(evaluator, collection, since, node):
+                current = to_list(evaluator, collection, node)
                 if len(current.items) != len(entries) and not is_dict(evaluator.peek(collection)):
                     raise evaluator.refuse(
                         f"{node.text} changes while a loop goes through it", f"write list({node.text})", node
                     )
                 item = current.items[k]
-            evaluator.nested_loops.turn(node)
+            evaluator.nested_loops.count_iteration(node)
             on_item(item, present)
     finally:
         evaluator.nested_loops.leave()
-    if entries and is_unsettled(evaluator, collection, since, node) and is_dict(evaluator.peek(collection)):
-        grown = terms.lt(count_of(terms, entries), count_of(terms, evaluator.peek(collection).entries(terms)))
+    if entries and has_item_writes(evaluator, collection, since, node) and is_dict(evaluator.peek(collection)):
+        grown = terms.lt(count_present(terms, entries), count_present(terms, evaluator.peek(collection).entries(terms)))
         evaluator.check(terms.not_(grown), "a dict gets a new key while a loop goes through it", node)
     return elements.is_ordered
 
 
 @contextmanager
-def scanned(evaluator: Evaluator, collection: Any, node: Node, is_quantified: bool = True) -> Iterator[Any]:
+def scanning(evaluator: Evaluator, collection: Any, node: Node, is_quantified: bool = True) -> Iterator[Any]:
     """Yield the collection to visit. For ``any`` or ``all``, a queue's slots are read under ``Terms.quantifying``."""
     if not is_quantified or type(collection) is not Value or not isinstance(collection.type, types.FifoType):
         yield collection
         return
     context = evaluator.context
-    since, writes, first_box = len(context.history), context.writes, next(BOXES)
+    since, writes, first_box = len(context.history), context.writes, next(BOX_NUMBERS)
     with evaluator.terms.quantifying():
-        elements = listed(evaluator, collection, node)
+        elements = to_list(evaluator, collection, node)
     yield elements
     boxes = (change.of for change in context.history[since:] if isinstance(change.of, Box))
     if context.writes != writes or any(box.number < first_box for box in boxes):
         # Read the queue as usual, since the loop's side effects may depend on how many elements it has.
-        listed(evaluator, collection, node)
+        to_list(evaluator, collection, node)
 
 
 @lru_cache(maxsize=4096)
-def _assigns_name(node: Node) -> bool:
+def _assigns_user_name(node: Node) -> bool:
     return any(name[0] != "%" for name in core.assigned(node))
 
 
 def _visit_case(
-    evaluator: Evaluator, collection: Any, guard: Expr, node: Node, on_item: Visit, wants_more: GoingOn
+    evaluator: Evaluator, collection: Any, guard: Expr, node: Node, on_item: Visitor, wants_more: WantsMore
 ) -> bool:
     def on_case_item(item: Any, is_present: Expr) -> None:
         on_item(item, evaluator.terms.and_(guard, is_present))
 
-    return evaluator.where(guard, lambda: visit(evaluator, collection, node, on_case_item, wants_more)) is not False
+    return (
+        evaluator.eval_under(guard, lambda: visit(evaluator, collection, node, on_case_item, wants_more)) is not False
+    )
 
 
 def size_check(evaluator: Evaluator, collection: Any, node: Node) -> Callable[[], None]:
@@ -155,7 +157,7 @@ def size_check(evaluator: Evaluator, collection: Any, node: Node) -> Callable[[]
     def check() -> None:
         if evaluator.peek(collection) is not before and (is_dict(before) or is_set(before)):
             old, new = (
-                count_of(evaluator.terms, listed(evaluator, version, node).entries(evaluator.terms))
+                count_present(evaluator.terms, to_list(evaluator, version, node).entries(evaluator.terms))
                 for version in (before, collection)
             )
             evaluator.check(
@@ -165,9 +167,9 @@ def size_check(evaluator: Evaluator, collection: Any, node: Node) -> Callable[[]
     return check
 
 
-def is_unsettled(evaluator: Evaluator, collection: Any, since: int, node: Node) -> bool:
+def has_item_writes(evaluator: Evaluator, collection: Any, since: int, node: Node) -> bool:
     """Return whether list items were assigned since history index ``since``. Reject or warn of other changes."""
-    if isinstance(collection, (Static, Value, Display)):
+    if isinstance(collection, (Static, Value, Aggregate)):
         return False
     context, has_writes = evaluator.context, False
     objects = [case for case, _ in collection.cases] if isinstance(collection, Cases) else [collection]
@@ -176,7 +178,7 @@ def is_unsettled(evaluator: Evaluator, collection: Any, since: int, node: Node) 
             place = case.place if isinstance(case, Alias) else case
             if place is change.of and isinstance(place, Box) and not change.in_place:
                 has_writes = True
-            elif not change.in_place or context.exclude(context.path, change.path):
+            elif not change.in_place or context.are_disjoint(context.path, change.path):
                 continue
             elif place is change.of and isinstance(place, Box):
                 problem = f"{node.text} grows or shrinks while a loop goes through it"
@@ -192,59 +194,59 @@ def is_ordered(evaluator: Evaluator, collection: Any, node: Node) -> bool:
     content = evaluator.peek(collection)
     if isinstance(content, Cases):
         return all(is_ordered(evaluator, case, node) for case, _ in content.cases)
-    if isinstance(content, (Stream, Display)):
+    if isinstance(content, (Stream, Aggregate)):
         return content.is_ordered
     if isinstance(content, Opaque):
         return not isinstance(content.value, Set) or isinstance(content.value, MappingView) or len(content.value) < 2
-    return not is_of(content, MadeSet) or listed(evaluator, content, node).is_ordered
+    return not has_type(content, LocalSetType) or to_list(evaluator, content, node).is_ordered
 
 
-def listed(evaluator: Evaluator, collection: Any, node: Node) -> Display:
+def to_list(evaluator: Evaluator, collection: Any, node: Node) -> Aggregate:
     terms = evaluator.terms
     if isinstance(collection, Stream):
         entries: Entries = []
         in_order = visit(evaluator, collection, node, lambda item, present: entries.append((item, present)))
-        return LIST.holding(entries, in_order)
+        return LIST.with_entries(entries, in_order)
     if isinstance(collection, Static) and collection.value is not None:
-        return _of_static(evaluator, collection, node)
-    collection = evaluator.present(collection, "a loop over None", node)
+        return _static_elements(evaluator, collection, node)
+    collection = evaluator.not_none(collection, "a loop over None", node)
     if type(collection) is Opaque and isinstance(collection.value, set | frozenset):
-        collection = ordinary(evaluator, collection, ["__iter__"], node)  # set(...) ignores that method
-    if (result := dispatch(evaluator, "iter", [collection], node, partial(listed, evaluator, node=node))) is not None:
+        collection = as_builtin(evaluator, collection, ["__iter__"], node)  # set(...) ignores that method
+    if (result := dispatch(evaluator, "iter", [collection], node, partial(to_list, evaluator, node=node))) is not None:
         return (
             LIST
             if result is NOTHING
             else result.holding(result.entries(terms), is_ordered(evaluator, collection, node))
         )
-    if is_of(collection, types.MapType):
-        return _of_static(evaluator, Static(collection.type.domain), node)
+    if has_type(collection, types.MapType):
+        return _static_elements(evaluator, Static(collection.type.domain), node)
     value = evaluator.rvalue(collection, node)
     if isinstance(value, Cases):
-        elements = evaluator.each(value, lambda case: listed(evaluator, case, node), node)
+        elements = evaluator.map_cases(value, lambda case: to_list(evaluator, case, node), node)
         return LIST if elements is NOTHING else elements
-    if is_of(value, types.OptionalType):
-        return listed(evaluator, value, node)
-    if is_set_display(value) and len(value.items) > 1:
+    if has_type(value, types.OptionalType):
+        return to_list(evaluator, value, node)
+    if is_set_literal(value) and len(value.items) > 1:
         try:
-            value = as_set(terms, evaluator.frozen(value, node))
-        except Conversion:
-            return LIST.holding(_distinct(evaluator, value.entries(terms), node), False)
+            value = as_set(terms, evaluator.snapshot(value, node))
+        except ConversionError:
+            return LIST.with_entries(_distinct(evaluator, value.entries(terms), node), False)
     if is_dict(value):
-        return LIST.holding([(pair.items[0], present) for pair, present in value.entries(terms)], value.is_ordered)
-    if isinstance(value, Display) and value.kind != "record":
-        return Display(value.items, "list", value.there, value.is_ordered)
-    if is_of(value, (types.SetType, types.BagType, types.FifoType)):
-        objects = [(evaluator.held(item, node), present) for item, present in entries_of(evaluator, value)]
-        return LIST.holding(objects, not isinstance(value.type, MadeSet) or _is_single(evaluator, value))
-    refuse = evaluator.refuse if is_string(value) else evaluator.fails
-    raise refuse(f"a loop over {describe(value)}, which is no finite collection", _LOOP, node)
+        return LIST.with_entries([(pair.items[0], present) for pair, present in value.entries(terms)], value.is_ordered)
+    if isinstance(value, Aggregate) and value.kind != "record":
+        return Aggregate(value.items, "list", value.presence, value.is_ordered)
+    if has_type(value, (types.SetType, types.BagType, types.FifoType)):
+        objects = [(evaluator.to_object(item, node), present) for item, present in entries_of(evaluator, value)]
+        return LIST.with_entries(objects, not isinstance(value.type, LocalSetType) or _is_singleton(evaluator, value))
+    refuse = evaluator.refuse if is_string(value) else evaluator.would_raise
+    raise refuse(f"a loop over {describe(value)}, which is no finite collection", _LOOP_REMEDY, node)
 
 
-def _is_single(evaluator: Evaluator, mask: Value) -> bool:
+def _is_singleton(evaluator: Evaluator, mask: Value) -> bool:
     """Return whether the path condition or a guard implies that a set has one element, and thus an order."""
     terms, context = evaluator.terms, evaluator.context
     not_single = terms.not_(terms.eq(terms.popcount(mask.leaf), terms.int(1)))
-    return context.exclude(context.path, not_single) or context.exclude(context.enabled, not_single)
+    return context.are_disjoint(context.path, not_single) or context.are_disjoint(context.enabled, not_single)
 
 
 def _distinct(evaluator: Evaluator, entries: Entries, node: Node) -> Entries:
@@ -255,39 +257,39 @@ def _distinct(evaluator: Evaluator, entries: Entries, node: Node) -> Entries:
         presence[item] = terms.or_(presence.get(item, terms.false), present)
     entries = list(presence.items())
     return [
-        (item, terms.and_(present, terms.not_(among(evaluator, item, entries[:k], node))))
+        (item, terms.and_(present, terms.not_(equals_any(evaluator, item, entries[:k], node))))
         for k, (item, present) in enumerate(entries)
     ]
 
 
-def _of_static(evaluator: Evaluator, container: Static, node: Node) -> Display:
+def _static_elements(evaluator: Evaluator, container: Static, node: Node) -> Aggregate:
     terms, domain, members = evaluator.terms, container.value, evaluator.enum_of(container)
     if members is not None:
         domain = types.EnumType(members)
     if not isinstance(domain, types.Type | range | str):
-        raise evaluator.refuse(f"a loop over {describe(container)}, which is no finite collection", _LOOP, node)
+        raise evaluator.refuse(f"a loop over {describe(container)}, which is no finite collection", _LOOP_REMEDY, node)
     if isinstance(domain, types.Type) and counters_in(domain):
         raise evaluator.refuse(f"a loop over all of {domain}, which is unbounded", "loop over nodes", node)
-    demand_few(evaluator, domain.size if isinstance(domain, types.Type) else len(domain), node)
+    require_unrollable(evaluator, domain.size if isinstance(domain, types.Type) else len(domain), node)
     if isinstance(domain, types.Type):
         cache = evaluator.context.cells.listings if type(domain) in (types.IntType, types.EnumType) else {}
         if (result := cache.get(domain)) is None:
-            values = (evaluator.held(single(terms, domain, plain), node) for plain in domain.values())
-            result = cache[domain] = Display(tuple(values), "list")
+            values = (evaluator.to_object(singleton(terms, domain, plain), node) for plain in domain.values())
+            result = cache[domain] = Aggregate(tuple(values), "list")
         return result
-    return Display(tuple(from_plain(terms, k) for k in domain), "list")
+    return Aggregate(tuple(from_plain(terms, k) for k in domain), "list")
 
 
-def demand_few(evaluator: Evaluator, iterations: int, node: Node) -> None:
-    if iterations > MOST_TURNS:
+def require_unrollable(evaluator: Evaluator, iterations: int, node: Node) -> None:
+    if iterations > MAX_ITERATIONS:
         raise evaluator.refuse(
-            f"a loop of {iterations} turns; at most {MOST_TURNS} are possible", "use a smaller domain", node
+            f"a loop of {iterations} turns; at most {MAX_ITERATIONS} are possible", "use a smaller domain", node
         )
 
 
-def demand_no_map(evaluator: Evaluator, collection: Any, node: Node) -> None:
+def reject_map(evaluator: Evaluator, collection: Any, node: Node) -> None:
     """Reject iteration over a map: the author may mean its values, but Python takes its keys."""
-    if is_of(collection, types.MapType):
+    if has_type(collection, types.MapType):
         problem = f"{node.text} is a map: its keys or its values may be meant"
         raise evaluator.refuse(problem, f"write {node.text}.values() or {node.text}.keys()", node)
 
@@ -295,25 +297,25 @@ def demand_no_map(evaluator: Evaluator, collection: Any, node: Node) -> None:
 def generator(evaluator: Evaluator, node: core.Generator, frame: Frame) -> Stream:
     """Create a generator. As in Python, only its first iterable is evaluated immediately."""
     first = evaluator.evaluate(node.clauses[0].over, frame)
-    first = first if isinstance(first, (Static, Value)) else evaluator.held(first, node.clauses[0].over)
+    first = first if isinstance(first, (Static, Value)) else evaluator.to_object(first, node.clauses[0].over)
     frame.is_captured = True
     temporaries = {name: value for name, value in frame.names.items() if name[0] == "%"}  # such as map's function
     check_size = size_check(evaluator, first, node)
 
-    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
+    def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         check_size()
         inner = Frame(frame.function, dict(temporaries), frame.start, frame, is_generator=True)
-        in_order = _Generation(evaluator, node, inner, on_item, wants_more, is_all).descend(
+        in_order = _GeneratorUnroller(evaluator, node, inner, on_item, wants_more, is_all).unroll(
             0, evaluator.terms.true, first
         )
         if inner.is_captured:
-            inner.names = dict.fromkeys(inner.names, _AFTER)
+            inner.names = dict.fromkeys(inner.names, _EXPIRED)
         return in_order
 
     return Stream(produce, is_ordered(evaluator, first, node))
 
 
-class _Generation:
+class _GeneratorUnroller:
     """Unrolls the nested clauses of a generator, executing each element under its path condition."""
 
     def __init__(
@@ -321,37 +323,37 @@ class _Generation:
         evaluator: Evaluator,
         node: core.Generator,
         frame: Frame,
-        on_item: Visit,
-        wants_more: GoingOn,
+        on_item: Visitor,
+        wants_more: WantsMore,
         is_all: bool | None,
     ) -> None:
-        self.run, self.node, self.frame = evaluator, node, frame
-        self.note, self.going_on, self.is_all = on_item, wants_more, is_all
+        self.evaluator, self.node, self.frame = evaluator, node, frame
+        self.on_item, self.wants_more, self.is_all = on_item, wants_more, is_all
         self.in_order = True
 
-    def descend(self, k: int, present: Expr, first: Any = None) -> bool:
+    def unroll(self, k: int, present: Expr, first: Any = None) -> bool:
         """Unroll clause ``k`` and the clauses inside it. Return whether all iterables so far were ordered."""
-        evaluator, node, frame = self.run, self.node, self.frame
+        evaluator, node, frame = self.evaluator, self.node, self.frame
         terms, context = evaluator.terms, evaluator.context
         if k == len(node.clauses):
             context.reach(node.element)
-            self.note(evaluator.keep(node.element, frame), present)
+            self.on_item(evaluator.eval_object(node.element, frame), present)
             return self.in_order
         clause = node.clauses[k]
         collection = evaluator.evaluate(clause.over, frame) if k else first
         if self.is_all is not None and k + 1 == len(node.clauses) and not clause.conditions:
-            quantified = self._of_any_element(clause, collection, self.is_all)
+            quantified = self._quantify_generic(clause, collection, self.is_all)
             if quantified is not None:
-                self.note(truth(quantified), present)
+                self.on_item(truth(quantified), present)
                 return self.in_order
         has_order = is_ordered(evaluator, collection, clause.over) and not isinstance(collection, Stream)
-        before, first_box = () if has_order else self._effects(), next(BOXES)
+        before, first_box = () if has_order else self._effects(), next(BOX_NUMBERS)
 
         def test(i: int, holds: Expr) -> None:
             if i == len(clause.conditions):
-                self.descend(k + 1, holds)
+                self.unroll(k + 1, holds)
                 return
-            is_order_free = isinstance(self.note, Filler) and _tests_element(clause.conditions[i], node.element)
+            is_order_free = isinstance(self.on_item, Filler) and _tests_element(clause.conditions[i], node.element)
             with unrecorded(context) if is_order_free else nullcontext():
                 condition = evaluator.condition(clause.conditions[i], frame)
             context.branch(condition, lambda: test(i + 1, terms.and_(holds, condition)), lambda: None)
@@ -361,61 +363,64 @@ class _Generation:
                 evaluator.assign(clause.target, item, clause, frame)
                 test(0, terms.and_(present, is_in))
 
-            keep_going()  # a single rule can take very long to unroll
+            check_deadlines()  # a single rule can take very long to unroll
             context.branch(
-                terms.and_(terms.true if self.going_on is None else self.going_on(), is_in), body, lambda: None
+                terms.and_(terms.true if self.wants_more is None else self.wants_more(), is_in), body, lambda: None
             )
 
-        with scanned(
-            evaluator, collection, clause.over, self.is_all is not None and not _assigns_name(node)
+        with scanning(
+            evaluator, collection, clause.over, self.is_all is not None and not _assigns_user_name(node)
         ) as elements:
-            is_in_order = visit(evaluator, elements, clause.over, iterate, self.going_on)
+            is_in_order = visit(evaluator, elements, clause.over, iterate, self.wants_more)
         if not is_in_order:
             self.in_order = False
             if not has_order and not self._is_order_free(before, first_box):
                 problem = "what is computed here may go wrong or changes the state, and a set made here has no order"
-                raise evaluator.refuse(problem, SORT_IT, clause.over)
+                raise evaluator.refuse(problem, SORT_REMEDY, clause.over)
         return self.in_order
 
     def _is_order_free(self, before: tuple[Any, ...], first_box: int) -> bool:
         """Return whether the order of visiting a set, possibly with an early exit, had no effect."""
-        changes = enumerate(self.run.context.history[before[0] :], before[0])
-        changed = (change.of for index, change in changes if index not in self.run.consumer_changes)
+        changes = enumerate(self.evaluator.context.history[before[0] :], before[0])
+        changed = (change.of for index, change in changes if index not in self.evaluator.consumer_changes)
         return (
             not any(isinstance(target, Box) and target.number < first_box for target in changed)
             and self._effects()[1:] == before[1:]
         )
 
     def _effects(self) -> tuple[Any, ...]:
-        context, outside = self.run.context, self.frame
-        while outside.is_generator and outside.around is not None:
-            outside = outside.around
+        context, outside = self.evaluator.context, self.frame
+        while outside.is_generator and outside.enclosing is not None:
+            outside = outside.enclosing
         changed = (
             len(context.history),
             context.writes,
             {name: value for name, value in outside.names.items() if name[0] != "%"},
         )
-        return changed if self.going_on is None else (*changed, *context.effects, len(context.checks))
+        return changed if self.wants_more is None else (*changed, *context.effects, len(context.checks))
 
-    def _of_any_element(self, clause: core.Clause, collection: Any, is_all: bool) -> Expr | None:
+    def _quantify_generic(self, clause: core.Clause, collection: Any, is_all: bool) -> Expr | None:
         """Evaluate ``any`` or ``all`` over a queue or bag, or return None to fall back to unrolling.
 
         Links can be long, so the predicate is executed once for a generic element and instantiated for each slot.
         """
-        evaluator, predicate = self.run, self.node.element
-        if not is_of(collection, (types.BagType, types.FifoType)) or not _is_plain(predicate):
+        evaluator, predicate = self.evaluator, self.node.element
+        if not has_type(collection, (types.BagType, types.FifoType)) or not _is_call_free(predicate):
             return None
         terms, context, container = evaluator.terms, evaluator.context, evaluator.rvalue(collection, clause.over)
-        slots = context.cells.held.get(container.leaves)
+        slots = context.cells.packed_entries.get(container.leaves)
         if slots is None:
             with terms.quantifying():
-                slots = context.cells.held[container.leaves] = packed_elements(terms, container)
-        if len(slots) < FEW or slots[0][0].is_const:
+                slots = context.cells.packed_entries[container.leaves] = packed_elements(terms, container)
+        if len(slots) < MIN_GENERIC_SCAN or slots[0][0].is_const:
             return None
-        generic = terms.cell(UNKNOWN, 0, max(packed.high for packed, _ in slots), Kind.INT)
+        generic = terms.cell(GENERIC_ELEMENT, 0, max(packed.high for packed, _ in slots), Sort.INT)
         effects, checks, logged = context.effects, len(context.checks), len(context.log)
         evaluator.assign(
-            clause.target, evaluator.held(unpack(terms, container.type.of, generic), clause), clause, self.frame
+            clause.target,
+            evaluator.to_object(unpack(terms, container.type.element_type, generic), clause),
+            clause,
+            self.frame,
         )
         holds = evaluator.truth(evaluator.evaluate(predicate, self.frame), predicate)
         del context.log[logged:]  # these entries refer to the generic element
@@ -423,10 +428,10 @@ class _Generation:
         if (context.effects, len(context.checks)) != (effects, checks):  # unroll, to blame the right element
             del context.checks[checks:]
             return None
-        context.look_inside(container)
+        context.record_element_read(container)
         result = context.cells.scans.get((holds, container.leaves, is_all))
         if result is None:
-            instances = rebuilt_for_each(terms, holds, UNKNOWN, (packed for packed, _ in slots))
+            instances = substitute_each(terms, holds, GENERIC_ELEMENT, (packed for packed, _ in slots))
             parts = [
                 terms.or_(terms.not_(present), instance) if is_all else terms.and_(present, instance)
                 for (_, present), instance in zip(slots, instances, strict=True)
@@ -445,13 +450,13 @@ def _tests_element(condition: Node, element: Node) -> bool:
     test = condition.condition if isinstance(condition, core.Not) else condition
     if not isinstance(test, core.Compare) or test.relation != "in":
         return False
-    key = element.items[0] if isinstance(element, core.Display) and element.items else element
-    is_path = all(isinstance(part, _PATH) for part in core.walk(test.right))
-    return is_path and _is_plain(test.left) and test.left.text in (element.text, key.text)
+    key = element.items[0] if isinstance(element, core.CollectionLiteral) and element.items else element
+    is_path = all(isinstance(part, _ACCESS_PATH) for part in core.walk(test.right))
+    return is_path and _is_call_free(test.left) and test.left.text in (element.text, key.text)
 
 
 @lru_cache(maxsize=4096)
-def _is_plain(node: Node) -> bool:
+def _is_call_free(node: Node) -> bool:
     """Return whether an expression has no calls and assigns no user variable."""
     calls = (core.Call, core.Builtin, core.Reduce, core.Generator)
     return not any(

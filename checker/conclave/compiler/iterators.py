@@ -10,29 +10,29 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.compiler.comparison import Entries
-from conclave.compiler.conversion import count_of
+from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.footprints import interferes, recording
 from conclave.compiler.iteration import (
-    GoingOn,
-    Visit,
-    demand_few,
-    demand_no_map,
+    Visitor,
+    WantsMore,
+    has_item_writes,
     is_ordered,
-    is_unsettled,
-    listed,
+    reject_map,
+    require_unrollable,
     size_check,
+    to_list,
     visit,
 )
-from conclave.compiler.sequences import at_rank, demand_order, dense
-from conclave.compiler.special_methods import SEQUENCE, ordinary
+from conclave.compiler.sequences import at_rank, dense, require_order
+from conclave.compiler.special_methods import SEQUENCE, as_builtin
 from conclave.compiler.symbolic_values import (
-    BOXES,
+    BOX_NUMBERS,
     LIST,
     NOTHING,
+    Aggregate,
     Box,
-    Display,
     Static,
     Stream,
     integer,
@@ -43,7 +43,7 @@ from conclave.compiler.symbolic_values import (
 from conclave.frontend.core import Builtin, Node
 
 
-def known_number(evaluator: Evaluator, value: Any, role: str, node: Node) -> int:
+def constant_int(evaluator: Evaluator, value: Any, role: str, node: Node) -> int:
     """Return an integer that must not depend on the state. ``role`` names it in the message."""
     number = evaluator.number(value, node)
     if not number.is_const:
@@ -53,10 +53,10 @@ def known_number(evaluator: Evaluator, value: Any, role: str, node: Node) -> int
     return int(number.data)
 
 
-def _over(evaluator: Evaluator, collection: Any, node: Node, is_view: bool = False) -> Stream:
+def _stream_of(evaluator: Evaluator, collection: Any, node: Node, is_view: bool = False) -> Stream:
     check_size = size_check(evaluator, collection, node)
 
-    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
+    def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         check_size()
         return visit(evaluator, collection, node, on_item, wants_more)
 
@@ -65,14 +65,14 @@ def _over(evaluator: Evaluator, collection: Any, node: Node, is_view: bool = Fal
 
 def _range(evaluator: Evaluator, node: Builtin, *bounds: Any) -> Any:
     terms, start, stop = evaluator.terms, evaluator.number(bounds[0], node), evaluator.number(bounds[1], node)
-    step = known_number(evaluator, bounds[2], "a step of a range", node)
+    step = constant_int(evaluator, bounds[2], "a step of a range", node)
     if step == 0:
         raise evaluator.refuse("range with a step of 0", "use another step", node)
     if start.is_const and stop.is_const:
         return Static(range(start.data, stop.data, step))
     sign = 1 if step > 0 else -1
     numbers = range(start.low, stop.high) if step > 0 else range(start.high, stop.low, -1)
-    demand_few(evaluator, len(numbers), node)
+    require_unrollable(evaluator, len(numbers), node)
     entries = []
     for k in map(terms.int, numbers):
         in_range = (terms.le(start, k), terms.lt(k, stop)) if step > 0 else (terms.le(k, start), terms.lt(stop, k))
@@ -80,50 +80,52 @@ def _range(evaluator: Evaluator, node: Builtin, *bounds: Any) -> Any:
             terms.true if step == sign else terms.eq(terms.mod(terms.sub(k, start), terms.int(abs(step))), terms.int(0))
         )
         entries.append((integer(k), terms.and_(*in_range, on_step)))
-    return _over(evaluator, LIST.holding(entries), node, is_view=True)
+    return _stream_of(evaluator, LIST.with_entries(entries), node, is_view=True)
 
 
 def _enumerate(evaluator: Evaluator, node: Builtin, collection: Any, start: Any) -> Stream:
     terms, first, over = evaluator.terms, evaluator.number(start, node), node.arguments[0]
-    demand_no_map(evaluator, collection, over)
+    reject_map(evaluator, collection, over)
     check_size = size_check(evaluator, collection, node)
 
-    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
+    def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         check_size()
         index = [first]
 
         def numbered(item: Any, present: Expr) -> None:
-            pair, index[0] = Display((integer(index[0]), item)), terms.add(index[0], terms.number(present))
+            pair, index[0] = Aggregate((integer(index[0]), item)), terms.add(index[0], terms.number(present))
             on_item(pair, present)
 
-        demand_order(evaluator, visit(evaluator, collection, over, numbered, wants_more), node)
+        require_order(evaluator, visit(evaluator, collection, over, numbered, wants_more), node)
         return True
 
     return Stream(produce)
 
 
 @contextmanager
-def _in_advance(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Iterator[list[Display]]:
+def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Iterator[list[Aggregate]]:
     """Yield the elements of iterables that Python would read lazily during the block. Reject it if that matters."""
     context, streams = (
         evaluator.context,
         [source for source in sources if isinstance(source, Stream) or is_iterator(source)],
     )
-    since, first_box, outer_names = len(context.history), next(BOXES), evaluator.names_read
+    since, first_box, outer_names = len(context.history), next(BOX_NUMBERS), evaluator.names_read
     remedy = "write a list in place of the generator: [... for ...], or list(...)"
 
     def effects() -> tuple[Any, ...]:
-        names = [{name: value for name, value in frame.names.items() if name[0] != "%"} for frame in evaluator.running]
+        names = [
+            {name: value for name, value in frame.names.items() if name[0] != "%"} for frame in evaluator.call_stack
+        ]
         return context.effects, len(context.checks), names
 
     columns = [
-        None if any(source is stream for stream in streams) else listed(evaluator, source, node) for source in sources
+        None if any(source is stream for stream in streams) else to_list(evaluator, source, node) for source in sources
     ]
     before, evaluator.names_read = effects(), []
     with recording(context) as produced:
         try:
             elements = [
-                column or listed(evaluator, source, node) for source, column in zip(sources, columns, strict=True)
+                column or to_list(evaluator, source, node) for source, column in zip(sources, columns, strict=True)
             ]
         finally:
             names_read, evaluator.names_read = evaluator.names_read, outer_names
@@ -140,27 +142,37 @@ def _in_advance(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Ite
         yield elements
     if interferes(consumed, produced) or any(frame.names.get(name) is not value for frame, name, value in names):
         raise evaluator.refuse(f"an iterator in {node.text} reads something that changes meanwhile", remedy, node)
-    if any(is_unsettled(evaluator, source, since, node) for source in sources):
+    if any(has_item_writes(evaluator, source, since, node) for source in sources):
         raise evaluator.refuse(f"a list changes while {node.text} goes through it", f"write list({node.text})", node)
 
 
-def _zip(evaluator: Evaluator, node: Builtin, collections: Display, strict: Any) -> Stream:
+def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: Any) -> Stream:
     """One iterator among the arguments is consumed lazily; the other arguments are read in advance."""
-    terms, sources, is_strict = evaluator.terms, all_there(evaluator, collections, node), evaluator.truth(strict, node)
+    terms, sources, is_strict = (
+        evaluator.terms,
+        fixed_arguments(evaluator, collections, node),
+        evaluator.truth(strict, node),
+    )
     for source in sources:
-        demand_no_map(evaluator, source, node)
+        reject_map(evaluator, source, node)
     streams = [k for k, source in enumerate(sources) if isinstance(source, Stream) or is_iterator(source)]
     lazy = next((k for k in streams if is_iterator(sources[k])), streams[0] if streams else None)
     size_checks = [size_check(evaluator, source, node) for source in sources]
 
-    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
+    def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         for check_size in size_checks:
             check_size()
-        with _in_advance(evaluator, [source for k, source in enumerate(sources) if k != lazy], node) as prefetched:
+        with _prefetched(evaluator, [source for k, source in enumerate(sources) if k != lazy], node) as prefetched:
             columns = [dense(evaluator, source, node) for source in prefetched]
-            lengths = [count_of(terms, column) for column in columns]
+            lengths = [count_present(terms, column) for column in columns]
             if lazy is None:
-                visit(evaluator, LIST.holding(_rows(evaluator, zip(*columns, strict=False))), node, on_item, wants_more)
+                visit(
+                    evaluator,
+                    LIST.with_entries(_rows(evaluator, zip(*columns, strict=False))),
+                    node,
+                    on_item,
+                    wants_more,
+                )
             else:
                 lengths.append(follow(lazy, columns, lengths, on_item, wants_more))
         is_checked = terms.and_(is_strict, terms.true if wants_more is None else wants_more())
@@ -168,7 +180,9 @@ def _zip(evaluator: Evaluator, node: Builtin, collections: Display, strict: Any)
         evaluator.check(terms.or_(terms.not_(is_checked), are_equal), "zip of collections of different lengths", node)
         return True
 
-    def follow(position: int, columns: list[Entries], lengths: list[Expr], on_item: Visit, wants_more: GoingOn) -> Expr:
+    def follow(
+        position: int, columns: list[Entries], lengths: list[Expr], on_item: Visitor, wants_more: WantsMore
+    ) -> Expr:
         """Produce a row for each element of the lazy argument. Return the number of elements taken."""
         count = terms.int(0)
 
@@ -184,34 +198,34 @@ def _zip(evaluator: Evaluator, node: Builtin, collections: Display, strict: Any)
             row = [at_rank(evaluator, column, list(map(terms.int, range(len(column)))), count) for column in columns]
             count = terms.add(count, terms.number(is_present))
             if has_row is not terms.false:
-                on_item(Display((*row[:position], item, *row[position:])), has_row)
+                on_item(Aggregate((*row[:position], item, *row[position:])), has_row)
 
-        demand_order(evaluator, visit(evaluator, sources[position], node, take, is_advanced), node)
+        require_order(evaluator, visit(evaluator, sources[position], node, take, is_advanced), node)
         return count
 
     return Stream(produce)
 
 
-def all_there(evaluator: Evaluator, arguments: Display, node: Node) -> Sequence[Any]:
+def fixed_arguments(evaluator: Evaluator, arguments: Aggregate, node: Node) -> Sequence[Any]:
     """Return the items of an argument list, whose length must not depend on the state."""
-    if arguments.there is not None:
+    if arguments.presence is not None:
         raise evaluator.refuse(
             f"in {node.text}, the number of arguments depends on the state", "pass the list itself", node
         )
-    demand_order(evaluator, arguments.is_ordered, node)
+    require_order(evaluator, arguments.is_ordered, node)
     return arguments.items
 
 
 def _rows(evaluator: Evaluator, rows: Iterable[Sequence[tuple[Any, Expr]]]) -> Entries:
     return [
-        (Display(tuple(item for item, _ in row)), evaluator.terms.and_(*(present for _, present in row)))
+        (Aggregate(tuple(item for item, _ in row)), evaluator.terms.and_(*(present for _, present in row)))
         for row in rows
     ]
 
 
 def _reversed(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
-    collection = ordinary(evaluator, collection, [*SEQUENCE, "__reversed__"], node)
-    value = evaluator.whole(evaluator.rvalue(collection, node), node)
+    collection = as_builtin(evaluator, collection, [*SEQUENCE, "__reversed__"], node)
+    value = evaluator.unwrap_operand(evaluator.rvalue(collection, node), node)
     if is_set(value) or is_iterator(collection):
         raise evaluator.refuse(
             f"{node.arguments[0].text} cannot be reversed",
@@ -221,65 +235,67 @@ def _reversed(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
 
     created = len(evaluator.context.history)
 
-    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
-        is_unsettled(evaluator, collection, created, node)  # rejects a list whose length has changed
-        with _in_advance(evaluator, [collection], node) as (elements,):
-            demand_order(evaluator, elements.is_ordered, node)
-            return visit(evaluator, LIST.holding(elements.entries(evaluator.terms)[::-1]), node, on_item, wants_more)
+    def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
+        has_item_writes(evaluator, collection, created, node)  # rejects a list whose length has changed
+        with _prefetched(evaluator, [collection], node) as (elements,):
+            require_order(evaluator, elements.is_ordered, node)
+            return visit(
+                evaluator, LIST.with_entries(elements.entries(evaluator.terms)[::-1]), node, on_item, wants_more
+            )
 
     return Stream(produce)
 
 
 def _pairwise(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
     terms = evaluator.terms
-    demand_no_map(evaluator, collection, node)
+    reject_map(evaluator, collection, node)
 
-    def produce(on_item: Visit, wants_more: GoingOn, is_all: bool | None) -> bool:
+    def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         previous, has_previous = NOTHING, terms.false
 
         def take(item: Any, is_present: Expr) -> None:
             nonlocal previous, has_previous
-            pair, has_pair = Display((previous, item)), terms.and_(has_previous, is_present)
+            pair, has_pair = Aggregate((previous, item)), terms.and_(has_previous, is_present)
             previous, has_previous = evaluator.choose(is_present, item, previous), terms.or_(has_previous, is_present)
             if has_pair is not terms.false:
                 on_item(pair, has_pair)
 
-        demand_order(evaluator, visit(evaluator, collection, node, take, wants_more), node)
+        require_order(evaluator, visit(evaluator, collection, node, take, wants_more), node)
         return True
 
     return Stream(produce)
 
 
-def _product(evaluator: Evaluator, node: Builtin, collections: Display, repeat: Any) -> Stream:
-    columns = [listed(evaluator, column, node) for column in all_there(evaluator, collections, node)]
-    columns *= known_number(evaluator, repeat, "a number of repetitions", node)
-    demand_few(evaluator, math.prod(len(column.items) for column in columns), node)
+def _product(evaluator: Evaluator, node: Builtin, collections: Aggregate, repeat: Any) -> Stream:
+    columns = [to_list(evaluator, column, node) for column in fixed_arguments(evaluator, collections, node)]
+    columns *= constant_int(evaluator, repeat, "a number of repetitions", node)
+    require_unrollable(evaluator, math.prod(len(column.items) for column in columns), node)
     rows = _rows(evaluator, itertools.product(*(column.entries(evaluator.terms) for column in columns)))
-    return _over(evaluator, LIST.holding(rows, all(column.is_ordered for column in columns)), node)
+    return _stream_of(evaluator, LIST.with_entries(rows, all(column.is_ordered for column in columns)), node)
 
 
 def _combinations(evaluator: Evaluator, node: Builtin, collection: Any, length: Any) -> Stream:
-    elements, count = listed(evaluator, collection, node), known_number(evaluator, length, "a length", node)
-    demand_few(evaluator, math.comb(len(elements.items), max(count, 0)), node)
+    elements, count = to_list(evaluator, collection, node), constant_int(evaluator, length, "a length", node)
+    require_unrollable(evaluator, math.comb(len(elements.items), max(count, 0)), node)
     evaluator.check(evaluator.terms.bool(count >= 0), "a negative length", node)
     rows = _rows(evaluator, itertools.combinations(elements.entries(evaluator.terms), max(count, 0)))
     if not elements.is_ordered and count > 1:  # the order within each tuple is then unknown, too
         rows = [(replace(row, is_ordered=False), present) for row, present in rows]
-    return _over(evaluator, LIST.holding(rows, elements.is_ordered), node)
+    return _stream_of(evaluator, LIST.with_entries(rows, elements.is_ordered), node)
 
 
 def _permutations(evaluator: Evaluator, node: Builtin, collection: Any, length: Any) -> Stream:
-    elements = listed(evaluator, collection, node)
-    length = integer(count_of(evaluator.terms, elements.entries(evaluator.terms))) if is_none(length) else length
-    count = known_number(evaluator, length, "a length", node)
-    demand_few(evaluator, math.perm(len(elements.items), max(count, 0)), node)
+    elements = to_list(evaluator, collection, node)
+    length = integer(count_present(evaluator.terms, elements.entries(evaluator.terms))) if is_none(length) else length
+    count = constant_int(evaluator, length, "a length", node)
+    require_unrollable(evaluator, math.perm(len(elements.items), max(count, 0)), node)
     evaluator.check(evaluator.terms.bool(count >= 0), "a negative length", node)
     rows = _rows(evaluator, itertools.permutations(elements.entries(evaluator.terms), max(count, 0)))
-    return _over(evaluator, LIST.holding(rows, elements.is_ordered), node)
+    return _stream_of(evaluator, LIST.with_entries(rows, elements.is_ordered), node)
 
 
 def _iter(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
-    return _over(evaluator, collection, node.arguments[0])
+    return _stream_of(evaluator, collection, node.arguments[0])
 
 
 BUILTINS: dict[str, Callable[..., Any]] = {

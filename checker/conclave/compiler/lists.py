@@ -8,58 +8,60 @@ from itertools import pairwise
 from typing import Any
 
 from conclave.compiler import sequences
-from conclave.compiler.comparison import Entries, hits
-from conclave.compiler.conversion import count_of
+from conclave.compiler.comparison import Entries, matches_of
+from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.iteration import listed
-from conclave.compiler.sequences import Bounds, checked_index, dense, ranks, sliced
-from conclave.compiler.sorting import in_order
-from conclave.compiler.symbolic_values import LIST, NONE, Box, Display, Place, integer, is_of, truth
+from conclave.compiler.iteration import to_list
+from conclave.compiler.sequences import SliceBounds, checked_index, dense, ranks, sliced
+from conclave.compiler.sorting import sort_elements
+from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Place, has_type, integer, truth
 from conclave.frontend.core import Node
 from conclave.language.types import EnumType, IntType
 
 
-def _read(evaluator: Evaluator, receiver: Any, node: Node) -> tuple[Place | Box, Display]:
-    target = evaluator.changeable(receiver, node)
-    return target, listed(evaluator, target, node)
+def _read(evaluator: Evaluator, receiver: Any, node: Node) -> tuple[Place | Box, Aggregate]:
+    target = evaluator.lvalue(receiver, node)
+    return target, to_list(evaluator, target, node)
 
 
-def _write(evaluator: Evaluator, target: Place | Box, value: Display, node: Node) -> Any:
+def _write(evaluator: Evaluator, target: Place | Box, value: Aggregate, node: Node) -> Any:
     """Store a list. A boxed queue remains a queue."""
     content = evaluator.peek(target)
-    is_queue = isinstance(target, Box) and not isinstance(content, Display)
+    is_queue = isinstance(target, Box) and not isinstance(content, Aggregate)
     evaluator.write(target, evaluator.convert(value, content.type, node) if is_queue else value, node)
     return NONE
 
 
 def extend(evaluator: Evaluator, receiver: Any, node: Node, more: Any, /) -> Any:
     """Execute ``receiver.extend(more)``. In a loop over a set this commutes, but the list loses its order."""
-    terms, added, target = evaluator.terms, listed(evaluator, more, node), evaluator.changeable(receiver, node)
+    terms, added, target = evaluator.terms, to_list(evaluator, more, node), evaluator.lvalue(receiver, node)
     loses_order = (
-        isinstance(evaluator.peek(target), Display) and isinstance(target, Box) and evaluator.context.is_shared(target)
+        isinstance(evaluator.peek(target), Aggregate)
+        and isinstance(target, Box)
+        and evaluator.context.is_shared(target)
     )
     with evaluator.context.commuting("append" if loses_order else None):
-        old = listed(evaluator, target, node)
+        old = to_list(evaluator, target, node)
         entries = old.entries(terms) + added.entries(terms)
-        return _write(evaluator, target, old.holding(entries, added.is_ordered and not loses_order), node)
+        return _write(evaluator, target, old.with_entries(entries, added.is_ordered and not loses_order), node)
 
 
 def _append(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    return extend(evaluator, receiver, node, Display((item,)))
+    return extend(evaluator, receiver, node, Aggregate((item,)))
 
 
 def _insert(evaluator: Evaluator, receiver: Any, node: Node, index: Any, item: Any, /) -> Any:
     k = evaluator.number(index, node)
-    return assign_slice(evaluator, receiver, (k, k, 1), Display((item,)), node)
+    return assign_slice(evaluator, receiver, (k, k, 1), Aggregate((item,)), node)
 
 
-def assign_slice(evaluator: Evaluator, receiver: Any, bounds: Bounds, value: Any, node: Node) -> Any:
-    terms, (lower, _, step), new = evaluator.terms, bounds, listed(evaluator, value, node)
+def assign_slice(evaluator: Evaluator, receiver: Any, bounds: SliceBounds, value: Any, node: Node) -> Any:
+    terms, (lower, _, step), new = evaluator.terms, bounds, to_list(evaluator, value, node)
     if step != 1:
         raise evaluator.refuse("an assignment to a slice with a step", "assign element by element in a loop", node)
     target, old = _read(evaluator, receiver, node)
-    indices, length = ranks(evaluator, old, node), count_of(terms, old.entries(terms))
+    indices, length = ranks(evaluator, old, node), count_present(terms, old.entries(terms))
     ahead = sequences.in_slice(evaluator, (None, lower or terms.int(0), 1), length, indices)
     selected = sequences.in_slice(evaluator, bounds, length, indices)
     rows = list(zip(old.entries(terms), ahead, selected, strict=True))
@@ -68,41 +70,41 @@ def assign_slice(evaluator: Evaluator, receiver: Any, bounds: Bounds, value: Any
         (item, terms.and_(present, terms.not_(is_ahead), terms.not_(is_in)))
         for (item, present), is_ahead, is_in in rows
     ]
-    joined = LIST.holding(before + new.entries(terms) + after, new.is_ordered)
+    joined = LIST.with_entries(before + new.entries(terms) + after, new.is_ordered)
     max_length = len(old.items) + len(new.items)
     return _write(
         evaluator,
         target,
-        LIST.holding(dense(evaluator, joined, node)[:max_length]) if len(joined.items) > max_length else joined,
+        LIST.with_entries(dense(evaluator, joined, node)[:max_length]) if len(joined.items) > max_length else joined,
         node,
     )
 
 
 def assign_element(evaluator: Evaluator, receiver: Any, index: Any, value: Any, node: Node) -> None:
     """Execute ``receiver[index] = value``. Items keep their positions, so a loop over the list can continue."""
-    terms, target = evaluator.terms, evaluator.changeable(receiver, node)
-    if isinstance(target, Box) and isinstance(evaluator.peek(target), Display):
-        old = evaluator.context.inside_of(target, part_asked(index))
+    terms, target = evaluator.terms, evaluator.lvalue(receiver, node)
+    if isinstance(target, Box) and isinstance(evaluator.peek(target), Aggregate):
+        old = evaluator.context.load_box(target, constant_key(index))
     else:
-        old = listed(evaluator, target, node)
+        old = to_list(evaluator, target, node)
     k = checked_index(evaluator, old, index, node)
     indices = ranks(evaluator, old, node)
     items = tuple(
         evaluator.choose(terms.eq(k, position), value, item) for item, position in zip(old.items, indices, strict=True)
     )
-    if isinstance(target, Box) and isinstance(evaluator.peek(target), Display):
-        evaluator.assign_inside(target, replace(old, items=items), part_asked(index))
+    if isinstance(target, Box) and isinstance(evaluator.peek(target), Aggregate):
+        evaluator.store_item(target, replace(old, items=items), constant_key(index))
     else:
         _write(evaluator, target, replace(old, items=items), node)
 
 
-def part_asked(key: Any) -> Any:
+def constant_key(key: Any) -> Any:
     """Return an index or key if it is a non-negative constant, else None. See ``Context.load_box``."""
-    is_known = is_of(key, (IntType, EnumType)) and key.leaf.is_const and key.leaf.data >= 0
+    is_known = has_type(key, (IntType, EnumType)) and key.leaf.is_const and key.leaf.data >= 0
     return key.leaf.data if is_known else None
 
 
-def delete_slice(evaluator: Evaluator, receiver: Any, bounds: Bounds, node: Node) -> None:
+def delete_slice(evaluator: Evaluator, receiver: Any, bounds: SliceBounds, node: Node) -> None:
     target, old = _read(evaluator, receiver, node)
     _write(evaluator, target, sliced(evaluator, old, bounds, node, is_inside=False), node)
 
@@ -118,11 +120,11 @@ def pop(evaluator: Evaluator, receiver: Any, node: Node, index: Any = None, /) -
         (item if index is None else evaluator.choose(terms.lt(terms.int(i), k), item, following), present)
         for i, ((item, _), (following, present)) in enumerate(pairwise(entries))
     ]
-    _write(evaluator, target, LIST.holding(rest), node)
+    _write(evaluator, target, LIST.with_entries(rest), node)
     return taken
 
 
-def first_hits(evaluator: Evaluator, matches: list[Expr]) -> list[Expr]:
+def first_matches(evaluator: Evaluator, matches: list[Expr]) -> list[Expr]:
     terms, firsts, before = evaluator.terms, [], evaluator.terms.false
     for hit in matches:
         firsts.append(terms.and_(terms.not_(before), hit))
@@ -130,54 +132,56 @@ def first_hits(evaluator: Evaluator, matches: list[Expr]) -> list[Expr]:
     return firsts
 
 
-def _find(evaluator: Evaluator, elements: Display, item: Any, node: Node) -> list[Expr]:
-    matches = hits(evaluator, item, elements.entries(evaluator.terms), node)
+def _find(evaluator: Evaluator, elements: Aggregate, item: Any, node: Node) -> list[Expr]:
+    matches = matches_of(evaluator, item, elements.entries(evaluator.terms), node)
     evaluator.check(evaluator.terms.or_(*matches), "the element is not in the list", node)
-    return first_hits(evaluator, matches)
+    return first_matches(evaluator, matches)
 
 
 def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     terms = evaluator.terms
     target, old = _read(evaluator, receiver, node)
     pairs = zip(old.entries(terms), _find(evaluator, old, item, node), strict=True)
-    rest = old.holding([(element, terms.and_(present, terms.not_(matches))) for (element, present), matches in pairs])
+    rest = old.with_entries(
+        [(element, terms.and_(present, terms.not_(matches))) for (element, present), matches in pairs]
+    )
     if rest.is_ordered and len(rest.items) == len(old.items):
-        rest = LIST.holding(dense(evaluator, rest, node)[:-1])
+        rest = LIST.with_entries(dense(evaluator, rest, node)[:-1])
     return _write(evaluator, target, rest, node)
 
 
 def _index(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    elements, result = listed(evaluator, receiver, node), evaluator.terms.int(0)
+    elements, result = to_list(evaluator, receiver, node), evaluator.terms.int(0)
     for matches, position in zip(_find(evaluator, elements, item, node), ranks(evaluator, elements, node), strict=True):
         result = evaluator.terms.ite(matches, position, result)
     return integer(result)
 
 
 def _count(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    entries: Entries = listed(evaluator, receiver, node).entries(evaluator.terms)
-    return integer(count_of(evaluator.terms, [(None, hit) for hit in hits(evaluator, item, entries, node)]))
+    entries: Entries = to_list(evaluator, receiver, node).entries(evaluator.terms)
+    return integer(count_present(evaluator.terms, [(None, hit) for hit in matches_of(evaluator, item, entries, node)]))
 
 
 def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
-    return _write(evaluator, evaluator.changeable(receiver, node), LIST, node)
+    return _write(evaluator, evaluator.lvalue(receiver, node), LIST, node)
 
 
 def _reverse(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
     target, old = _read(evaluator, receiver, node)
-    return _write(evaluator, target, old.holding(old.entries(evaluator.terms)[::-1]), node)
+    return _write(evaluator, target, old.with_entries(old.entries(evaluator.terms)[::-1]), node)
 
 
 def _sort(evaluator: Evaluator, receiver: Any, node: Node, *, key: Any = None, reverse: Any = None) -> Any:
     target, old = _read(evaluator, receiver, node)
     is_reversed = evaluator.truth(reverse or truth(evaluator.terms.false), node)
-    return _write(evaluator, target, in_order(evaluator, old, key, is_reversed, node), node)
+    return _write(evaluator, target, sort_elements(evaluator, old, key, is_reversed, node), node)
 
 
 def appendleft(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     return _insert(evaluator, receiver, node, integer(evaluator.terms.int(0)), item)
 
 
-OF_TUPLES: dict[str, Callable[..., Any]] = {"count": _count, "index": _index}
+TUPLE_METHODS: dict[str, Callable[..., Any]] = {"count": _count, "index": _index}
 
 METHODS: dict[str, Callable[..., Any]] = {
     "append": _append,
@@ -188,5 +192,5 @@ METHODS: dict[str, Callable[..., Any]] = {
     "clear": _clear,
     "reverse": _reverse,
     "sort": _sort,
-    **OF_TUPLES,
+    **TUPLE_METHODS,
 }

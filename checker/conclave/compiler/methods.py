@@ -11,39 +11,41 @@ from typing import Any
 from conclave.compiler import dicts, lists, queues, records, sets
 from conclave.compiler.comparison import is_string
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.formatting import formatted
-from conclave.compiler.iteration import listed
-from conclave.compiler.special_methods import computed
-from conclave.compiler.symbolic_values import Display, Method, Opaque, Static, Stream, Text, describe, is_of
-from conclave.compiler.tabulation import is_listable, tabulated
+from conclave.compiler.formatting import format_values
+from conclave.compiler.iteration import to_list
+from conclave.compiler.special_methods import tabulate_checked
+from conclave.compiler.symbolic_values import Aggregate, Method, Opaque, Static, Stream, Text, describe, has_type
+from conclave.compiler.tabulation import is_enumerable, tabulate
 from conclave.frontend.core import Node
 from conclave.language import types
-from conclave.language.model import nearest
+from conclave.language.model import did_you_mean
 
 
 def _copy(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
-    return records.copied(evaluator, receiver, node)
+    return records.copy_object(evaluator, receiver, node)
 
 
 def _replace(evaluator: Evaluator, receiver: Any, node: Node, /, **fields: Any) -> Any:
-    return records.replaced(evaluator, receiver, fields, node)
+    return records.replace_fields(evaluator, receiver, fields, node)
 
 
-def demand_string(evaluator: Evaluator, value: Any, node: Node) -> Text:
+def require_string(evaluator: Evaluator, value: Any, node: Node) -> Text:
     if not isinstance(value, Text) and not is_string(value):
-        raise evaluator.fails(f"{describe(value)} where a string is needed", "write str(...), or an f-string", node)
+        raise evaluator.would_raise(
+            f"{describe(value)} where a string is needed", "write str(...), or an f-string", node
+        )
     return Text()
 
 
-def _computed(name: str) -> Callable[..., Any]:
+def _tabulated_method(name: str) -> Callable[..., Any]:
     """Return a method of integers or strings, which Python computes for all possible arguments."""
 
     def method(evaluator: Evaluator, receiver: Any, node: Node, /, *arguments: Any, **keywords: Any) -> Any:
-        for item in listed(evaluator, arguments[0], node).items if name == "join" and arguments else ():
-            evaluator.each(item, lambda case: demand_string(evaluator, case, node), node)
+        for item in to_list(evaluator, arguments[0], node).items if name == "join" and arguments else ():
+            evaluator.map_cases(item, lambda case: require_string(evaluator, case, node), node)
         if name == "format" and isinstance(receiver, Static):
             count, template = len(arguments), receiver.value
-            return formatted(
+            return format_values(
                 evaluator,
                 lambda *row: template.format(*row[:count], **dict(zip(keywords, row[count:], strict=True))),
                 [*arguments, *keywords.values()],
@@ -51,59 +53,63 @@ def _computed(name: str) -> Callable[..., Any]:
             )
         if name in ("format", "join"):
             return Text()
-        if keywords or not all(is_listable(evaluator.frozen(arg, node)) for arg in arguments):
+        if keywords or not all(is_enumerable(evaluator.snapshot(arg, node)) for arg in arguments):
             raise evaluator.refuse(f"these arguments of {name}", "give it numbers or strings, without names", node)
-        return tabulated(evaluator, lambda value, *args: getattr(value, name)(*args), [receiver, *arguments], node)
+        return tabulate(evaluator, lambda value, *args: getattr(value, name)(*args), [receiver, *arguments], node)
 
     return method
 
 
 _COPY = {"copy": _copy}
-_OF_TYPES: dict[type, Mapping[str, Callable[..., Any]]] = {
+_BY_TYPE: dict[type, Mapping[str, Callable[..., Any]]] = {
     types.SetType: sets.METHODS | _COPY,
-    types.BagType: queues.OF_BAGS | _COPY,
+    types.BagType: queues.BAG_METHODS | _COPY,
     types.FifoType: queues.METHODS | _COPY,
-    types.MapType: dicts.OF_MAPS | _COPY,
+    types.MapType: dicts.MAP_METHODS | _COPY,
     types.RecordType: _COPY,
-    types.IntType: {name: _computed(name) for name in ("bit_length", "bit_count")},
+    types.IntType: {name: _tabulated_method(name) for name in ("bit_length", "bit_count")},
 }
-_OF_KINDS: dict[str, Mapping[str, Callable[..., Any]]] = {
-    "set": _OF_TYPES[types.SetType],
+_BY_KIND: dict[str, Mapping[str, Callable[..., Any]]] = {
+    "set": _BY_TYPE[types.SetType],
     "list": lists.METHODS | _COPY,
     "dict": dicts.METHODS | _COPY,
-    "tuple": lists.OF_TUPLES,
+    "tuple": lists.TUPLE_METHODS,
     "record": {},
 }
-_OF_STRINGS = {name: _computed(name) for name in dir(str) if not name.startswith("_")}
+_STRING_METHODS = {name: _tabulated_method(name) for name in dir(str) if not name.startswith("_")}
 
 
-def _reading(name: str) -> Callable[..., Any]:
+def _read_only_method(name: str) -> Callable[..., Any]:
 
     def method(evaluator: Evaluator, receiver: Opaque, node: Node, /, *arguments: Any) -> Any:
-        result = computed(evaluator, lambda value, *row: getattr(value, name)(*row), [receiver, *arguments], node)
-        return records.copied(evaluator, result, node) if name == "copy" else result
+        result = tabulate_checked(
+            evaluator, lambda value, *row: getattr(value, name)(*row), [receiver, *arguments], node
+        )
+        return records.copy_object(evaluator, result, node) if name == "copy" else result
 
     return method
 
 
-_OF_CONSTANTS = {
-    name: _reading(name)
+_OPAQUE_METHODS = {
+    name: _read_only_method(name)
     for name in ["get", "keys", "values", "items", "count", "index", "copy", "most_common", "total"]
 }
 
 
 def methods_of(value: Any) -> Mapping[str, Callable[..., Any]]:
-    if isinstance(value, Display):
+    if isinstance(value, Aggregate):
         if value.cls is Counter:
-            return dicts.OF_COUNTERS | _COPY
+            return dicts.COUNTER_METHODS | _COPY
         return (
-            {**lists.OF_TUPLES, "_replace": _replace} if value.cls and value.kind == "tuple" else _OF_KINDS[value.kind]
+            {**lists.TUPLE_METHODS, "_replace": _replace}
+            if value.cls and value.kind == "tuple"
+            else _BY_KIND[value.kind]
         )
     if isinstance(value, Opaque):
-        return _OF_CONSTANTS
+        return _OPAQUE_METHODS
     if is_string(value):
-        return _OF_STRINGS
-    return next((methods for kind, methods in _OF_TYPES.items() if is_of(value, kind)), {})
+        return _STRING_METHODS
+    return next((methods for kind, methods in _BY_TYPE.items() if has_type(value, kind)), {})
 
 
 def method_of(evaluator: Evaluator, receiver: Any, name: str, node: Node) -> Method:
@@ -113,10 +119,10 @@ def method_of(evaluator: Evaluator, receiver: Any, name: str, node: Node) -> Met
     if name in methods:
         return Method(name, receiver)
     remedy = f"its operations: {', '.join(methods)}" if methods else "it has no methods: use operators"
-    if is_of(value, types.EnumType):
+    if has_type(value, types.EnumType):
         remedy = "compare it with members; it has .name and .value"
-    refuse = evaluator.refuse if methods or isinstance(value, Stream) else evaluator.fails
-    raise refuse(f"{describe(receiver)} has no {name}{nearest(name, methods)}", remedy, node)
+    refuse = evaluator.refuse if methods or isinstance(value, Stream) else evaluator.would_raise
+    raise refuse(f"{describe(receiver)} has no {name}{did_you_mean(name, methods)}", remedy, node)
 
 
 _signature = cache(inspect.signature)
@@ -137,4 +143,4 @@ def call_method(
                 raise evaluator.refuse(f"{method.name}(...): {problem}", remedy, node) from None
         return function(evaluator, receiver, node, *arguments, **keywords)
 
-    return evaluator.each_object(method.receiver, call, node)
+    return evaluator.map_objects(method.receiver, call, node)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.symbolic_values import Value, typed_leaves
 from conclave.language.types import FifoLeaf, FifoType, Type
@@ -23,7 +23,7 @@ def pack(terms: Terms, value: Value) -> Expr:
         return [terms.length(queue), *slots, *[terms.int(0)] * (leaf.capacity - len(slots))]
 
     parts = []
-    for leaf, expr in zip(value.type.scalar_leaves, value.type.spread_out(value.leaves, flatten), strict=True):
+    for leaf, expr in zip(value.type.scalar_leaves, value.type.flatten(value.leaves, flatten), strict=True):
         number = terms.narrow(terms.number(expr), leaf.low, leaf.high)  # an unbounded counter may be larger
         parts.append((terms.sub(number, terms.int(leaf.low)), leaf.bits))
     return terms.concat(parts)
@@ -40,7 +40,7 @@ def unpack(terms: Terms, value_type: Type, packed: Expr) -> Value:
         entries = ((item, terms.lt(terms.int(k), length)) for k, item in enumerate(slots))
         return queue_of(terms, leaf.bits, leaf.capacity, entries)
 
-    return Value(value_type, tuple(typed_leaves(terms, value_type, value_type.gathered(leaves, queue))))
+    return Value(value_type, tuple(typed_leaves(terms, value_type, value_type.unflatten(leaves, queue))))
 
 
 def queue_of(terms: Terms, bits: int, capacity: int, elements: Iterable[tuple[Expr, Expr]]) -> Expr:
@@ -56,7 +56,7 @@ def queue_elements(terms: Terms, queue: Expr, capacity: int) -> list[tuple[Expr,
     entries = []
     for k in range(min(capacity, length.high)):
         if k % 1000 == 0:
-            keep_going()  # the capacity may be in the billions
+            check_deadlines()  # the capacity may be in the billions
         index = terms.int(k)
         entries.append((terms.item(queue, index), terms.lt(index, length)))
     return entries

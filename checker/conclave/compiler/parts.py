@@ -20,21 +20,21 @@ def field(evaluator: Evaluator, base: Any, k: int, node: Node) -> Any:
             return field_of(record, k)
         return record.part(record_type.types[k], record_type.starts[k], f"{record.text}.{record_type.names[k]}")
 
-    return _part(evaluator, base, part, node)
+    return _select(evaluator, base, part, node)
 
 
 def entry(evaluator: Evaluator, base: Any, k: Expr, node: Node) -> Any:
     """Return the element of a map at index ``k`` of its domain."""
-    return _part(evaluator, base, lambda container: element(evaluator, container, k), node)
+    return _select(evaluator, base, lambda container: element(evaluator, container, k), node)
 
 
-def _part(evaluator: Evaluator, base: Any, part: Callable[[Any], Any], node: Node) -> Any:
+def _select(evaluator: Evaluator, base: Any, part: Callable[[Any], Any], node: Node) -> Any:
     if isinstance(base, Alias):
-        return evaluator.aliases.part(base, part(base.place), part(evaluator.aliases.shown(base, node)))
+        return evaluator.aliases.part(base, part(base.place), part(evaluator.aliases.current_value(base, node)))
     return part(base)
 
 
-def known_element(evaluator: Evaluator, base: Place, k: int) -> Place:
+def constant_element(evaluator: Evaluator, base: Place, k: int) -> Place:
     """Like ``entry``, for a place and a constant index. The result is cached."""
     cache, key = evaluator.context.cells.elements, (base[1:], k)
     place = cache.get(key)
@@ -42,7 +42,7 @@ def known_element(evaluator: Evaluator, base: Place, k: int) -> Place:
         map_type = base.type
         assert isinstance(map_type, types.MapType)
         text = f"{base.text}[{map_type.domain.show(map_type.keys[k])}]"
-        place = cache[key] = base.part(map_type.of, k * len(map_type.of.leaves), text)
+        place = cache[key] = base.part(map_type.element_type, k * len(map_type.element_type.leaves), text)
     return place
 
 
@@ -51,13 +51,15 @@ def element(evaluator: Evaluator, base: Place | Value, k: Expr) -> Place | Value
     map_type = base.type
     assert isinstance(map_type, types.MapType)
     if k.is_const and isinstance(base, Place):
-        return known_element(evaluator, base, k.data)
-    width, count = len(map_type.of.leaves), len(map_type.keys)
+        return constant_element(evaluator, base, k.data)
+    width, count = len(map_type.element_type.leaves), len(map_type.keys)
     if isinstance(base, Value):
         parts = [base.leaves[j * width : (j + 1) * width] for j in range(count)]
-        return Value(map_type.of, tuple(evaluator.terms.pick(k, [part[j] for part in parts]) for j in range(width)))
+        return Value(
+            map_type.element_type, tuple(evaluator.terms.pick(k, [part[j] for part in parts]) for j in range(width))
+        )
     rows = tuple(row[j * width : (j + 1) * width] for row in base.rows for j in range(count))
     selector = k
     if base.selector is not None:
         selector = evaluator.terms.add(evaluator.terms.mul(base.selector, evaluator.terms.int(count)), k)
-    return Place(map_type.of, selector, rows, f"{base.text}[...]", base.optional, base.depth + 1)
+    return Place(map_type.element_type, selector, rows, f"{base.text}[...]", base.optional, base.depth + 1)

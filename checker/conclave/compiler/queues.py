@@ -9,7 +9,7 @@ from conclave.compiler import lists
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.packing import bag_add, bag_remove, pack, queue_elements, queue_of, unpack
-from conclave.compiler.sequences import Bounds, from_end, in_slice
+from conclave.compiler.sequences import SliceBounds, from_end, in_slice
 from conclave.compiler.symbolic_values import NONE, Box, Place, Value, first_value
 from conclave.frontend.core import Node
 from conclave.language import types
@@ -27,18 +27,20 @@ def size_of(evaluator: Evaluator, value: Value) -> Expr:
 
 def element(evaluator: Evaluator, base: Any, index: Any, node: Node) -> Value:
     queue = evaluator.rvalue(base, node)
-    evaluator.context.look_inside(queue)
+    evaluator.context.record_element_read(queue)
     return unpack(
-        evaluator.terms, queue.type.of, evaluator.terms.item(queue.leaf, _place(evaluator, queue, index, node))
+        evaluator.terms,
+        queue.type.element_type,
+        evaluator.terms.item(queue.leaf, _checked_index(evaluator, queue, index, node)),
     )
 
 
 def delete(evaluator: Evaluator, target: Place | Box, index: Any, node: Node) -> None:
-    k = _place(evaluator, evaluator.rvalue(target, node), index, node)
+    k = _checked_index(evaluator, evaluator.rvalue(target, node), index, node)
     evaluator.update(target, 0, lambda old: evaluator.terms.without(old, k), node)
 
 
-def _place(evaluator: Evaluator, queue: Value, index: Any, node: Node) -> Expr:
+def _checked_index(evaluator: Evaluator, queue: Value, index: Any, node: Node) -> Expr:
     """Resolve an index, which may count from the end. An index out of range is a model error."""
     terms = evaluator.terms
     assert isinstance(queue.type, types.FifoType)
@@ -46,10 +48,10 @@ def _place(evaluator: Evaluator, queue: Value, index: Any, node: Node) -> Expr:
     k = from_end(evaluator, evaluator.number(index, node), length)
     in_range = terms.and_(terms.le(terms.int(0), k), terms.lt(k, length))
     evaluator.check(in_range, "a queue has no element with this index", node)
-    return terms.narrow(k, 0, terms.longest(queue.leaf) - 1)
+    return terms.narrow(k, 0, terms.max_length(queue.leaf) - 1)
 
 
-def sliced(evaluator: Evaluator, queue: Value, bounds: Bounds, is_inside: bool = True) -> Value:
+def sliced(evaluator: Evaluator, queue: Value, bounds: SliceBounds, is_inside: bool = True) -> Value:
     """Return a queue of the elements inside a slice, or of those outside it."""
     terms, queue_type = evaluator.terms, queue.type
     assert isinstance(queue_type, types.FifoType)
@@ -63,7 +65,10 @@ def sliced(evaluator: Evaluator, queue: Value, bounds: Bounds, is_inside: bool =
         queue_type,
         (
             queue_of(
-                terms, queue_type.of.bits, queue_type.capacity, kept[::-1] if is_inside and bounds[2] < 0 else kept
+                terms,
+                queue_type.element_type.bits,
+                queue_type.capacity,
+                kept[::-1] if is_inside and bounds[2] < 0 else kept,
             ),
         ),
     )
@@ -71,7 +76,7 @@ def sliced(evaluator: Evaluator, queue: Value, bounds: Bounds, is_inside: bool =
 
 def push(evaluator: Evaluator, target: Place | Box, packed: Expr, problem: str, node: Node) -> None:
     """Append a packed element to a queue. Overflow is a model error."""
-    evaluator.context.check_room(evaluator.rvalue(target, node).leaf, problem, node.position)
+    evaluator.context.check_capacity(evaluator.rvalue(target, node).leaf, problem, node.position)
     evaluator.update(target, 0, lambda old: evaluator.terms.push(old, packed), node)
 
 
@@ -85,31 +90,34 @@ def put(evaluator: Evaluator, target: Place | Box, item: Value, problem: str, no
 
 def _append(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     queue_type = evaluator.peek(receiver).type
-    packed = pack(evaluator.terms, evaluator.convert(item, queue_type.of, node))
+    packed = pack(evaluator.terms, evaluator.convert(item, queue_type.element_type, node))
     push(
         evaluator,
-        evaluator.changeable(receiver, node),
+        evaluator.lvalue(receiver, node),
         packed,
         f"a queue of capacity {queue_type.capacity} is full",
         node,
     )
-    evaluator.note_stored(item, evaluator.changeable(receiver, node))
+    evaluator.record_stored(item, evaluator.lvalue(receiver, node))
     return NONE
 
 
 def _popleft(evaluator: Evaluator, receiver: Any, node: Node) -> Value:
-    terms, target = evaluator.terms, evaluator.changeable(receiver, node)
+    terms, target = evaluator.terms, evaluator.lvalue(receiver, node)
     queue = evaluator.rvalue(target, node)
-    evaluator.context.look_inside(queue)
+    evaluator.context.record_element_read(queue)
     evaluator.check(terms.lt(terms.int(0), terms.length(queue.leaf)), "an empty queue has no head", node)
-    head = unpack(terms, queue.type.of, terms.item(queue.leaf, terms.int(0)))
+    head = unpack(terms, queue.type.element_type, terms.item(queue.leaf, terms.int(0)))
     evaluator.update(target, 0, terms.pop, node)
     return head
 
 
 def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    terms, target, queue_type = evaluator.terms, evaluator.changeable(receiver, node), evaluator.peek(receiver).type
-    packed, queue = pack(terms, evaluator.convert(item, queue_type.of, node)), evaluator.rvalue(target, node).leaf
+    terms, target, queue_type = evaluator.terms, evaluator.lvalue(receiver, node), evaluator.peek(receiver).type
+    packed, queue = (
+        pack(terms, evaluator.convert(item, queue_type.element_type, node)),
+        evaluator.rvalue(target, node).leaf,
+    )
     hits = [
         terms.and_(terms.lt(terms.int(k), terms.length(queue)), terms.eq(terms.item(queue, terms.int(k)), packed))
         for k in range(queue_type.capacity)
@@ -123,24 +131,24 @@ def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> An
 
 
 def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
-    evaluator.write(
-        evaluator.changeable(receiver, node), first_value(evaluator.terms, evaluator.peek(receiver).type), node
-    )
+    evaluator.write(evaluator.lvalue(receiver, node), first_value(evaluator.terms, evaluator.peek(receiver).type), node)
     return NONE
 
 
 def _add(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     bag_type = evaluator.peek(receiver).type
     problem = f"a bag of at most {bag_type.most} elements is full"
-    put(evaluator, evaluator.changeable(receiver, node), evaluator.convert(item, bag_type.of, node), problem, node)
-    evaluator.note_stored(item, evaluator.changeable(receiver, node))
+    put(
+        evaluator, evaluator.lvalue(receiver, node), evaluator.convert(item, bag_type.element_type, node), problem, node
+    )
+    evaluator.record_stored(item, evaluator.lvalue(receiver, node))
     return NONE
 
 
-def _take(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
+def _remove_from_bag(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     target, converted = (
-        evaluator.changeable(receiver, node),
-        evaluator.convert(item, evaluator.peek(receiver).type.of, node),
+        evaluator.lvalue(receiver, node),
+        evaluator.convert(item, evaluator.peek(receiver).type.element_type, node),
     )
     bag, is_found = bag_remove(evaluator.terms, evaluator.rvalue(target, node), pack(evaluator.terms, converted))
     evaluator.check(is_found, "the element is not in the bag", node)
@@ -156,4 +164,9 @@ METHODS: dict[str, Callable[..., Any]] = lists.METHODS | {
     "clear": _clear,
 }
 
-OF_BAGS: dict[str, Callable[..., Any]] = {"add": _add, "remove": _take, "clear": _clear, "count": METHODS["count"]}
+BAG_METHODS: dict[str, Callable[..., Any]] = {
+    "add": _add,
+    "remove": _remove_from_bag,
+    "clear": _clear,
+    "count": METHODS["count"],
+}

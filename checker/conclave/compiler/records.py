@@ -12,14 +12,14 @@ from typing import Any, get_args
 from conclave.compiler import dicts
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.iteration import listed
-from conclave.compiler.special_methods import classes_of, ordinary, unsupported
+from conclave.compiler.iteration import to_list
+from conclave.compiler.special_methods import as_builtin, classes_of, unsupported
 from conclave.compiler.symbolic_values import (
+    Aggregate,
     Alias,
     Box,
     Cases,
-    Display,
-    MadeSet,
+    LocalSetType,
     Opaque,
     Place,
     Static,
@@ -28,34 +28,34 @@ from conclave.compiler.symbolic_values import (
     first_value,
     from_index,
     from_plain,
+    has_type,
     instance,
-    is_of,
     unwrap,
 )
-from conclave.compiler.tabulation import tabulated
+from conclave.compiler.tabulation import tabulate
 from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.counters import counters_in
 from conclave.language.data_types import (
     ClassType,
     LiteralType,
-    beyond_fields,
+    custom_behavior,
     field_defaults,
     field_names,
     is_frozen,
     is_record_class,
-    own_attributes,
+    user_attributes,
 )
-from conclave.language.model import nearest
+from conclave.language.model import did_you_mean
 
-_COPYING = [
+_COPY_HOOKS = [
     f"__{name}__" for name in ["copy", "deepcopy", "reduce", "reduce_ex", "getstate", "setstate", "getnewargs", "new"]
 ]
 
 
-def no_field(evaluator: Evaluator, owner: str, name: str, names: tuple[str, ...], node: Node) -> Exception:
-    return evaluator.fails(
-        f"{owner} has no field {name}{nearest(name, names)}", f"its fields are {', '.join(names)}", node
+def missing_field(evaluator: Evaluator, owner: str, name: str, names: tuple[str, ...], node: Node) -> Exception:
+    return evaluator.would_raise(
+        f"{owner} has no field {name}{did_you_mean(name, names)}", f"its fields are {', '.join(names)}", node
     )
 
 
@@ -67,7 +67,7 @@ def make_record(
         raise evaluator.refuse("a record made without names", f"write {record_type.names[0]}=...", node)
     for name in keywords:
         if name not in record_type.names:
-            raise no_field(evaluator, "a record", name, record_type.names, node)
+            raise missing_field(evaluator, "a record", name, record_type.names, node)
     leaves: list[Expr] = []
     for name, part in record_type.fields:
         if name not in keywords and counters_in(part) and not isinstance(part, types.OptionalType):
@@ -84,11 +84,11 @@ def make_record(
 
 
 def make_instance(evaluator: Evaluator, cls: type, positional: Any, keywords: dict[str, Any], node: Node) -> Any:
-    if (extra := beyond_fields(cls)) is not None:
+    if (extra := custom_behavior(cls)) is not None:
         raise evaluator.refuse(f"{cls.__name__} has {extra}, so it is more than its fields", f"remove {extra}", node)
-    if "__new__" in own_attributes(cls):
+    if "__new__" in user_attributes(cls):
         count = len(positional)
-        return tabulated(
+        return tabulate(
             evaluator,
             lambda *row: cls(*row[:count], **dict(zip(keywords, row[count:], strict=True))),
             [*positional, *keywords.values()],
@@ -97,12 +97,14 @@ def make_instance(evaluator: Evaluator, cls: type, positional: Any, keywords: di
     try:
         fields = inspect.signature(cls).bind(*positional, **keywords).arguments
     except TypeError as problem:
-        raise evaluator.fails(
+        raise evaluator.would_raise(
             f"{cls.__name__}(...): {problem}", f"its fields are {', '.join(field_names(cls))}", node
         ) from None
     for name, default in field_defaults(cls).items():
         if name not in fields:  # all named tuples share their defaults
-            fields[name] = evaluator.static(default, node) if issubclass(cls, tuple) else new_object(evaluator, default)
+            fields[name] = (
+                evaluator.from_python(default, node) if issubclass(cls, tuple) else new_object(evaluator, default)
+            )
     record = instance(cls, tuple(fields[name] for name in field_names(cls)))
     return record if is_frozen(cls) else evaluator.box(record)
 
@@ -115,15 +117,15 @@ def new_object(evaluator: Evaluator, plain: Any) -> Any:
     return evaluator.box(value) if isinstance(plain, list | set | dict) and type(value) is not Opaque else value
 
 
-def replaced(evaluator: Evaluator, record: Any, fields: dict[str, Any], node: Node) -> Any:
+def replace_fields(evaluator: Evaluator, record: Any, fields: dict[str, Any], node: Node) -> Any:
     old = evaluator.rvalue(record, node)
-    if not isinstance(old, Display) or old.kind == "dict" or old.cls is None:
+    if not isinstance(old, Aggregate) or old.kind == "dict" or old.cls is None:
         raise evaluator.refuse(
             f"{node.text} on {describe(old)}", "change a copy: new = old.copy(), then new.field = ...", node
         )
     keywords = dict(zip(field_names(old.cls), old.items, strict=True)) | fields
     if old.kind == "tuple" and len(keywords) == len(old.items):  # _replace does not call __new__
-        ordinary(evaluator, old, ["__iter__", "_make"], node)
+        as_builtin(evaluator, old, ["__iter__", "_make"], node)
         return instance(old.cls, tuple(keywords.values()))
     return make_instance(evaluator, old.cls, [], keywords, node)
 
@@ -139,9 +141,9 @@ def member_of_value(
     if isinstance(value, Value) and value.type == enum:
         return value
     by_number = {member.value: member for member in enum.members if type(member.value) is int}
-    has_own_lookup = "_missing_" in own_attributes(members) or type(members) is not EnumMeta
+    has_own_lookup = "_missing_" in user_attributes(members) or type(members) is not EnumMeta
     if has_own_lookup or len(by_number) < enum.size or by_number != members._value2member_map_:
-        return tabulated(evaluator, members, [value], node)
+        return tabulate(evaluator, members, [value], node)
     number = evaluator.number(value, node)
     hits = [terms.eq(number, terms.int(member.value)) for member in enum.members]
     evaluator.check(terms.or_(*hits), f"no {enum} has this value", node)
@@ -151,28 +153,31 @@ def member_of_value(
     return Value(enum, (from_index(terms, enum, index),))
 
 
-def copied(evaluator: Evaluator, obj: Any, node: Node, is_deep: bool = False) -> Any:
+def copy_object(evaluator: Evaluator, obj: Any, node: Node, is_deep: bool = False) -> Any:
     """Return an independent copy. The copy of a map is a dict, and the copy of a queue is a list."""
     if type(obj) is Opaque and type(obj.value) is defaultdict:
-        ordinary(evaluator, obj, (), node)
+        as_builtin(evaluator, obj, (), node)
         return new_object(evaluator, obj.value)
     is_record = any(map(is_record_class, classes_of(evaluator, obj)))
-    ordinary(evaluator, obj, _COPYING if is_record else _COPYING[:2], node)
-    if is_of(obj, types.OptionalType) and not obj.type.is_scalar:
+    as_builtin(evaluator, obj, _COPY_HOOKS if is_record else _COPY_HOOKS[:2], node)
+    if has_type(obj, types.OptionalType) and not obj.type.is_scalar:
         inner, present = unwrap(evaluator.terms, evaluator.rvalue(obj, node))
-        return evaluator.choose(present, copied(evaluator, inner, node, is_deep), Static(None))
-    if is_of(evaluator.peek(obj), types.MapType):
-        value: Any = dicts.of_pairs(evaluator, obj, node)
-    elif is_of(evaluator.peek(obj), types.FifoType):
-        value = listed(evaluator, obj, node)
+        return evaluator.choose(present, copy_object(evaluator, inner, node, is_deep), Static(None))
+    if has_type(evaluator.peek(obj), types.MapType):
+        value: Any = dicts.with_pairs(evaluator, obj, node)
+    elif has_type(evaluator.peek(obj), types.FifoType):
+        value = to_list(evaluator, obj, node)
     else:
         value = evaluator.rvalue(obj, node)
-    if is_deep and isinstance(value, Display) and value.kind != "set":
+    if is_deep and isinstance(value, Aggregate) and value.kind != "set":
         copies = (
-            evaluator.each_object(item, lambda case: copied(evaluator, case, node, True), node) for item in value.items
+            evaluator.map_objects(item, lambda case: copy_object(evaluator, case, node, True), node)
+            for item in value.items
         )
         value = replace(value, items=tuple(copies))
-    is_mutable = isinstance(obj, (Box, Place, Alias)) or (isinstance(obj, Value) and not isinstance(obj.type, MadeSet))
+    is_mutable = isinstance(obj, (Box, Place, Alias)) or (
+        isinstance(obj, Value) and not isinstance(obj.type, LocalSetType)
+    )
     return evaluator.box(value) if is_mutable and not (isinstance(value, Value) and value.type.is_scalar) else value
 
 
@@ -180,21 +185,21 @@ def class_of(evaluator: Evaluator, obj: Any, node: Node) -> Any:
     """Evaluate ``type(obj)``."""
     value = evaluator.peek(obj)
     if isinstance(value, (Place, Alias)):
-        value = evaluator.rvalue(value, node) if value.type.is_scalar or is_of(value, types.OptionalType) else value
-    if is_of(value, types.OptionalType):
+        value = evaluator.rvalue(value, node) if value.type.is_scalar or has_type(value, types.OptionalType) else value
+    if has_type(value, types.OptionalType):
         inner, present = unwrap(evaluator.terms, value)
         return evaluator.choose(present, class_of(evaluator, inner, node), Static(type(None)))
     if isinstance(value, Cases):
-        return evaluator.each(value, lambda case: class_of(evaluator, case, node), node)
+        return evaluator.map_cases(value, lambda case: class_of(evaluator, case, node), node)
     if isinstance(value, Static | Opaque):
         return Static(type(value.value))
-    if isinstance(value, Display) and value.missing is not None:
+    if isinstance(value, Aggregate) and value.missing is not None:
         return Static(defaultdict)
-    if isinstance(value, Display) and value.kind != "set":
+    if isinstance(value, Aggregate) and value.kind != "set":
         return Static(value.cls or {"tuple": tuple, "list": list, "dict": dict}[value.kind])
     value_type = getattr(value, "type", None)
     if isinstance(value_type, ClassType | types.EnumType):
-        return Static(value_type.cls if isinstance(value_type, ClassType) else value_type.of)
+        return Static(value_type.cls if isinstance(value_type, ClassType) else value_type.element_type)
     for kind, cls in ((types.BoolType, bool), (types.IntType | types.CounterType, int), (LiteralType, str)):
         if isinstance(value_type, kind):
             return Static(cls)
@@ -202,7 +207,7 @@ def class_of(evaluator: Evaluator, obj: Any, node: Node) -> Any:
 
 
 def is_instance(evaluator: Evaluator, obj: Any, classes: Any, node: Node) -> Expr:
-    candidates = classes.items if isinstance(classes, Display) else (classes,)
+    candidates = classes.items if isinstance(classes, Aggregate) else (classes,)
     if not all(
         isinstance(candidate, Static) and isinstance(candidate.value, type | UnionType) for candidate in candidates
     ):
@@ -213,6 +218,6 @@ def is_instance(evaluator: Evaluator, obj: Any, classes: Any, node: Node) -> Exp
     for cls in (cls for candidate in wanted for cls in get_args(candidate) or [candidate]):
         if getattr(type(cls).__instancecheck__, "__module__", "abc") not in ("abc", "typing"):
             raise unsupported(evaluator, f"{type(cls).__name__}.__instancecheck__", node)
-    return evaluator.holds_of(
+    return evaluator.test_cases(
         class_of(evaluator, obj, node), lambda cls: evaluator.terms.bool(issubclass(cls.value, wanted)), node
     )

@@ -9,25 +9,25 @@ from conclave.compiler import dicts, sets
 from conclave.compiler.comparison import Entries, is_string
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.iteration import demand_no_map, listed, scanned, visit
+from conclave.compiler.iteration import reject_map, scanning, to_list, visit
 from conclave.compiler.operators import binary
-from conclave.compiler.sequences import demand_order
-from conclave.compiler.sorting import extreme, in_order
-from conclave.compiler.special_methods import own_method
+from conclave.compiler.sequences import require_order
+from conclave.compiler.sorting import extreme, sort_elements
+from conclave.compiler.special_methods import custom_method
 from conclave.compiler.symbolic_values import (
     NOTHING,
-    Display,
+    Aggregate,
     Frame,
     Value,
     cases_of,
     describe,
+    has_type,
     integer,
     is_iterator,
-    is_of,
     is_opaque,
     truth,
 )
-from conclave.compiler.tabulation import is_fraction
+from conclave.compiler.tabulation import is_float
 from conclave.compiler.truth_tests import check_condition
 from conclave.frontend.core import Reduce
 from conclave.language import types
@@ -36,12 +36,12 @@ from conclave.language import types
 def reduce(evaluator: Evaluator, node: Reduce, frame: Frame) -> Any:
     iterable = evaluator.evaluate(node.over, frame)
     if node.key is None and node.kind in ("any", "all", "sum", "min", "max", "sorted"):
-        demand_no_map(evaluator, iterable, node.over)
+        reject_map(evaluator, iterable, node.over)
     options = [
-        None if option is None else evaluator.quiet(option, "an argument that", frame)
+        None if option is None else evaluator.eval_pure(option, "an argument that", frame)
         for option in (node.key, node.default, node.reverse)
     ]
-    return _KINDS[node.kind](evaluator, node, iterable, *options)
+    return _REDUCTIONS[node.kind](evaluator, node, iterable, *options)
 
 
 def _quantify(evaluator: Evaluator, node: Reduce, iterable: Any, *_: None) -> Value:
@@ -56,7 +56,7 @@ def _quantify(evaluator: Evaluator, node: Reduce, iterable: Any, *_: None) -> Va
         else:
             result[0] = terms.or_(result[0], terms.and_(present, holds))
 
-    with scanned(evaluator, iterable, node.over) as elements:
+    with scanning(evaluator, iterable, node.over) as elements:
         visit(evaluator, elements, node.over, on_item, lambda: result[0] if is_all else terms.not_(result[0]), is_all)
     return truth(result[0])
 
@@ -71,20 +71,20 @@ def _sum(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, start: An
 
     def add(value: Any, present: Expr) -> None:
         nonlocal commutes
-        commutes &= own_method(evaluator, value, ["__add__", "__radd__"]) is None
-        is_special = is_opaque(value) or own_method(evaluator, value, ["__radd__"])
-        if is_of(total[0], types.IntType) and not is_fraction(value) and not is_special:
-            number = evaluator.where(present, lambda: evaluator.number(value, node.over))
+        commutes &= custom_method(evaluator, value, ["__add__", "__radd__"]) is None
+        is_special = is_opaque(value) or custom_method(evaluator, value, ["__radd__"])
+        if has_type(total[0], types.IntType) and not is_float(value) and not is_special:
+            number = evaluator.eval_under(present, lambda: evaluator.number(value, node.over))
             if number is not NOTHING:
                 total[0] = integer(terms.add(total[0].leaf, terms.ite(present, number, terms.int(0))))
         else:
-            new_total = evaluator.where(
-                present, lambda: evaluator.held(binary(evaluator, "+", total[0], value, node), node)
+            new_total = evaluator.eval_under(
+                present, lambda: evaluator.to_object(binary(evaluator, "+", total[0], value, node), node)
             )
             total[0] = evaluator.choose(present, new_total, total[0])
 
     is_ordered = visit(evaluator, iterable, node.over, add)
-    demand_order(evaluator, is_ordered or (commutes and isinstance(total[0], Value)), node)
+    require_order(evaluator, is_ordered or (commutes and isinstance(total[0], Value)), node)
     return total[0]
 
 
@@ -123,19 +123,19 @@ def _next(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, default:
 
 def _sorted(evaluator: Evaluator, node: Reduce, iterable: Any, key: Any, default: None, reverse: Value | None) -> Any:
     is_reversed = evaluator.terms.false if reverse is None else reverse.leaf
-    return evaluator.box(in_order(evaluator, listed(evaluator, iterable, node.over), key, is_reversed, node))
+    return evaluator.box(sort_elements(evaluator, to_list(evaluator, iterable, node.over), key, is_reversed, node))
 
 
-def _tuple(evaluator: Evaluator, node: Reduce, iterable: Any, *_: None) -> Display:
-    elements = listed(evaluator, iterable, node.over)
-    return Display(elements.items, "tuple", elements.there, elements.is_ordered)
+def _tuple(evaluator: Evaluator, node: Reduce, iterable: Any, *_: None) -> Aggregate:
+    elements = to_list(evaluator, iterable, node.over)
+    return Aggregate(elements.items, "tuple", elements.presence, elements.is_ordered)
 
 
 def _dict(evaluator: Evaluator, node: Reduce, iterable: Any, *_: None) -> Any:
-    return evaluator.each_object(iterable, lambda case: evaluator.box(dicts.of_pairs(evaluator, case, node)), node)
+    return evaluator.map_objects(iterable, lambda case: evaluator.box(dicts.with_pairs(evaluator, case, node)), node)
 
 
-_KINDS: dict[str, Callable[..., Any]] = {
+_REDUCTIONS: dict[str, Callable[..., Any]] = {
     "any": _quantify,
     "all": _quantify,
     "sum": _sum,
@@ -144,8 +144,8 @@ _KINDS: dict[str, Callable[..., Any]] = {
     "next": _next,
     "sorted": _sorted,
     "tuple": _tuple,
-    "list": lambda evaluator, node, iterable, *_: evaluator.box(listed(evaluator, iterable, node.over)),
-    "set": lambda evaluator, node, iterable, *_: evaluator.box(sets.of_elements(evaluator, iterable, node.over)),
-    "frozenset": lambda evaluator, node, iterable, *_: sets.of_elements(evaluator, iterable, node.over),
+    "list": lambda evaluator, node, iterable, *_: evaluator.box(to_list(evaluator, iterable, node.over)),
+    "set": lambda evaluator, node, iterable, *_: evaluator.box(sets.from_iterable(evaluator, iterable, node.over)),
+    "frozenset": lambda evaluator, node, iterable, *_: sets.from_iterable(evaluator, iterable, node.over),
     "dict": _dict,
 }

@@ -6,23 +6,23 @@ from collections.abc import Sequence
 from itertools import accumulate
 from typing import Any
 
-from conclave.compiler.conversion import SORT_IT, count_of
+from conclave.compiler.conversion import SORT_REMEDY, count_present
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.symbolic_values import NOTHING, Display, describe
+from conclave.compiler.symbolic_values import NOTHING, Aggregate, describe
 from conclave.frontend.core import Node
 
 
-def demand_order(evaluator: Evaluator, is_ordered: bool, node: Node) -> None:
+def require_order(evaluator: Evaluator, is_ordered: bool, node: Node) -> None:
     """Reject an operation that depends on an order that Python does not guarantee."""
     if not is_ordered:
-        raise evaluator.refuse(f"{node.text} depends on the order of a set, which has none", SORT_IT, node)
+        raise evaluator.refuse(f"{node.text} depends on the order of a set, which has none", SORT_REMEDY, node)
 
 
-def ranks(evaluator: Evaluator, sequence: Display, node: Node) -> list[Expr]:
+def ranks(evaluator: Evaluator, sequence: Aggregate, node: Node) -> list[Expr]:
     """Return the index that each item has if it is present."""
     terms = evaluator.terms
-    demand_order(evaluator, sequence.is_ordered, node)
+    require_order(evaluator, sequence.is_ordered, node)
     counts = (terms.number(present) for _, present in sequence.entries(terms))
     return list(accumulate(counts, terms.add, initial=terms.int(0)))[:-1]
 
@@ -41,18 +41,18 @@ def arranged(
     evaluator: Evaluator, entries: Sequence[tuple[Any, Expr]], indices: Sequence[Expr]
 ) -> list[tuple[Any, Expr]]:
     """Return the entries reordered so that each item is at its index."""
-    terms, length = evaluator.terms, count_of(evaluator.terms, entries)
+    terms, length = evaluator.terms, count_present(evaluator.terms, entries)
     return [
         (at_rank(evaluator, entries, indices, terms.int(k)), terms.lt(terms.int(k), length))
         for k in range(len(entries))
     ]
 
 
-def dense(evaluator: Evaluator, sequence: Display, node: Node) -> list[tuple[Any, Expr]]:
+def dense(evaluator: Evaluator, sequence: Aggregate, node: Node) -> list[tuple[Any, Expr]]:
     """Return the entries without gaps: the present items come first."""
-    demand_order(evaluator, sequence.is_ordered, node)
+    require_order(evaluator, sequence.is_ordered, node)
     entries = sequence.entries(evaluator.terms)
-    return entries if sequence.there is None else arranged(evaluator, entries, ranks(evaluator, sequence, node))
+    return entries if sequence.presence is None else arranged(evaluator, entries, ranks(evaluator, sequence, node))
 
 
 def from_end(evaluator: Evaluator, index: Expr, length: Expr) -> Expr:
@@ -61,28 +61,28 @@ def from_end(evaluator: Evaluator, index: Expr, length: Expr) -> Expr:
     return terms.ite(terms.lt(index, terms.int(0)), terms.add(index, length), index)
 
 
-def checked_index(evaluator: Evaluator, sequence: Display, index: Any, node: Node) -> Expr:
+def checked_index(evaluator: Evaluator, sequence: Aggregate, index: Any, node: Node) -> Expr:
     """Resolve an index, which may count from the end. An index out of range is a model error."""
     terms, k = evaluator.terms, evaluator.number(index, node)
-    length = count_of(terms, sequence.entries(terms))
+    length = count_present(terms, sequence.entries(terms))
     in_range = terms.and_(terms.le(terms.sub(terms.int(0), length), k), terms.lt(k, length))
     size = f" of {length.data}" if length.is_const else ""
     evaluator.check(in_range, f"{describe(sequence)}{size} has no element with this index", node)
     return terms.narrow(from_end(evaluator, k, length), 0, max(length.high - 1, 0))
 
 
-def element(evaluator: Evaluator, sequence: Display, index: Any, node: Node) -> Any:
+def element(evaluator: Evaluator, sequence: Aggregate, index: Any, node: Node) -> Any:
     k = checked_index(evaluator, sequence, index, node)
-    if k.is_const and sequence.there is None and sequence.is_ordered:
+    if k.is_const and sequence.presence is None and sequence.is_ordered:
         return sequence.items[k.data] if sequence.items else NOTHING
     return at_rank(evaluator, sequence.entries(evaluator.terms), ranks(evaluator, sequence, node), k)
 
 
-Bounds = tuple[Expr | None, Expr | None, int]
+SliceBounds = tuple[Expr | None, Expr | None, int]
 """The start and stop of a slice (None if omitted), and its step."""
 
 
-def in_slice(evaluator: Evaluator, bounds: Bounds, length: Expr, indices: Sequence[Expr]) -> list[Expr]:
+def in_slice(evaluator: Evaluator, bounds: SliceBounds, length: Expr, indices: Sequence[Expr]) -> list[Expr]:
     """Return, for each of ``indices``, the condition that the slice selects it."""
     terms, (lower, upper, step) = evaluator.terms, bounds
     last = terms.sub(length, terms.int(1))
@@ -100,15 +100,19 @@ def in_slice(evaluator: Evaluator, bounds: Bounds, length: Expr, indices: Sequen
     return [terms.and_(*pair) for pair in zip(selected, on_step, strict=True)]
 
 
-def sliced(evaluator: Evaluator, sequence: Display, bounds: Bounds, node: Node, is_inside: bool = True) -> Display:
+def sliced(
+    evaluator: Evaluator, sequence: Aggregate, bounds: SliceBounds, node: Node, is_inside: bool = True
+) -> Aggregate:
     """Return the items inside a slice, or those outside it."""
     terms, entries = evaluator.terms, sequence.entries(evaluator.terms)
     is_whole = bounds == (None, None, 1)
     selected = in_slice(
-        evaluator, bounds, count_of(terms, entries), [] if is_whole else ranks(evaluator, sequence, node)
+        evaluator, bounds, count_present(terms, entries), [] if is_whole else ranks(evaluator, sequence, node)
     )
     kept = [
         (item, terms.and_(present, is_in if is_inside else terms.not_(is_in)))
         for (item, present), is_in in zip(entries, selected or [terms.true] * len(entries), strict=True)
     ]
-    return Display((), sequence.kind).holding(kept[::-1] if is_inside and bounds[2] < 0 else kept, sequence.is_ordered)
+    return Aggregate((), sequence.kind).with_entries(
+        kept[::-1] if is_inside and bounds[2] < 0 else kept, sequence.is_ordered
+    )

@@ -14,25 +14,25 @@ from typing import Any
 
 from conclave.compiler.context import READ, WRITE, Footprint
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.symbolic_values import BOXES, Cases, Clash, Display, Frame, is_set
+from conclave.compiler.symbolic_values import BOX_NUMBERS, Aggregate, Cases, Frame, Poison, is_set
 from conclave.frontend import core
 
 
-class Turns:
+class OrderCheck:
     """Records the footprints of the iterations of one loop over a set."""
 
     def __init__(self, evaluator: Evaluator, loop: core.For, frame: Frame) -> None:
-        self.run, self.loop, self.frame = evaluator, loop, frame
+        self.evaluator, self.loop, self.frame = evaluator, loop, frame
         self.footprints: list[Footprint] = []
-        self.first_box = next(BOXES)
+        self.first_box = next(BOX_NUMBERS)
         self.before = evaluator.context.effects, len(evaluator.context.checks)
         self.remedy = f"give it an order: for {loop.target.text} in sorted({loop.over.text})"
-        self.sums = {name: frame.names.get(name) for name in _accumulators(loop, frame.function)}
+        self.accumulators = {name: frame.names.get(name) for name in _accumulators(loop, frame.function)}
 
     @contextmanager
-    def turn(self) -> Iterator[None]:
-        context = self.run.context
-        self._forget()
+    def iteration(self) -> Iterator[None]:
+        context = self.evaluator.context
+        self._poison_locals()
         self.footprints.append({})
         before = context.footprints, context.loop_start
         context.footprints, context.loop_start = [*context.footprints, self.footprints[-1]], self.first_box
@@ -41,18 +41,18 @@ class Turns:
         finally:
             context.footprints, context.loop_start = before
 
-    def _forget(self) -> None:
-        for name in core.assigned(self.loop) - self.sums.keys():
-            self.frame.names[name] = Clash(f"{name} depends on the order of a set, which has none", self.remedy)
+    def _poison_locals(self) -> None:
+        for name in core.assigned(self.loop) - self.accumulators.keys():
+            self.frame.names[name] = Poison(f"{name} depends on the order of a set, which has none", self.remedy)
 
     def finish(self) -> None:
         """Raise ``ModelMistake`` if the order of the iterations may affect the result."""
-        self._forget()
-        if self._conflict() or not self._sums_commute() or not self._exits_commute():
+        self._poison_locals()
+        if self._has_conflict() or not self._accumulators_commute() or not self._exits_commute():
             problem = "a loop over a set made here, which has no order, and whose result depends on the order"
-            raise self.run.refuse(problem, self.remedy, self.loop.over)
+            raise self.evaluator.refuse(problem, self.remedy, self.loop.over)
 
-    def _conflict(self) -> bool:
+    def _has_conflict(self) -> bool:
         uses: dict[Any, list[tuple[int, Any, set[Any]]]] = {}
         for i, footprint in enumerate(self.footprints):
             for location, kinds in footprint.items():
@@ -66,12 +66,12 @@ class Turns:
             for j, part_j, kinds_j in accesses
         )
 
-    def _sums_commute(self) -> bool:
+    def _accumulators_commute(self) -> bool:
         """Accumulating integers, Booleans or sets commutes. Accumulating sequences does not."""
-        evaluator, names = self.run, self.frame.names
-        for name, old in self.sums.items():
+        evaluator, names = self.evaluator, self.frame.names
+        for name, old in self.accumulators.items():
             value = evaluator.rvalue(names.get(name), self.loop)
-            if names.get(name) is not old and isinstance(value, Display | Cases) and not is_set(value):
+            if names.get(name) is not old and isinstance(value, Aggregate | Cases) and not is_set(value):
                 return False
         return True
 
@@ -80,7 +80,7 @@ class Turns:
         exits = list(_exits(self.loop.body))
         if not exits:
             return True
-        context = self.run.context
+        context = self.evaluator.context
         written = (
             location for footprint in self.footprints for location, kinds in footprint.items() if kinds != {READ}
         )
@@ -88,7 +88,7 @@ class Turns:
             isinstance(location, tuple) and location[0].number < self.first_box for location in written
         )
         has_constant_exit = len(exits) == 1 and all(map(_is_constant, exits[0]))
-        assigns_only_at_exit = has_constant_exit and not self.sums.keys() & {
+        assigns_only_at_exit = has_constant_exit and not self.accumulators.keys() & {
             name
             for statement in core.walk(*self.loop.body)
             if isinstance(statement, core.Assign | core.Update) and statement not in exits[0]
@@ -123,10 +123,10 @@ def _accumulators(loop: core.For, function: core.Function) -> frozenset[str]:
     inner = (child for node in function.nodes if isinstance(node, core.Lambda) for child in core.walk(node))
     other_uses = Counter(child.name for child in (*nodes, *inner) if isinstance(child, core.Local | core.Let))
     kinds: dict[str, set[Any]] = {}
-    extremes = dict(filter(None, map(_extreme, nodes)))
+    extremes = dict(filter(None, map(_match_min_max, nodes)))
     for node in nodes:
         if isinstance(node, core.Assign | core.Update) and isinstance(node.target, core.Local):
-            kind, mentions = (extremes[node], 2) if node in extremes else _change(node, node.target.name)
+            kind, mentions = (extremes[node], 2) if node in extremes else _classify_update(node, node.target.name)
             kinds.setdefault(node.target.name, set()).add(kind)
             other_uses[node.target.name] -= mentions
     return frozenset(
@@ -134,7 +134,7 @@ def _accumulators(loop: core.For, function: core.Function) -> frozenset[str]:
     )
 
 
-def _extreme(node: core.Node) -> tuple[core.Node, str] | None:
+def _match_min_max(node: core.Node) -> tuple[core.Node, str] | None:
     """Match the pattern ``if x > top: top = x``. Return the assignment, and "min" or "max"."""
     match node:
         case core.If(_, core.Compare(_, relation, left, right), [core.Assign(_, value, target) as only], []):
@@ -144,7 +144,7 @@ def _extreme(node: core.Node) -> tuple[core.Node, str] | None:
     return None
 
 
-def _change(node: core.Assign | core.Update, name: str) -> tuple[Any, int]:
+def _classify_update(node: core.Assign | core.Update, name: str) -> tuple[Any, int]:
     """Return the commutation class of an update (None if it may not commute), and how often it mentions ``name``."""
     value = node.value
     if isinstance(node, core.Update):
@@ -156,7 +156,7 @@ def _change(node: core.Assign | core.Update, name: str) -> tuple[Any, int]:
     if isinstance(value, core.Binary) and value.operator in ("+", "-", "*", "|", "&", "^"):
         kind, operands = value.operator, (value.left,) if value.operator == "-" else (value.left, value.right)
     elif isinstance(value, core.Reduce) and value.kind in ("min", "max") and value.key is None:
-        kind, operands = value.kind, value.over.items if isinstance(value.over, core.Display) else ()
+        kind, operands = value.kind, value.over.items if isinstance(value.over, core.CollectionLiteral) else ()
     elif isinstance(value, core.Junction) and all(
         core.is_condition(operand) or operand.text == name for operand in value.operands
     ):

@@ -7,14 +7,14 @@ from functools import partial
 from itertools import combinations, product
 from typing import Any
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.compiler.comparison import compare, equal, less
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import visit
-from conclave.compiler.sequences import arranged, demand_order
-from conclave.compiler.special_methods import ORDER, own_method
-from conclave.compiler.symbolic_values import LIST, NOTHING, Cases, Display, integer, is_none, is_of, is_set, truth
+from conclave.compiler.sequences import arranged, require_order
+from conclave.compiler.special_methods import ORDER, custom_method
+from conclave.compiler.symbolic_values import LIST, NOTHING, Aggregate, Cases, has_type, integer, is_none, is_set, truth
 from conclave.frontend.core import Node
 from conclave.language.types import EnumType
 
@@ -28,7 +28,7 @@ def _key_of(evaluator: Evaluator, key: Any, item: Any, present: Expr, node: Node
     if callable(key):  # a key function supplied by the compiler
         return key(item)
     writes = evaluator.context.writes
-    result = evaluator.where(present, lambda: evaluator.held(evaluator.apply(key, [item], {}, node), node))
+    result = evaluator.eval_under(present, lambda: evaluator.to_object(evaluator.apply(key, [item], {}, node), node))
     if evaluator.context.writes != writes:
         raise evaluator.refuse(f"the key of {node.text} changes the state", "compute the key without assigning", node)
     return result
@@ -39,7 +39,11 @@ def _may_tie(evaluator: Evaluator, keyed: Keyed, node: Node) -> bool:
     terms = evaluator.terms
     for (a, x, has_a), (b, y, has_b) in combinations(keyed, 2):
         both = terms.and_(has_a, has_b)
-        if a is not x and a != b and evaluator.under(both, partial(equal, evaluator, x, y, node)) is not terms.false:
+        if (
+            a is not x
+            and a != b
+            and evaluator.test_under(both, partial(equal, evaluator, x, y, node)) is not terms.false
+        ):
             return True
     return False
 
@@ -47,7 +51,7 @@ def _may_tie(evaluator: Evaluator, keyed: Keyed, node: Node) -> bool:
 def _has_set(key: Any) -> bool:
     if isinstance(key, Cases):
         return any(_has_set(case) for case, _ in key.cases)
-    return is_set(key) or (isinstance(key, Display) and any(map(_has_set, key.items)))
+    return is_set(key) or (isinstance(key, Aggregate) and any(map(_has_set, key.items)))
 
 
 def _with_ranks(evaluator: Evaluator, keyed: Keyed) -> Keyed:
@@ -55,8 +59,8 @@ def _with_ranks(evaluator: Evaluator, keyed: Keyed) -> Keyed:
     keys = [key for _, key, _ in keyed]
     if (
         keys
-        and own_method(evaluator, keys[0], ORDER)
-        and all(is_of(k, EnumType) and k.type == keys[0].type for k in keys)
+        and custom_method(evaluator, keys[0], ORDER)
+        and all(has_type(k, EnumType) and k.type == keys[0].type for k in keys)
     ):
         members = keys[0].type.members
         with suppress(Exception):  # comparing the keys is then rejected later
@@ -69,27 +73,29 @@ def _with_ranks(evaluator: Evaluator, keyed: Keyed) -> Keyed:
     return keyed
 
 
-def in_order(evaluator: Evaluator, elements: Display, key: Any, reverse: Expr, node: Node) -> Display:
+def sort_elements(evaluator: Evaluator, elements: Aggregate, key: Any, reverse: Expr, node: Node) -> Aggregate:
     """Sort stably, by counting for each item how many others precede it."""
     terms, entries = evaluator.terms, elements.entries(evaluator.terms)
     keyed = [(item, _key_of(evaluator, key, item, present, node), present) for item, present in entries]
     keyed = _with_ranks(evaluator, keyed)
-    if any(_has_set(evaluator.frozen(key, node)) for _, key, _ in keyed):
+    if any(_has_set(evaluator.snapshot(key, node)) for _, key, _ in keyed):
         raise evaluator.refuse(
             f"{node.text} sorts sets, which are only partly ordered", "sort by key=len or key=sorted", node
         )
     indices, fixed_indices = [terms.int(0)] * len(keyed), [0] * len(keyed)
     is_fixed = True  # whether only the presence of items depends on the state, not their order
     for (i, (_, x, has_x)), (j, (_, y, has_y)) in combinations(enumerate(keyed), 2):
-        keep_going()
+        check_deadlines()
 
         def is_inverted(x: Any = x, y: Any = y) -> Expr:
-            descending = evaluator.under(reverse, lambda: less(evaluator, x, y, True, node))
+            descending = evaluator.test_under(reverse, lambda: less(evaluator, x, y, True, node))
             return terms.ite(
-                reverse, descending, evaluator.under(terms.not_(reverse), lambda: less(evaluator, y, x, True, node))
+                reverse,
+                descending,
+                evaluator.test_under(terms.not_(reverse), lambda: less(evaluator, y, x, True, node)),
             )
 
-        inverted = evaluator.where(terms.and_(has_x, has_y), lambda: truth(is_inverted()))
+        inverted = evaluator.eval_under(terms.and_(has_x, has_y), lambda: truth(is_inverted()))
         swapped = terms.false if inverted is NOTHING else inverted.leaf
         is_fixed &= inverted is not NOTHING and swapped.is_const
         fixed_indices[i if swapped is terms.true else j] += 1
@@ -98,8 +104,8 @@ def in_order(evaluator: Evaluator, elements: Display, key: Any, reverse: Expr, n
     is_ordered = elements.is_ordered or not _may_tie(evaluator, keyed, node)
     if is_fixed:
         order = sorted(range(len(fixed_indices)), key=fixed_indices.__getitem__)
-        return LIST.holding([entries[k] for k in order], is_ordered)
-    return LIST.holding(arranged(evaluator, entries, indices), is_ordered)
+        return LIST.with_entries([entries[k] for k in order], is_ordered)
+    return LIST.with_entries(arranged(evaluator, entries, indices), is_ordered)
 
 
 def extreme(
@@ -114,7 +120,7 @@ def extreme(
         new = _key_of(evaluator, key, item, present, node)
         keyed.append((item, new, present))
         old_item, old, nonempty = best
-        better = evaluator.under(
+        better = evaluator.test_under(
             terms.and_(present, nonempty), lambda: compare(evaluator, ">" if is_max else "<", new, old, node)
         )
         take = terms.and_(present, terms.or_(terms.not_(nonempty), better))
@@ -126,6 +132,6 @@ def extreme(
         )
 
     if not visit(evaluator, collection, source, on_item):
-        has_own_order = any(own_method(evaluator, key, ORDER) for _, key, _ in keyed)
-        demand_order(evaluator, not has_own_order and not _may_tie(evaluator, keyed, node), node)
+        has_own_order = any(custom_method(evaluator, key, ORDER) for _, key, _ in keyed)
+        require_order(evaluator, not has_own_order and not _may_tie(evaluator, keyed, node), node)
     return best[0], best[2]

@@ -13,27 +13,27 @@ from enum import Flag
 from types import FunctionType
 from typing import Any
 
-from conclave.compiler.conversion import SORT_IT
+from conclave.compiler.conversion import SORT_REMEDY
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.symbolic_values import (
+    Aggregate,
     Alias,
     Box,
     Cases,
-    Display,
     Opaque,
     Place,
     Static,
     Value,
     cases_of,
     describe,
-    is_of,
+    has_type,
     is_opaque,
 )
-from conclave.compiler.tabulation import is_listable, tabulated
+from conclave.compiler.tabulation import is_enumerable, tabulate
 from conclave.frontend.core import Node
 from conclave.frontend.source import is_foreign
 from conclave.language import types
-from conclave.language.data_types import ClassType, UnionType, own_attributes
+from conclave.language.data_types import ClassType, UnionType, user_attributes
 
 ARITHMETIC = {
     "+": "add", "-": "sub", "*": "mul", "/": "truediv", "//": "floordiv", "%": "mod", "**": "pow",
@@ -74,24 +74,24 @@ def classes_of(evaluator: Evaluator, obj: Any) -> tuple[type, ...]:
     content = evaluator.peek(obj) if type(obj) is Box else obj
     kind = type(content)
     if kind in (Value, Place, Alias):
-        declared = content.type.of if type(content.type) is types.OptionalType else content.type
+        declared = content.type.element_type if type(content.type) is types.OptionalType else content.type
         if type(declared) is UnionType:
             return tuple(variant.cls for variant in declared.variants)
         if type(declared) is ClassType:
             return (declared.cls,)
-        return (declared.of,) if type(declared) is types.EnumType else ()
-    if kind is Display:
+        return (declared.element_type,) if type(declared) is types.EnumType else ()
+    if kind is Aggregate:
         return () if content.cls is None or content.kind == "dict" else (content.cls,)
     if kind is Cases:
         return tuple(cls for case, _ in content.cases for cls in classes_of(evaluator, case))
     return (type(content.value),) if kind is Opaque else ()
 
 
-def own_method(evaluator: Evaluator, obj: Any, names: Collection[str]) -> str | None:
+def custom_method(evaluator: Evaluator, obj: Any, names: Collection[str]) -> str | None:
     """Return the qualified name of one of the methods ``names`` that the object's class overrides, or None."""
     for cls in classes_of(evaluator, obj):
         for name in names:
-            if name in own_attributes(cls):
+            if name in user_attributes(cls):
                 return f"{cls.__name__}.{name}"
     return None
 
@@ -101,15 +101,15 @@ def unsupported(evaluator: Evaluator, method: str, node: Node) -> Exception:
     return evaluator.refuse(f"{node.text} depends on {method}, which is not supported in this place", remedy, node)
 
 
-def ordinary(evaluator: Evaluator, obj: Any, names: Collection[str], node: Node) -> Any:
+def as_builtin(evaluator: Evaluator, obj: Any, names: Collection[str], node: Node) -> Any:
     """Return an object as built-in operations see it. Reject it if its class overrides one of ``names``."""
-    if (method := own_method(evaluator, obj, names)) is not None:
+    if (method := custom_method(evaluator, obj, names)) is not None:
         raise unsupported(evaluator, method, node)
     return _as_base(evaluator, obj, node) if type(obj) is Opaque and obj.base is not None else obj
 
 
 def _as_base(evaluator: Evaluator, constant: Opaque, node: Node) -> Any:
-    _note_use(evaluator, constant, "inspected", node)
+    _record_use(evaluator, constant, "inspected", node)
     is_mutable = isinstance(constant.value, list | set | dict)
     return Box(constant.base, evaluator.terms.true, describe(constant)) if is_mutable else constant.base
 
@@ -127,18 +127,20 @@ def dispatch(
     else:  # fast path
         return None
     function, names = _OPERATIONS[operation]
-    methods = [own_method(evaluator, operand, candidates) for operand, candidates in zip(operands, names, strict=True)]
+    methods = [
+        custom_method(evaluator, operand, candidates) for operand, candidates in zip(operands, names, strict=True)
+    ]
     if not any(methods) and not any(
         candidates and is_opaque(arg) for arg, candidates in zip(operands, names, strict=True)
     ):
         return None
     if evaluator.context.loop_start and any(methods) and _may_accumulate(evaluator, operation, operands):
         problem = f"{node.text} calls {next(filter(None, methods))} in a loop over a set, whose order may matter then"
-        raise evaluator.refuse(problem, SORT_IT, node)
-    objects = [evaluator.held(operand, node) for operand in operands]
+        raise evaluator.refuse(problem, SORT_REMEDY, node)
+    objects = [evaluator.to_object(operand, node) for operand in operands]
     for k, operand in enumerate(objects):
         if type(evaluator.peek(operand)) is Cases:
-            return evaluator.each_object(operand, lambda case: retry(*objects[:k], case, *objects[k + 1 :]), node)  # noqa: B023
+            return evaluator.map_objects(operand, lambda case: retry(*objects[:k], case, *objects[k + 1 :]), node)  # noqa: B023
     has_base = [
         type(arg) is Opaque and arg.base is not None and bool(candidates)
         for arg, candidates in zip(objects, names, strict=True)
@@ -150,14 +152,14 @@ def dispatch(
                 for arg, use_base in zip(objects, has_base, strict=True)
             )
         )
-    if all(is_listable(evaluator.frozen(operand, node)) for operand in objects):
-        return computed(evaluator, function, objects, node, is_lookup=operation == "[]")
+    if all(is_enumerable(evaluator.snapshot(operand, node)) for operand in objects):
+        return tabulate_checked(evaluator, function, objects, node, is_lookup=operation == "[]")
     if methods[0] is None and any(methods) and _have_one_class(evaluator, objects):
         return None  # between instances of one class, the inherited method of the left operand comes first
     if methods[0] is not None and operation != "iter" and (not any(methods[1:]) or _have_one_class(evaluator, objects)):
-        return _inlined(evaluator, names[0][0], objects, node)
-    if any(methods[1:]) and is_of(objects[0], types.IntType | types.BoolType):
-        return _inlined(evaluator, names[1][0], objects[::-1], node)
+        return _inline(evaluator, names[0][0], objects, node)
+    if any(methods[1:]) and has_type(objects[0], types.IntType | types.BoolType):
+        return _inline(evaluator, names[1][0], objects[::-1], node)
     raise unsupported(
         evaluator, next(filter(None, methods), f"the class of {' and '.join(map(describe, objects))}"), node
     )
@@ -173,11 +175,13 @@ def _have_one_class(evaluator: Evaluator, operands: Sequence[Any]) -> bool:
     return len({classes_of(evaluator, operand) for operand in operands}) == 1
 
 
-def _inlined(evaluator: Evaluator, name: str, operands: Sequence[Any], node: Node) -> Any:
+def _inline(evaluator: Evaluator, name: str, operands: Sequence[Any], node: Node) -> Any:
     cls = classes_of(evaluator, operands[0])[0]
     method = inspect.getattr_static(cls, name, None)
-    receiver = evaluator.present(operands[0], "None as an operand", node)
-    is_view = is_of(evaluator.peek(receiver), ClassType)  # the interpreter's view of the state has no special methods
+    receiver = evaluator.not_none(operands[0], "None as an operand", node)
+    is_view = has_type(
+        evaluator.peek(receiver), ClassType
+    )  # the interpreter's view of the state has no special methods
     if isinstance(method, FunctionType) and not is_foreign(method, type(evaluator.model)) and not is_view:
         result = evaluator.call(method, [receiver, *operands[1:]], {}, node.position)
         if all(case != Static(NotImplemented) for case, _ in cases_of(evaluator.terms, result)):
@@ -185,23 +189,23 @@ def _inlined(evaluator: Evaluator, name: str, operands: Sequence[Any], node: Nod
     raise unsupported(evaluator, f"{cls.__name__}.{name}", node)
 
 
-def computed(
+def tabulate_checked(
     evaluator: Evaluator, function: Callable[..., Any], operands: Sequence[Any], node: Node, is_lookup: bool = False
 ) -> Any:
     """Tabulate a function over the operands, and check that it does not mutate the constants among them."""
     constants = [operand for operand in operands if type(operand) is Opaque]
     before = [(_size(constant.value), _attributes(constant.value)) for constant in constants]
-    result = tabulated(evaluator, function, operands, node)
+    result = tabulate(evaluator, function, operands, node)
     for constant, (size, attributes) in zip(constants, before, strict=True):
         while _size(constant.value) > size:  # a defaultdict grows when a key is missing
             dict.popitem(constant.value)
-            _note_use(evaluator, constant, "grown", node)
+            _record_use(evaluator, constant, "grown", node)
         if _attributes(constant.value) != attributes:
             raise evaluator.refuse(
                 f"{node.text} changes {describe(constant)}", "keep state in variables of the model", node
             )
         if not is_lookup:
-            _note_use(evaluator, constant, "inspected", node)
+            _record_use(evaluator, constant, "inspected", node)
     return result
 
 
@@ -213,7 +217,7 @@ def _attributes(value: Any) -> str:
     return repr(getattr(value, "__dict__", None))
 
 
-def _note_use(evaluator: Evaluator, constant: Opaque, use: str, node: Node) -> None:
+def _record_use(evaluator: Evaluator, constant: Opaque, use: str, node: Node) -> None:
     """Reject a dict that grows on lookup and whose keys are also read: it would be state hidden from the search."""
     uses = evaluator.context.cells.constant_uses.setdefault(id(constant.value), (constant.value, set()))[1]
     uses.add(use)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.system import Predicate, TransitionSystem
 from conclave.language.formula import Atom
-from conclave.language.negation_normal_form import All, Literal, Normal, Some, Truth, in_order
+from conclave.language.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, sorted_operands
 
 
 class StateFormulas:
@@ -15,21 +15,21 @@ class StateFormulas:
         self.system, self.terms = system, Terms()
         self.predicates: dict[Atom, Predicate] = {}
 
-    def value(self, formula: Normal) -> Expr:
+    def value(self, formula: Nnf) -> Expr:
         """Return the expression that is true in the states that satisfy ``formula``."""
         match formula:
             case Literal(Atom() as atom, positive):
                 if atom not in self.predicates:
                     self.predicates[atom] = self.system.compile_predicate(atom.name, atom.predicate, atom.arguments)
                 return self.predicates[atom].value if positive else self.terms.not_(self.predicates[atom].value)
-            case All(parts):
-                return self.terms.and_(*map(self.value, in_order(parts)))
-            case Some(parts):
-                return self.terms.or_(*map(self.value, in_order(parts)))
-        assert isinstance(formula, Truth)
+            case NnfAnd(parts):
+                return self.terms.and_(*map(self.value, sorted_operands(parts)))
+            case NnfOr(parts):
+                return self.terms.or_(*map(self.value, sorted_operands(parts)))
+        assert isinstance(formula, NnfConstant)
         return self.terms.bool(formula.value)
 
     @property
-    def fault(self) -> Expr:
+    def error(self) -> Expr:
         """The condition that evaluating one of the predicates so far is a model error."""
-        return self.terms.or_(*(predicate.fault for predicate in self.predicates.values()))
+        return self.terms.or_(*(predicate.error for predicate in self.predicates.values()))

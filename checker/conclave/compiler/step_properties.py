@@ -9,20 +9,20 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.compiler.attributes import attribute
 from conclave.compiler.context import Cells, Context
 from conclave.compiler.execute import execute_function
 from conclave.compiler.execution_log import ReachedCall
-from conclave.compiler.expr import Expr, Kind, Terms
-from conclave.compiler.rebuild import rebuilt
+from conclave.compiler.expr import Expr, Sort, Terms
+from conclave.compiler.substitution import substitute
 from conclave.compiler.symbolic_execution import SymbolicExecution
 from conclave.compiler.symbolic_values import (
     NOTHING,
+    Aggregate,
     Cases,
     Closure,
-    Display,
     Frame,
     Method,
     NetworkReference,
@@ -43,20 +43,20 @@ from conclave.language.model import Model, State
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.step_properties import EveryStep, Refinement
 
-MOST_INITIAL = 100_000
+MAX_MAPPED_INITIAL = 100_000
 """Limit on the initial states of a refinement, which are mapped to the abstract model one at a time."""
 
 Changes = Mapping[int, Expr]
 
 
 @dataclass(frozen=True)
-class After:
+class Primed:
     """The model, a network or a bound method, evaluated in the next state."""
 
-    thing: Any
+    wrapped: Any
 
 
-class TwoStates(SymbolicExecution):
+class TwoStateEvaluator(SymbolicExecution):
     """Executes a step property, in which ``self`` is the current state and a ``Primed`` is the next state."""
 
     changes: Changes
@@ -68,34 +68,34 @@ class TwoStates(SymbolicExecution):
 
     def _attribute(self, base: Any, node: core.Attribute) -> Any:
         if isinstance(base, Cases):
-            return self.each(base, lambda case: self._attribute(case, node), node)
-        if isinstance(base, After):
-            return self._afterwards(lambda: attribute(self, base.thing, node.name, node), node)
+            return self.map_cases(base, lambda case: self._attribute(case, node), node)
+        if isinstance(base, Primed):
+            return self._in_next_state(lambda: attribute(self, base.wrapped, node.name, node), node)
         return attribute(self, base, node.name, node)
 
-    def apply(self, callee: Any, arguments: Sequence[Any], named: dict[str, Any], node: core.Node) -> Any:
-        if not isinstance(callee, After):
-            return super().apply(callee, arguments, named, node)
-        args = [self._settled_in(self.frozen(arg, node), node) for arg in arguments]
-        keyword_values = {name: self._settled_in(self.frozen(arg, node), node) for name, arg in named.items()}
-        return self._afterwards(lambda: self.apply(callee.thing, args, keyword_values, node), node)
+    def apply(self, callee: Any, arguments: Sequence[Any], keywords: dict[str, Any], node: core.Node) -> Any:
+        if not isinstance(callee, Primed):
+            return super().apply(callee, arguments, keywords, node)
+        args = [self._require_closed(self.snapshot(arg, node), node) for arg in arguments]
+        keyword_values = {name: self._require_closed(self.snapshot(arg, node), node) for name, arg in keywords.items()}
+        return self._in_next_state(lambda: self.apply(callee.wrapped, args, keyword_values, node), node)
 
-    def _afterwards(self, compute: Callable[[], Any], node: core.Node) -> Any:
+    def _in_next_state(self, compute: Callable[[], Any], node: core.Node) -> Any:
         context = self.context
         before, context.changes = context.changes, dict(self.changes)
         try:
-            result = self.frozen(compute(), node)
+            result = self.snapshot(compute(), node)
         finally:
             context.changes = before
         is_bound = isinstance(result, Method | NetworkReference | SelfReference)
-        return After(result) if is_bound else self._settled_in(result, node)
+        return Primed(result) if is_bound else self._require_closed(result, node)
 
-    def _settled_in(self, obj: Any, node: core.Node) -> Any:
+    def _require_closed(self, obj: Any, node: core.Node) -> Any:
         """Reject an object that would read a state later, after it was passed from one state to the other."""
-        parts = obj.items if isinstance(obj, Display) else [case for case, _ in getattr(obj, "cases", ())]
+        parts = obj.items if isinstance(obj, Aggregate) else [case for case, _ in getattr(obj, "cases", ())]
         for part in parts:
-            self._settled_in(part, node)
-        if isinstance(obj, SelfReference | NetworkReference | Method | Closure | Stream | After):
+            self._require_closed(part, node)
+        if isinstance(obj, SelfReference | NetworkReference | Method | Closure | Stream | Primed):
             problem = f"{node.text} passes a model, a function or a generator between the two states"
             raise self.refuse(problem, "pass values only: compute a list, or write the comparison here", node)
         return obj
@@ -111,17 +111,17 @@ def step_predicate(
 ) -> Predicate:
     """Return the predicate that every step enabled in a state satisfies the property."""
     terms = cells.terms
-    refinement = _Refining(function, model, cells, compile_model) if isinstance(function, Refinement) else None
-    parts = [refinement.starts_well()] if refinement is not None else []
+    refinement = _RefinementCheck(function, model, cells, compile_model) if isinstance(function, Refinement) else None
+    parts = [refinement.initial_condition()] if refinement is not None else []
     checks: list[Check] = [*refinement.checks] if refinement is not None else []
     log: list[ReachedCall] = []
     for step in steps:
-        keep_going()
-        changes = step.updates if step.unlowered is None else step.unlowered
+        check_deadlines()
+        changes = step.updates if step.raw_updates is None else step.raw_updates
         allowed, context = (
             refinement.allows(changes) if refinement is not None else _allows(name, function, model, cells, changes)
         )
-        taken = terms.and_(step.guard, terms.not_(step.fault))
+        taken = terms.and_(step.guard, terms.not_(step.error))
         parts.append(terms.or_(terms.not_(taken), allowed))
         checks += [replace(check, path=terms.and_(taken, check.path)) for check in context.checks]
         log.append(ReachedCall(context.log, taken, terms.true))
@@ -131,11 +131,11 @@ def step_predicate(
 
 def _allows(name: str, function: EveryStep, model: Model, cells: Cells, changes: Changes) -> tuple[Expr, Context]:
     context = Context(cells, writable=False)
-    evaluator = TwoStates(model, context)
+    evaluator = TwoStateEvaluator(model, context)
     evaluator.changes = changes
-    result = execute_function(evaluator, function.method, [SelfReference(), After(SelfReference())], {}, None)
+    result = execute_function(evaluator, function.method, [SelfReference(), Primed(SelfReference())], {}, None)
     context.finish()
-    if result is NOTHING or context.fault() is cells.terms.true:
+    if result is NOTHING or context.error() is cells.terms.true:
         return cells.terms.false, context
     if not isinstance(result, Value) or not isinstance(result.type, types.BoolType):
         problem = f"the property {name} returns {describe(result)}, not a truth value on every path"
@@ -143,7 +143,7 @@ def _allows(name: str, function: EveryStep, model: Model, cells: Cells, changes:
     return result.leaf, context
 
 
-class _Refining:
+class _RefinementCheck:
     """Expresses the steps of an abstract model as conditions on the cells of the model that refines it."""
 
     def __init__(
@@ -158,10 +158,10 @@ class _Refining:
         """Yield the enabling condition of each abstract step, and the abstract cells after it."""
         terms, cache, start = self._cells.terms, dict[Expr, Expr](), dict(enumerate(self._start))
         for step in system.instances:
-            keep_going()
+            check_deadlines()
             if system.rules[step.rule] not in HORIZONS:
-                guard, error = (rebuilt(terms, expr, start, cache) for expr in (step.guard, step.fault))
-                after = start | {cell: rebuilt(terms, expr, start, cache) for cell, expr in step.updates.items()}
+                guard, error = (substitute(terms, expr, start, cache) for expr in (step.guard, step.error))
+                after = start | {cell: substitute(terms, expr, start, cache) for cell, expr in step.updates.items()}
                 yield terms.and_(guard, terms.not_(error)), list(after.values())
 
     def allows(self, changes: Changes) -> tuple[Expr, Context]:
@@ -170,28 +170,28 @@ class _Refining:
         """
         terms = self._cells.terms
         end, context = self._image(changes)
-        stutters = _same(terms, self._start, end)
+        stutters = _cells_equal(terms, self._start, end)
         if stutters is terms.true:
             return stutters, context
         return terms.or_(
-            stutters, *(terms.and_(enabled, _same(terms, after, end)) for enabled, after in self._abstract)
+            stutters, *(terms.and_(enabled, _cells_equal(terms, after, end)) for enabled, after in self._abstract)
         ), context
 
-    def starts_well(self) -> Expr:
+    def initial_condition(self) -> Expr:
         """Return a condition that is false in the first initial state whose image is not initial, if there is one."""
         model, terms = self._model, self._cells.terms
-        if count_initial(model) > MOST_INITIAL:
+        if count_initial(model) > MAX_MAPPED_INITIAL:
             raise UsageError("a refinement is checked for at most 100 000 initial states: choose smaller parameters")
-        bad_state = next(filter(self._starts_badly, model.initial_states()), None)
+        bad_state = next(filter(self._has_bad_image, model.initial_states()), None)
         if bad_state is None:
             return terms.true
         context = Context(self._cells, writable=False)
         places = zip(self._cells.places.values(), bad_state, strict=True)
         pairs = [(context.load(place).leaves, constant(terms, place.type, value).leaves) for place, value in places]
-        return terms.not_(terms.and_(*(_same(terms, *pair) for pair in pairs)))
+        return terms.not_(terms.and_(*(_cells_equal(terms, *pair) for pair in pairs)))
 
-    def _starts_badly(self, state: State) -> bool:
-        keep_going()
+    def _has_bad_image(self, state: State) -> bool:
+        check_deadlines()
         try:
             return not self._refinement.may_start(self._model, state)
         except ModelFault:  # reported when the state is replayed
@@ -202,7 +202,7 @@ class _Refining:
         context, node = Context(self._cells, writable=False), lower(self._refinement.method)
         context.changes = dict(changes)
         evaluator = SymbolicExecution(self._model, context)
-        result = evaluator.frozen(
+        result = evaluator.snapshot(
             execute_function(evaluator, self._refinement.method, [SelfReference()], {}, None), node
         )
         image = [
@@ -211,7 +211,7 @@ class _Refining:
             for leaf in first_value(evaluator.terms, value_type).leaves
         ]
         for case, guard in result.cases if isinstance(result, Cases) else [(result, evaluator.terms.true)]:
-            leaves = evaluator.where(guard, lambda case=case: self._leaves(evaluator, case, node))  # type: ignore[misc]
+            leaves = evaluator.eval_under(guard, lambda case=case: self._leaves(evaluator, case, node))  # type: ignore[misc]
             if leaves is not NOTHING:
                 image = [evaluator.terms.ite(guard, new, old) for new, old in zip(leaves, image, strict=True)]
         context.finish()
@@ -219,21 +219,25 @@ class _Refining:
 
     def _leaves(self, evaluator: SymbolicExecution, result: Any, node: core.Node) -> list[Expr]:
         refinement = self._refinement
-        if not isinstance(result, Display) or result.kind != "dict" or result.there is not None:
-            raise refinement.no_dict()
+        if not isinstance(result, Aggregate) or result.kind != "dict" or result.presence is not None:
+            raise refinement.not_a_dict_mistake()
         if not all(isinstance(pair.items[0], Static) for pair in result.items):
-            raise refinement.no_dict()
+            raise refinement.not_a_dict_mistake()
         values = {pair.items[0].value: pair.items[1] for pair in result.items}
-        for name, source in refinement.sources(self._model, values).items():
+        for name, source in refinement.implicit_sources(self._model, values).items():
             value_type = refinement.abstract.variables[name]
             values[name] = self._cells.places[source] if source else first_value(evaluator.terms, value_type)
         variables = refinement.abstract.variables.items()
         return [
-            leaf for name, value_type in variables for leaf in _converted(evaluator, values[name], value_type, node)
+            leaf
+            for name, value_type in variables
+            for leaf in _convert_leaves(evaluator, values[name], value_type, node)
         ]
 
 
-def _converted(evaluator: SymbolicExecution, value: Any, value_type: types.Type, node: core.Node) -> tuple[Expr, ...]:
+def _convert_leaves(
+    evaluator: SymbolicExecution, value: Any, value_type: types.Type, node: core.Node
+) -> tuple[Expr, ...]:
     """Convert a value to a type and return its leaves. Maps are converted element by element."""
     value = evaluator.context.load(value) if isinstance(value, Place) else value
     source_type = value.type if isinstance(value, Value) else None
@@ -243,17 +247,19 @@ def _converted(evaluator: SymbolicExecution, value: Any, value_type: types.Type,
         and source_type.keys == value_type.keys
     ):
         return evaluator.convert(value, value_type, node).leaves
-    width = len(source_type.of.leaves)
-    parts = (Value(source_type.of, value.leaves[k * width : (k + 1) * width]) for k in range(len(value_type.keys)))
-    return tuple(leaf for part in parts for leaf in _converted(evaluator, part, value_type.of, node))
+    width = len(source_type.element_type.leaves)
+    parts = (
+        Value(source_type.element_type, value.leaves[k * width : (k + 1) * width]) for k in range(len(value_type.keys))
+    )
+    return tuple(leaf for part in parts for leaf in _convert_leaves(evaluator, part, value_type.element_type, node))
 
 
-def _same(terms: Terms, lhs: Sequence[Expr], rhs: Sequence[Expr]) -> Expr:
+def _cells_equal(terms: Terms, lhs: Sequence[Expr], rhs: Sequence[Expr]) -> Expr:
     same = []
     for a, b in zip(lhs, rhs, strict=True):
         if a is b:
             continue
-        if a.kind is not Kind.FIFO:
+        if a.kind is not Sort.FIFO:
             same.append(terms.eq(a, b) if a.kind is b.kind else terms.eq(terms.number(a), terms.number(b)))
             continue
         same.append(terms.eq(terms.length(a), terms.length(b)))

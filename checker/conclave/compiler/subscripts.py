@@ -10,10 +10,10 @@ from typing import Any
 from conclave.compiler import dicts, lists, queues, sequences
 from conclave.compiler.comparison import is_string
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import listed
-from conclave.compiler.iterators import known_number
-from conclave.compiler.sequences import Bounds
-from conclave.compiler.special_methods import dispatch, ordinary
+from conclave.compiler.iteration import to_list
+from conclave.compiler.iterators import constant_int
+from conclave.compiler.sequences import SliceBounds
+from conclave.compiler.special_methods import as_builtin, dispatch
 from conclave.compiler.symbolic_values import (
     NONE,
     Alias,
@@ -26,13 +26,13 @@ from conclave.compiler.symbolic_values import (
     Static,
     Value,
     describe,
+    has_type,
     is_dict,
     is_instance_type,
     is_none,
-    is_of,
     is_sequence,
 )
-from conclave.compiler.tabulation import tabulated
+from conclave.compiler.tabulation import tabulate
 from conclave.frontend.core import Attribute, Index, Slice
 from conclave.language import types
 
@@ -40,42 +40,42 @@ from conclave.language import types
 def key_of(evaluator: Evaluator, base: Any, node: Index, frame: Frame) -> Any:
     """Evaluate the index. If ``base`` is in the state, the index must have no side effects."""
     if isinstance(base, (Place, Alias)):
-        return evaluator.quiet(node.index, "an index that", frame)
-    return evaluator.keep(node.index, frame)
+        return evaluator.eval_pure(node.index, "an index that", frame)
+    return evaluator.eval_object(node.index, frame)
 
 
 def element(evaluator: Evaluator, base: Any, key: Any, node: Index) -> Any:
-    if is_of(base, types.MapType):  # fast path
+    if has_type(base, types.MapType):  # fast path
         return dicts.map_entry(evaluator, base, key, node)
     if (result := dispatch(evaluator, "[]", [base, key], node, partial(element, evaluator, node=node))) is not None:
         return result
     if isinstance(base, (Place, Alias, Value)) and is_instance_type(base.type):
         base = evaluator.rvalue(base, node)
     if type(evaluator.peek(base)) is Cases:
-        return evaluator.each_object(base, lambda case: element(evaluator, case, key, node), node)
-    base = evaluator.present(base, "None cannot be indexed", node)
+        return evaluator.map_objects(base, lambda case: element(evaluator, case, key, node), node)
+    base = evaluator.not_none(base, "None cannot be indexed", node)
     content = evaluator.peek(base)
-    if is_of(content, types.MapType):
+    if has_type(content, types.MapType):
         return dicts.map_entry(evaluator, base, key, node)
-    if is_of(content, types.FifoType):
+    if has_type(content, types.FifoType):
         return queues.element(evaluator, base, key, node)
     if is_dict(content):
         return dicts.look_up(evaluator, base, key, node)
     if is_sequence(content):
-        sequence = evaluator.context.inside_of(base, lists.part_asked(key)) if isinstance(base, Box) else content
+        sequence = evaluator.context.load_box(base, lists.constant_key(key)) if isinstance(base, Box) else content
         return sequences.element(evaluator, sequence, key, node)
     if isinstance(base, Static) and isinstance(base.value, range):
-        return sequences.element(evaluator, listed(evaluator, base, node), key, node)
+        return sequences.element(evaluator, to_list(evaluator, base, node), key, node)
     if is_string(content) or evaluator.enum_of(base):
         return (
-            tabulated(evaluator, operator.getitem, [base, key], node)
+            tabulate(evaluator, operator.getitem, [base, key], node)
             if is_string(content)
-            else tabulated(evaluator, base.value.__getitem__, [key], node)
+            else tabulate(evaluator, base.value.__getitem__, [key], node)
         )
-    raise _no_index(evaluator, base, node)
+    raise _not_indexable(evaluator, base, node)
 
 
-def _no_index(evaluator: Evaluator, base: Any, node: Index | Slice) -> Exception:
+def _not_indexable(evaluator: Evaluator, base: Any, node: Index | Slice) -> Exception:
     if isinstance(base, Static) and isinstance(base.value, types.Type):
         name = node.base.name if isinstance(node.base, Attribute) else node.base.text
         remedy = f"a name with a capital letter declares a type: call the variable {name[:1].lower()}{name[1:]}"
@@ -89,52 +89,52 @@ def _no_index(evaluator: Evaluator, base: Any, node: Index | Slice) -> Exception
 
 
 def assign(evaluator: Evaluator, base: Any, key: Any, value: Any, node: Index) -> None:
-    base = evaluator.present(base, "None cannot be indexed", node)
+    base = evaluator.not_none(base, "None cannot be indexed", node)
     content = evaluator.peek(base)
     if isinstance(base, Opaque) or (isinstance(base, Static) and isinstance(base.value, types.Type)):
         remedy = f"declare a variable: {node.base.text.removeprefix('self.').lower()} = Map(...), Set(...) or Fifo(...)"
         raise evaluator.refuse(f"{node.base.text} is a constant, which no rule changes", remedy, node.base)
-    if is_of(content, types.MapType):
-        store(evaluator, dicts.map_entry(evaluator, evaluator.changeable(base, node), key, node), value, node)
+    if has_type(content, types.MapType):
+        store(evaluator, dicts.map_entry(evaluator, evaluator.lvalue(base, node), key, node), value, node)
     elif is_dict(content):
         dicts.assign(evaluator, base, key, value, node)
-    elif is_sequence(content) or is_of(content, types.FifoType):
+    elif is_sequence(content) or has_type(content, types.FifoType):
         lists.assign_element(evaluator, base, key, value, node)
     else:
-        raise _no_index(evaluator, base, node)
+        raise _not_indexable(evaluator, base, node)
 
 
 def store(evaluator: Evaluator, place: Place, value: Any, node: Index | Attribute, in_place: bool = False) -> None:
-    if isinstance(place.type, types.MapType) and is_of(value, types.IntType):
+    if isinstance(place.type, types.MapType) and has_type(value, types.IntType):
         problem = f"{node.text} has a value for each key, not one for all"
         raise evaluator.refuse(problem, f"name the key: {node.text}[i] = ...", node)
     evaluator.write(place, value, node, in_place)
 
 
-def bounds_of(evaluator: Evaluator, node: Slice, frame: Frame) -> Bounds:
+def bounds_of(evaluator: Evaluator, node: Slice, frame: Frame) -> SliceBounds:
     """Evaluate the bounds of a slice, which must have no side effects."""
     bounds = []
     for end in (node.lower, node.upper, node.step):
-        value = None if end is None else evaluator.quiet(end, "an index that", frame)
-        if end is not None and is_of(value, types.OptionalType):
+        value = None if end is None else evaluator.eval_pure(end, "an index that", frame)
+        if end is not None and has_type(value, types.OptionalType):
             raise evaluator.refuse(f"{end.text}, which may be None, in a slice", f"write {end.text} or 0", end)
         bounds.append(None if is_none(value) else value)
     lower, upper = (None if bound is None else evaluator.number(bound, node) for bound in bounds[:2])
-    step = 1 if bounds[2] is None else known_number(evaluator, bounds[2], "a step of a slice", node)
+    step = 1 if bounds[2] is None else constant_int(evaluator, bounds[2], "a step of a slice", node)
     if step == 0:
         raise evaluator.refuse("a slice with a step of 0", "use another step", node)
     return lower, upper, step
 
 
-def part(evaluator: Evaluator, base: Any, bounds: Bounds, node: Slice) -> Any:
-    value = evaluator.rvalue(evaluator.present(base, "None cannot be indexed", node), node)
+def get_slice(evaluator: Evaluator, base: Any, bounds: SliceBounds, node: Slice) -> Any:
+    value = evaluator.rvalue(evaluator.not_none(base, "None cannot be indexed", node), node)
     if isinstance(value, Cases):
-        return evaluator.each(value, lambda case: part(evaluator, case, bounds, node), node)
-    value = evaluator.rvalue(ordinary(evaluator, value, ["__getitem__"], node), node)
-    if is_of(value, types.FifoType):
+        return evaluator.map_cases(value, lambda case: get_slice(evaluator, case, bounds, node), node)
+    value = evaluator.rvalue(as_builtin(evaluator, value, ["__getitem__"], node), node)
+    if has_type(value, types.FifoType):
         return evaluator.box(queues.sliced(evaluator, value, bounds))
     if not is_sequence(value):
-        elements = f"{node.base.text}.values()" if is_of(value, types.MapType) else node.base.text
+        elements = f"{node.base.text}.values()" if has_type(value, types.MapType) else node.base.text
         raise evaluator.refuse(
             f"a slice of {describe(base)}", f"make a list of its elements first: list({elements})", node
         )
@@ -144,10 +144,10 @@ def part(evaluator: Evaluator, base: Any, bounds: Bounds, node: Slice) -> Any:
 
 def delete(evaluator: Evaluator, base: Any, subscript: Any, node: Index | Slice) -> None:
     """Execute ``del base[key]`` or ``del base[a:b]``."""
-    base = evaluator.present(base, "None cannot be indexed", node)
+    base = evaluator.not_none(base, "None cannot be indexed", node)
     content, is_slice = evaluator.peek(base), isinstance(node, Slice)
-    if is_of(content, types.FifoType):
-        target = evaluator.changeable(base, node)
+    if has_type(content, types.FifoType):
+        target = evaluator.lvalue(base, node)
         if is_slice:
             evaluator.write(
                 target, queues.sliced(evaluator, evaluator.rvalue(target, node), subscript, is_inside=False), node
@@ -165,7 +165,7 @@ def delete(evaluator: Evaluator, base: Any, subscript: Any, node: Index | Slice)
     else:
         remedy = (
             "a map keeps all its keys: declare its values Optional(...), and assign None"
-            if is_of(content, types.MapType)
+            if has_type(content, types.MapType)
             else "use discard, remove or clear"
         )
         raise evaluator.refuse(f"del of an element of {describe(base)}", remedy, node)

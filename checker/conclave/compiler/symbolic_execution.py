@@ -18,11 +18,11 @@ from conclave.compiler.execution_log import ExecutionLog, ReachedCall
 from conclave.compiler.expr import Expr
 from conclave.compiler.special_methods import dispatch
 from conclave.compiler.symbolic_values import (
+    Aggregate,
     Alias,
     Box,
     Cases,
     Closure,
-    Display,
     Frame,
     SelfReference,
     Static,
@@ -35,7 +35,7 @@ from conclave.frontend.lowering import lower
 
 
 @dataclass(frozen=True)
-class Look:
+class PureCall:
     """A memoized call without side effects. It is valid while the cells in ``reads`` keep their values.
 
     ``is_new``: the call returned a newly allocated object, whose content is ``value``.
@@ -55,58 +55,58 @@ class SymbolicExecution(Evaluator):
     def assign(self, target: Target, value: Any, node: Node, frame: Frame) -> None:
         assignments.assign(self, target, value, node, frame)
 
-    def apply(self, callee: Any, arguments: Sequence[Any], named: dict[str, Any], node: Node) -> Any:
-        return calls.apply(self, callee, arguments, named, node)
+    def apply(self, callee: Any, arguments: Sequence[Any], keywords: dict[str, Any], node: Node) -> Any:
+        return calls.apply(self, callee, arguments, keywords, node)
 
-    def own_truth(self, thing: Any, node: Node) -> Any:
-        return dispatch(self, "bool", [thing], node, lambda value: truth(self.truth(value, node)))
+    def custom_truth(self, obj: Any, node: Node) -> Any:
+        return dispatch(self, "bool", [obj], node, lambda value: truth(self.truth(value, node)))
 
-    def call(self, function: Any, arguments: Sequence[Any], named: dict[str, Any], position: Position | None) -> Any:
-        context, cache, impure = self.context, self.context.cells.looks, self.context.cells.acting
-        call = function, arguments, named, position
+    def call(self, function: Any, arguments: Sequence[Any], keywords: dict[str, Any], position: Position | None) -> Any:
+        context, cache, impure = self.context, self.context.cells.pure_calls, self.context.cells.impure
+        call = function, arguments, keywords, position
         if type(function) is Closure or function in impure or self.mistakes is not None:
             return execute_function(self, *call)
-        passed = (*arguments, *named.values())
-        values = [arg if type(arg) in _PLAIN else self._settled(arg) for arg in passed]
-        key, has_key = (function, *values, *named), NoneType not in map(type, values)
+        passed = (*arguments, *keywords.values())
+        values = [arg if type(arg) in _IMMUTABLE else self._memo_key(arg) for arg in passed]
+        key, has_key = (function, *values, *keywords), NoneType not in map(type, values)
         try:
             memo = cache.get(key) if has_key else None
         except TypeError:  # an unhashable argument
             has_key = False
         if not has_key:
             return execute_function(self, *call)
-        if memo is None or not context.holds(memo.reads):
-            by_value = values[: len(arguments)], dict(zip(named, values[len(arguments) :], strict=True))
-            memo = cache[key] = self._look(function, *by_value, position)
+        if memo is None or not context.reads_match(memo.reads):
+            by_value = values[: len(arguments)], dict(zip(keywords, values[len(arguments) :], strict=True))
+            memo = cache[key] = self._try_pure_call(function, *by_value, position)
             if memo is None:
                 impure.add(function)
                 return execute_function(self, *call)
-            context.holds(memo.reads)  # records these reads in the caller's context
+            context.reads_match(memo.reads)  # records these reads in the caller's context
         has_objects = any(map(is_not, values, passed))
-        if has_objects and not memo.is_new and not _is_simple(memo.value):  # the result may alias a part of an argument
+        if has_objects and not memo.is_new and not _is_atomic(memo.value):  # the result may alias a part of an argument
             return execute_function(self, *call)
         for number in memo.reads if context.footprints else ():
-            context.use(number, READ)
+            context.record_access(number, READ)
         for check in memo.checks:
             context.check(check.holds, check.problem, check.position, check.path, check.is_assertion)
         context.log.append(ReachedCall(memo.log, context.path, context.enabled))
         return self.box(memo.value) if memo.is_new else memo.value
 
-    def _settled(self, obj: Any) -> Any:
+    def _memo_key(self, obj: Any) -> Any:
         """Return an immutable value that fully describes an argument, or None."""
         context = self.context
         if isinstance(obj, Alias):
             is_fresh = self.aliases.is_live(obj) is self.terms.false and context.load(obj.place) == obj.copy
             return obj.copy if is_fresh and not context.footprints else None
-        content = context.inside_of(obj) if isinstance(obj, Box) else obj
-        return content if _is_value(content) else None
+        content = context.load_box(obj) if isinstance(obj, Box) else obj
+        return content if _is_immutable(content) else None
 
-    def _look(self, *call: Any) -> Look | None:
+    def _try_pure_call(self, *call: Any) -> PureCall | None:
         """Execute a call independently of the path condition. Return None if it may have side effects."""
         context = Context(self.context.cells, writable=False)
         context.changes = dict(self.context.changes)
-        evaluator = self.within(context)
-        evaluator.only_looks = True
+        evaluator = self.with_context(context)
+        evaluator.in_pure_call = True
         try:
             result = execute_function(evaluator, *call)
         except (ModelMistake, Disabled):
@@ -115,19 +115,23 @@ class SymbolicExecution(Evaluator):
         is_new = bool(objects) and all(isinstance(obj, Box) and obj.constant is None for obj in objects)
         value = evaluator.rvalue(result, lower(call[0])) if is_new else result
         is_pure = context.writes == 0 and context.enabled is context.terms.true and not context.horizon
-        return Look(context.reads, value, context.checks, is_new, context.log) if is_pure and _is_value(value) else None
+        return (
+            PureCall(context.reads, value, context.checks, is_new, context.log)
+            if is_pure and _is_immutable(value)
+            else None
+        )
 
 
-_PLAIN = (Value, SelfReference, Static)
+_IMMUTABLE = (Value, SelfReference, Static)
 
 
-def _is_value(obj: Any) -> bool:
-    if isinstance(obj, Display):
-        return obj.missing is None and all(map(_is_value, obj.items))
+def _is_immutable(obj: Any) -> bool:
+    if isinstance(obj, Aggregate):
+        return obj.missing is None and all(map(_is_immutable, obj.items))
     if isinstance(obj, Cases):
-        return all(_is_value(case) for case, _ in obj.cases)
-    return isinstance(obj, _PLAIN)
+        return all(_is_immutable(case) for case, _ in obj.cases)
+    return isinstance(obj, _IMMUTABLE)
 
 
-def _is_simple(value: Any) -> bool:
+def _is_atomic(value: Any) -> bool:
     return isinstance(value, Static) or (isinstance(value, Value) and value.type.is_scalar)

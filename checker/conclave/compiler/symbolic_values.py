@@ -11,18 +11,18 @@ from itertools import combinations, count
 from numbers import Number
 from typing import Any, NamedTuple
 
-from conclave.compiler.expr import Expr, Kind, Terms
+from conclave.compiler.expr import Expr, Sort, Terms
 from conclave.frontend import core
 from conclave.language import types
 from conclave.language.data_types import (
-    BUILT_IN,
+    BUILTIN_CLASSES,
     ClassType,
     UnionType,
     WideSetType,
-    beyond_fields,
+    custom_behavior,
     field_names,
     is_record_class,
-    own_attributes,
+    user_attributes,
 )
 from conclave.language.types import FifoLeaf, ScalarLeaf, Type
 
@@ -43,7 +43,7 @@ class Value(NamedTuple):
 
 
 @dataclass(frozen=True)
-class MadeSet(types.SetType):
+class LocalSetType(types.SetType):
     """The type of a set that a rule builds, as in ``{j for j in self.Node if ...}``. Its order is unspecified."""
 
 
@@ -66,7 +66,7 @@ class Opaque:
 
 
 @dataclass(frozen=True)
-class Display:
+class Aggregate:
     """A Python tuple, list, set, dict or record held item by item, such as the value of a collection literal.
 
     ``items``: for a dict, pairs, of which the present ones have distinct keys. The items of a set may repeat.
@@ -78,24 +78,24 @@ class Display:
 
     items: tuple[Any, ...]
     kind: str = "tuple"
-    there: tuple[Expr, ...] | None = None
+    presence: tuple[Expr, ...] | None = None
     is_ordered: bool = True
     cls: Any = None
     missing: Any = None
 
     def entries(self, terms: Terms) -> list[tuple[Any, Expr]]:
         """Return each item with its presence condition."""
-        return list(zip(self.items, self.there or [terms.true] * len(self.items), strict=True))
+        return list(zip(self.items, self.presence or [terms.true] * len(self.items), strict=True))
 
-    def holding(self, entries: Sequence[tuple[Any, Expr]], is_ordered: bool = True) -> Display:
+    def with_entries(self, entries: Sequence[tuple[Any, Expr]], is_ordered: bool = True) -> Aggregate:
         """Return a collection of the same kind with other entries, without those that are never present."""
         kept = [(item, present) for item, present in entries if present.high]
         presence = None if all(present.low for _, present in kept) else tuple(present for _, present in kept)
         is_ordered = len(kept) < 2 or (is_ordered and self.is_ordered and self.kind != "set")
-        return Display(tuple(item for item, _ in kept), self.kind, presence, is_ordered, self.cls, self.missing)
+        return Aggregate(tuple(item for item, _ in kept), self.kind, presence, is_ordered, self.cls, self.missing)
 
 
-LIST, SET, DICT = Display((), "list"), Display((), "set"), Display((), "dict")
+LIST, SET, DICT = Aggregate((), "list"), Aggregate((), "set"), Aggregate((), "dict")
 
 
 @dataclass(frozen=True)
@@ -109,7 +109,7 @@ NOTHING = Cases(())
 """The bottom value: the result of a computation that always fails. It is never used, so it fits any type."""
 
 
-BOXES = count()
+BOX_NUMBERS = count()
 """Numbers the boxes in allocation order."""
 
 
@@ -123,9 +123,9 @@ class Box:
     """
 
     first: Any
-    born: Expr
+    allocated_on: Expr
     constant: str | None = None
-    number: int = field(default_factory=BOXES.__next__)
+    number: int = field(default_factory=BOX_NUMBERS.__next__)
 
 
 class Place(NamedTuple):
@@ -163,7 +163,7 @@ class Alias:
     place: Place
     copy: Value
     since: int
-    whole: Alias | None = None
+    parent: Alias | None = None
 
     @property
     def type(self) -> Type:
@@ -178,7 +178,7 @@ class Frame:
     names: dict[str, Any]
     start: Expr
     """The path condition at the start of the current statement."""
-    around: Frame | None = None
+    enclosing: Frame | None = None
     is_generator: bool = False
     is_captured: bool = False
     """Whether a closure or generator may read the variables later."""
@@ -189,7 +189,7 @@ class Closure:
     """An inner function with its defining frame."""
 
     function: core.Function
-    around: Frame
+    enclosing: Frame
     defaults: dict[str, Any]
 
 
@@ -229,7 +229,7 @@ class NetworkReference:
 
 
 @dataclass(frozen=True)
-class Clash:
+class Poison:
     """The value of a local variable that must not be read. Reading it raises ``problem`` as a mistake."""
 
     problem: str
@@ -270,9 +270,9 @@ def bool_leaves(value_type: Type) -> tuple[bool, ...]:
     if isinstance(value_type, types.RecordType):
         return tuple(flag for part in value_type.types for flag in bool_leaves(part))
     if isinstance(value_type, types.MapType):
-        return bool_leaves(value_type.of) * len(value_type.keys)
+        return bool_leaves(value_type.element_type) * len(value_type.keys)
     if isinstance(value_type, types.OptionalType) and not value_type.is_scalar:
-        return (True, *bool_leaves(value_type.of))
+        return (True, *bool_leaves(value_type.element_type))
     return (isinstance(value_type, WideSetType),) * len(value_type.leaves)
 
 
@@ -289,15 +289,15 @@ def from_plain(terms: Terms, value: Any) -> Any:
     if cls is bool:
         return truth(terms.bool(value))
     if isinstance(value, Enum):
-        enum = _members(cls)
+        enum = _enum_type(cls)
         if has_distinct_members(cls) and any(value is member for member in enum.members):
             return Value(enum, (terms.int(enum.index(value)),))
     elif is_record_class(cls):
-        if beyond_fields(cls) is None and getattr(value, "__dict__", {}).keys() <= set(field_names(cls)):
+        if custom_behavior(cls) is None and getattr(value, "__dict__", {}).keys() <= set(field_names(cls)):
             return instance(cls, tuple(from_plain(terms, getattr(value, name)) for name in field_names(cls)))
     elif cls in (Counter, OrderedDict):
-        return Display(tuple(from_plain(terms, item) for item in value.items()), "dict", cls=cls)
-    elif cls in BUILT_IN or cls.__module__.startswith("conclave.language."):
+        return Aggregate(tuple(from_plain(terms, item) for item in value.items()), "dict", cls=cls)
+    elif cls in BUILTIN_CLASSES or cls.__module__.startswith("conclave.language."):
         return _as_built_in(terms, value) or Static(value)
     elif not isinstance(value, Collection | Number) or isinstance(value, type | range | bytes | complex):
         return Static(value)
@@ -306,7 +306,7 @@ def from_plain(terms: Terms, value: Any) -> Any:
 
 def _as_built_in(terms: Terms, value: Any) -> Any:
     """Return an object as an instance of its built-in base class, without calling its custom methods."""
-    base: Any = next((base for base in BUILT_IN if isinstance(value, base)), None)
+    base: Any = next((base for base in BUILTIN_CLASSES if isinstance(value, base)), None)
     if base is None:
         return None
     if base is int:
@@ -314,29 +314,31 @@ def _as_built_in(terms: Terms, value: Any) -> Any:
     if base in (str, float):
         return Static(str.__str__(value) if base is str else float.__float__(value))
     if base in (set, frozenset):
-        return SET.holding([(from_plain(terms, item), terms.true) for item in sorted(base.__iter__(value), key=repr)])
+        return SET.with_entries(
+            [(from_plain(terms, item), terms.true) for item in sorted(base.__iter__(value), key=repr)]
+        )
     items = dict.items(value) if base is dict else base.__iter__(value)
-    return Display(tuple(from_plain(terms, item) for item in items), base.__name__)
+    return Aggregate(tuple(from_plain(terms, item) for item in items), base.__name__)
 
 
 @lru_cache(maxsize=1024)
 def has_distinct_members(cls: Any) -> bool:
     """Return whether the members of an enum are pairwise unequal, which a custom ``__eq__`` may break."""
-    return "__eq__" not in own_attributes(cls) or not any(a == b for a, b in combinations(cls, 2))
+    return "__eq__" not in user_attributes(cls) or not any(a == b for a, b in combinations(cls, 2))
 
 
-def instance(cls: type, fields: tuple[Any, ...]) -> Display:
-    return Display(fields, "tuple" if issubclass(cls, tuple) else "record", cls=None if cls is tuple else cls)
+def instance(cls: type, fields: tuple[Any, ...]) -> Aggregate:
+    return Aggregate(fields, "tuple" if issubclass(cls, tuple) else "record", cls=None if cls is tuple else cls)
 
 
 NONE = Static(None)
 _BOOL = types.BoolType()
-_members: Callable[[Any], types.EnumType] = lru_cache(maxsize=1024)(types.EnumType)
-_numbers = lru_cache(maxsize=4096)(types.IntType)
+_enum_type: Callable[[Any], types.EnumType] = lru_cache(maxsize=1024)(types.EnumType)
+_int_type = lru_cache(maxsize=4096)(types.IntType)
 
 
 def integer(expr: Expr) -> Value:
-    return Value(_numbers(expr.low, expr.high), (expr,))
+    return Value(_int_type(expr.low, expr.high), (expr,))
 
 
 def truth(expr: Expr) -> Value:
@@ -349,23 +351,23 @@ def scalar_index(terms: Terms, value_type: Type, leaf: Expr) -> Expr:
     return terms.sub(number, terms.int(value_type.low)) if isinstance(value_type, types.IntType) else number
 
 
-def place_in_type(terms: Terms, value: Value) -> Expr:
+def ordinal_of(terms: Terms, value: Value) -> Expr:
     """Return the zero-based ordinal of a value in its type, which must be enumerable."""
     value_type = value.type
     if isinstance(value_type, UnionType):
         ordinal, before = terms.int(0), 0
         for variant, matches in variants_of(terms, value):
-            ordinal = terms.ite(matches, terms.add(place_in_type(terms, variant), terms.int(before)), ordinal)
+            ordinal = terms.ite(matches, terms.add(ordinal_of(terms, variant), terms.int(before)), ordinal)
             before += variant.type.size
         return ordinal
     if isinstance(value_type, types.RecordType):
         ordinal = terms.int(0)
         for k, part in enumerate(value_type.types):
-            ordinal = terms.add(terms.mul(ordinal, terms.int(part.size)), place_in_type(terms, field_of(value, k)))
+            ordinal = terms.add(terms.mul(ordinal, terms.int(part.size)), ordinal_of(terms, field_of(value, k)))
         return ordinal
     if isinstance(value_type, types.OptionalType) and not value_type.is_scalar:
         inner, present = unwrap(terms, value)
-        return terms.ite(present, terms.add(place_in_type(terms, inner), terms.int(1)), terms.int(0))
+        return terms.ite(present, terms.add(ordinal_of(terms, inner), terms.int(1)), terms.int(0))
     return scalar_index(terms, value_type, value.leaf)
 
 
@@ -381,10 +383,10 @@ def unwrap(terms: Terms, value: Value) -> tuple[Value, Expr]:
     value_type = value.type
     assert isinstance(value_type, types.OptionalType)
     if not value_type.is_scalar:
-        return Value(value_type.of, value.leaves[1:]), value.leaves[0]
+        return Value(value_type.element_type, value.leaves[1:]), value.leaves[0]
     present = terms.not_(terms.eq(value.leaf, terms.int(0)))
-    index = terms.narrow(terms.sub(value.leaf, terms.int(1)), 0, max(value.leaf.high, value_type.of.size) - 1)
-    return Value(value_type.of, (from_index(terms, value_type.of, index),)), present
+    index = terms.narrow(terms.sub(value.leaf, terms.int(1)), 0, max(value.leaf.high, value_type.element_type.size) - 1)
+    return Value(value_type.element_type, (from_index(terms, value_type.element_type, index),)), present
 
 
 def field_of(value: Value, k: int) -> Value:
@@ -398,7 +400,7 @@ def variants_of(terms: Terms, value: Value) -> list[tuple[Value, Expr]]:
     value_type = value.type
     assert isinstance(value_type, UnionType)
     variants = []
-    for k, (variant, places) in enumerate(zip(value_type.variants, value_type.places, strict=True)):
+    for k, (variant, places) in enumerate(zip(value_type.variants, value_type.field_indices, strict=True)):
         parts = (field_of(value, index) for index in places)
         inner = (
             part if part.type == field_type else unwrap(terms, part)[0]
@@ -411,29 +413,31 @@ def variants_of(terms: Terms, value: Value) -> list[tuple[Value, Expr]]:
 
 def is_instance_type(value_type: Type) -> bool:
     """Return whether rules see the values of a type as immutable instances, or None."""
-    inner = value_type.of if isinstance(value_type, types.OptionalType) else value_type
+    inner = value_type.element_type if isinstance(value_type, types.OptionalType) else value_type
     return isinstance(inner, UnionType) or (isinstance(inner, ClassType) and inner.is_frozen)
 
 
-def opened(terms: Terms, value: Value) -> Any:
+def to_instance(terms: Terms, value: Value) -> Any:
     """Return a value of a class or union type as an ``Aggregate`` or ``Cases``. Other values are unchanged."""
     value_type = value.type
     if isinstance(value_type, ClassType):
-        return instance(value_type.cls, tuple(seen(terms, field_of(value, k)) for k in range(len(value_type.types))))
+        return instance(
+            value_type.cls, tuple(as_rule_value(terms, field_of(value, k)) for k in range(len(value_type.types)))
+        )
     if isinstance(value_type, UnionType):
-        cases = [(opened(terms, case), matches) for case, matches in variants_of(terms, value)]
+        cases = [(to_instance(terms, case), matches) for case, matches in variants_of(terms, value)]
     elif is_instance_type(value_type):
         inner, present = unwrap(terms, value)
-        inner_cases = cases_of(terms, opened(terms, inner))
+        inner_cases = cases_of(terms, to_instance(terms, inner))
         cases = [(NONE, terms.not_(present)), *((case, terms.and_(present, matches)) for case, matches in inner_cases)]
     else:
         return value
-    return one_of(cases)
+    return from_cases(cases)
 
 
-def seen(terms: Terms, value: Value) -> Any:
+def as_rule_value(terms: Terms, value: Value) -> Any:
     """Return a value as rules see it: immutable instances are expanded by ``to_instance``."""
-    return opened(terms, value) if isinstance(value.type, _COMPOUND) and is_instance_type(value.type) else value
+    return to_instance(terms, value) if isinstance(value.type, _COMPOUND) and is_instance_type(value.type) else value
 
 
 _COMPOUND = (types.RecordType, types.OptionalType)
@@ -444,7 +448,7 @@ def cases_of(terms: Terms, value: Any) -> Sequence[tuple[Any, Expr]]:
     return value.cases if isinstance(value, Cases) else [(value, terms.true)]
 
 
-def one_of(cases: Sequence[tuple[Any, Expr]]) -> Any:
+def from_cases(cases: Sequence[tuple[Any, Expr]]) -> Any:
     """The inverse of ``cases_of``. Impossible cases are dropped."""
     possible = tuple(case for case in cases if case[1].high)
     return possible[0][0] if len(possible) == 1 else Cases(possible)
@@ -455,22 +459,22 @@ def first_value(terms: Terms, value_type: Type) -> Value:
 
 
 def is_set(value: Any) -> bool:
-    return isinstance(value.type, types.SetType) if isinstance(value, Value) else is_set_display(value)
+    return isinstance(value.type, types.SetType) if isinstance(value, Value) else is_set_literal(value)
 
 
-def is_set_display(value: Any) -> bool:
-    return isinstance(value, Display) and value.kind == "set"
+def is_set_literal(value: Any) -> bool:
+    return isinstance(value, Aggregate) and value.kind == "set"
 
 
 def is_sequence(value: Any) -> bool:
     """Return whether ``value`` is a tuple, a list or a queue."""
     if isinstance(value, Value):
         return isinstance(value.type, types.FifoType)
-    return isinstance(value, Display) and value.kind in ("tuple", "list")
+    return isinstance(value, Aggregate) and value.kind in ("tuple", "list")
 
 
 def is_dict(value: Any) -> bool:
-    return isinstance(value, Display) and value.kind == "dict"
+    return isinstance(value, Aggregate) and value.kind == "dict"
 
 
 def is_opaque(value: Any) -> bool:
@@ -484,7 +488,7 @@ def is_iterator(value: Any) -> bool:
     return type(value) is Stream and not value.is_view
 
 
-def is_of(value: Any, type_class: Any) -> bool:
+def has_type(value: Any, type_class: Any) -> bool:
     """Return whether ``value`` is a ``Value``, ``Place`` or ``Alias`` whose type is an instance of ``type_class``."""
     return isinstance(value, (Value, Place, Alias)) and isinstance(value.type, type_class)
 
@@ -500,7 +504,7 @@ def describe(value: Any) -> str:
         return str(value.type.first) if is_literal else f"a value of {value.type}"
     if is_none(value):
         return "None"
-    if isinstance(value, Display):
+    if isinstance(value, Aggregate):
         return f"a {value.cls.__name__ if value.cls else value.kind}"
     if isinstance(value, Opaque):
         return f"a constant of class {type(value.value).__name__}"
@@ -531,5 +535,5 @@ def describe(value: Any) -> str:
 
 def leaf_expr(terms: Terms, leaf: ScalarLeaf, is_bool: bool, number: int) -> Expr:
     if is_bool:
-        return terms.cell(number, 0, 1, Kind.BOOL)
-    return terms.cell(number, leaf.low, leaf.high, Kind.INT)
+        return terms.cell(number, 0, 1, Sort.BOOL)
+    return terms.cell(number, leaf.low, leaf.high, Sort.INT)

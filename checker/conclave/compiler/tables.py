@@ -5,16 +5,16 @@ from __future__ import annotations
 from conclave.base.errors import Position
 from conclave.compiler.context import Context
 from conclave.compiler.expr import Expr
-from conclave.language.tables import NOT_ASKED, Table
+from conclave.language.tables import NO_KEY, Table
 
 
-def looked_up(context: Context, table: Table, key: Expr, field: int, position: Position | None) -> Expr:
+def table_field(context: Context, table: Table, key: Expr, field: int, position: Position | None) -> Expr:
     """Return field number ``field`` of the row for ``key``."""
     terms = context.terms
     if not table.is_total:
         # Machine code also evaluates unused keys, such as the head of an empty link. Python must not see them.
-        key = terms.ite(terms.and_(context.enabled, context.path), key, terms.int(NOT_ASKED))
-    column, shift = table.places[field]
+        key = terms.ite(terms.and_(context.enabled, context.path), key, terms.int(NO_KEY))
+    column, shift = table.field_offsets[field]
     word = terms.entry(column, key)
     if not table.is_total:
         context.check(terms.truth(word), table.failure, position)

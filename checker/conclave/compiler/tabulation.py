@@ -10,41 +10,41 @@ from collections.abc import Callable, Sequence
 from itertools import product
 from typing import Any
 
-from conclave.compiler.conversion import merged
+from conclave.compiler.conversion import merge_cases
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.symbolic_values import (
     NOTHING,
+    Aggregate,
     Cases,
-    Display,
     Opaque,
     Static,
     Value,
     describe,
+    from_cases,
     from_plain,
-    one_of,
     scalar_index,
 )
 from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.counters import counters_in
 
-MOST_ROWS = 4096
+MAX_ROWS = 4096
 
 
-def is_fraction(value: Any) -> bool:
+def is_float(value: Any) -> bool:
     """Return whether any case of a value is a float."""
     if isinstance(value, Cases):
-        return any(is_fraction(case) for case, _ in value.cases)
+        return any(is_float(case) for case, _ in value.cases)
     return isinstance(value, Static) and isinstance(value.value, float)
 
 
-def is_listable(value: Any) -> bool:
+def is_enumerable(value: Any) -> bool:
     """Return whether ``possible_values`` supports a value, regardless of how many there are."""
     if isinstance(value, Cases):
-        return all(is_listable(case) for case, _ in value.cases)
-    if isinstance(value, Display):
-        return value.kind == "tuple" and value.cls is value.there is None and all(map(is_listable, value.items))
+        return all(is_enumerable(case) for case, _ in value.cases)
+    if isinstance(value, Aggregate):
+        return value.kind == "tuple" and value.cls is value.presence is None and all(map(is_enumerable, value.items))
     if isinstance(value, Value):
         return value.type.is_scalar and not counters_in(value.type)
     return isinstance(value, Opaque) or (isinstance(value, Static) and isinstance(value.value, str | float | None))
@@ -53,7 +53,7 @@ def is_listable(value: Any) -> bool:
 def possible_values(evaluator: Evaluator, value: Any, node: Node) -> list[tuple[Any, Expr]]:
     """Return the Python objects that a value may equal, each with the condition that it does."""
     terms = evaluator.terms
-    if not is_listable(value):
+    if not is_enumerable(value):
         raise evaluator.refuse(f"{describe(value)} in {node.text}", "give it numbers or strings", node)
     if isinstance(value, Static | Opaque):
         return [(value.value, terms.true)]
@@ -63,40 +63,40 @@ def possible_values(evaluator: Evaluator, value: Any, node: Node) -> list[tuple[
             for case, outer in value.cases
             for plain, inner in possible_values(evaluator, case, node)
         ]
-    if isinstance(value, Display):
+    if isinstance(value, Aggregate):
         return _rows(evaluator, value.items, node)
     if isinstance(value.type, types.IntType):  # it may be temporarily out of range
-        _demand_few(evaluator, value.leaf.high - value.leaf.low + 1, node)
+        _check_row_count(evaluator, value.leaf.high - value.leaf.low + 1, node)
         return [(k, terms.eq(value.leaf, terms.int(k))) for k in range(value.leaf.low, value.leaf.high + 1)]
     index = scalar_index(terms, value.type, value.leaf)
     indices = range(max(index.low, 0), min(index.high + 1, value.type.size))
-    _demand_few(evaluator, len(indices), node)
+    _check_row_count(evaluator, len(indices), node)
     return [(value.type.at(k), terms.eq(index, terms.int(k))) for k in indices]
 
 
 def _rows(evaluator: Evaluator, values: Sequence[Any], node: Node) -> list[tuple[Any, Expr]]:
     columns = [possible_values(evaluator, value, node) for value in values]
-    _demand_few(evaluator, math.prod(map(len, columns)), node)
+    _check_row_count(evaluator, math.prod(map(len, columns)), node)
     return [
         (tuple(plain for plain, _ in row), evaluator.terms.and_(*(guard for _, guard in row)))
         for row in product(*columns)
     ]
 
 
-def _demand_few(evaluator: Evaluator, count: int, node: Node) -> None:
-    if count > MOST_ROWS:
-        problem = f"{node.text} is computed for all values of its operands, of which there are more than {MOST_ROWS}"
+def _check_row_count(evaluator: Evaluator, count: int, node: Node) -> None:
+    if count > MAX_ROWS:
+        problem = f"{node.text} is computed for all values of its operands, of which there are more than {MAX_ROWS}"
         raise evaluator.refuse(problem, "compute with + - * // and %: 2 * votes > n for votes > n / 2", node)
 
 
-def tabulated(evaluator: Evaluator, function: Callable[..., Any], arguments: Sequence[Any], node: Node) -> Any:
+def tabulate(evaluator: Evaluator, function: Callable[..., Any], arguments: Sequence[Any], node: Node) -> Any:
     """Apply a Python function to symbolic arguments. An exception is a model error."""
-    return tabulated_over(
-        evaluator, function, _rows(evaluator, [evaluator.frozen(arg, node) for arg in arguments], node), node
+    return tabulate_rows(
+        evaluator, function, _rows(evaluator, [evaluator.snapshot(arg, node) for arg in arguments], node), node
     )
 
 
-def tabulated_over(
+def tabulate_rows(
     evaluator: Evaluator, function: Callable[..., Any], rows: Sequence[tuple[Any, Expr]], node: Node
 ) -> Any:
     """Like ``tabulate``, for guarded rows of concrete arguments."""
@@ -120,5 +120,5 @@ def tabulated_over(
         evaluator.check(terms.not_(terms.or_(*conditions)), message, node)
     cases = [(from_plain(terms, result), terms.or_(*conditions)) for result, conditions in results.values()]
     if cases and all(isinstance(case, Static) and case.value is not None for case, _ in cases):
-        return one_of(cases)
-    return merged(terms, cases) if cases else NOTHING
+        return from_cases(cases)
+    return merge_cases(terms, cases) if cases else NOTHING

@@ -9,23 +9,23 @@ from conclave.base.errors import ModelMistake
 from conclave.compiler.comparison import contains
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.symbolic_values import (
+    Aggregate,
     Box,
     Cases,
     Closure,
-    Display,
-    MadeSet,
+    LocalSetType,
     Method,
     Static,
     Stream,
     Value,
     describe,
+    has_type,
     is_none,
-    is_of,
     truth,
 )
 from conclave.frontend import core
 from conclave.language import types
-from conclave.language.ever_sent import SaidType
+from conclave.language.ever_sent import SentSetType
 from conclave.language.marks import INITIAL, INVARIANT, LEMMA, REACHABLE, STEP_PROPERTY
 
 FORGOT_ALL = "did you forget all(...) or any(...)? To test for elements, write len(list(...)) > 0"
@@ -63,14 +63,14 @@ def check_result(evaluator: Evaluator, function: core.Function, result: Any) -> 
     values = [node for node in returns if not (isinstance(node.value, core.Constant) and node.value.value is None)]
     if result is NO_RESULT or (is_none(result) and not values):
         raise NoTruthValue(f"{function.name} always returns None", "did you forget return?", function.position)
-    if mistake := _mistake(evaluator, result, function):
+    if mistake := _diagnose(evaluator, result, function):
         place = values[0] if len(values) == 1 else function
         raise NoTruthValue(f"{function.name} returns {mistake[0]}, not a truth value", mistake[1], place.position)
 
 
 def check_condition(evaluator: Evaluator, value: Any, node: core.Node) -> None:
     """Reject a condition if its truth value ignores its parts."""
-    if is_of(value, types.BoolType):
+    if has_type(value, types.BoolType):
         return
     if value is NO_RESULT:
         raise NoTruthValue(
@@ -78,35 +78,35 @@ def check_condition(evaluator: Evaluator, value: Any, node: core.Node) -> None:
         )
     if isinstance(node, core.Local) and isinstance(value, Box) and _is_changed(evaluator, node.name):
         return  # a work list is tested for emptiness
-    if not isinstance(value, Stream | Method | Closure) and (mistake := _mistake(evaluator, value, node)):
+    if not isinstance(value, Stream | Method | Closure) and (mistake := _diagnose(evaluator, value, node)):
         raise NoTruthValue(f"{mistake[0]} used as a truth value", mistake[1], node.position)
 
 
 def _is_changed(evaluator: Evaluator, name: str) -> bool:
-    return name in evaluator.running[-1].function.source.changed_through
+    return name in evaluator.call_stack[-1].function.source.mutated_names
 
 
-def _mistake(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str] | None:
+def _diagnose(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str] | None:
     """Return a description and a remedy if a value cannot be meant as a truth value."""
     value = evaluator.rvalue(obj, node) if isinstance(obj, Box) else obj
     value_type = getattr(value, "type", None)
     if (
         isinstance(value_type, types.MapType)
-        and isinstance(value_type.of, types.BoolType)
-        and not isinstance(value_type, SaidType)
+        and isinstance(value_type.element_type, types.BoolType)
+        and not isinstance(value_type, SentSetType)
     ):
         return "a Map of truth values", "index it, or write all(...) or any(...) over its keys"
-    if isinstance(value_type, MadeSet) and isinstance(value_type.of, types.BoolType):
+    if isinstance(value_type, LocalSetType) and isinstance(value_type.element_type, types.BoolType):
         holds_false = contains(evaluator, value, truth(evaluator.terms.false), node)
         return None if holds_false is evaluator.terms.false else ("a set of truth values", FORGOT_ALL)
     if isinstance(value, Cases):
-        return next(filter(None, (_mistake(evaluator, case, node) for case, _ in value.cases)), None)
+        return next(filter(None, (_diagnose(evaluator, case, node) for case, _ in value.cases)), None)
     if isinstance(value, Stream) and not value.is_view:
         return "an iterator", FORGOT_ALL
     if isinstance(value, Method | Closure):
         return describe(value), "call it"
     if (
-        isinstance(value, Display)
+        isinstance(value, Aggregate)
         and value.cls is None
         and value.kind != "dict"
         and _hides_false(evaluator, value, node)
@@ -115,25 +115,27 @@ def _mistake(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str]
     return None
 
 
-def _hides_false(evaluator: Evaluator, collection: Display, node: core.Node) -> bool:
+def _hides_false(evaluator: Evaluator, collection: Aggregate, node: core.Node) -> bool:
     """Return whether a collection may contain False, which does not make the collection false."""
     terms, entries = evaluator.terms, collection.entries(evaluator.terms)
-    if not any(present.low for _, present in entries) and any(map(_queues_truths, evaluator.model.variables.values())):
+    if not any(present.low for _, present in entries) and any(
+        map(_has_bool_collection, evaluator.model.variables.values())
+    ):
         return False  # it may be the content of a link or a bag, which is tested for emptiness
     for item, present in entries:
-        if is_of(item, types.BoolType):
+        if has_type(item, types.BoolType):
             value = evaluator.rvalue(item, node)
             if isinstance(value, Value) and terms.and_(present, terms.not_(value.leaf)) is not terms.false:
                 return True
-        elif _mistake(evaluator, item, node) is not None and not isinstance(item, Method | Closure) and present.low:
+        elif _diagnose(evaluator, item, node) is not None and not isinstance(item, Method | Closure) and present.low:
             return True
     return False
 
 
-def _queues_truths(value_type: types.Type) -> bool:
+def _has_bool_collection(value_type: types.Type) -> bool:
     if isinstance(value_type, types.RecordType):
-        return any(map(_queues_truths, value_type.types))
-    element = value_type.domain if isinstance(value_type, SaidType) else getattr(value_type, "of", None)
+        return any(map(_has_bool_collection, value_type.types))
+    element = value_type.domain if isinstance(value_type, SentSetType) else getattr(value_type, "element_type", None)
     if isinstance(element, types.BoolType):
-        return isinstance(value_type, SaidType) or not isinstance(value_type, types.MapType | types.OptionalType)
-    return isinstance(element, types.Type) and _queues_truths(element)
+        return isinstance(value_type, SentSetType) or not isinstance(value_type, types.MapType | types.OptionalType)
+    return isinstance(element, types.Type) and _has_bool_collection(element)

@@ -9,17 +9,17 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Hashable
 from typing import Any
 
-from conclave.language.counters import ENABLED_STEPS, moved, numbers_in
+from conclave.language.counters import ENABLED_STEPS, counter_values, map_counters
 from conclave.language.formula import Atom, Formula, atoms_of, steps_of
 from conclave.language.model import Model, State
 from conclave.language.rules import Fairness as Owed
 from conclave.language.steps import Argument, Step
 from conclave.language.types import Plain
-from conclave.liveness.fairness import STRONG, WEAK, Kind
-from conclave.liveness.lasso_check import Moment, ObservedRun, check_lasso
-from conclave.liveness.step_names import is_named
+from conclave.liveness.graph.fairness import STRONG, WEAK, FairnessKind
+from conclave.liveness.graph.step_names import matches_step_name
+from conclave.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso
+from conclave.runs.absolute_counters import loop_growth
 from conclave.runs.interpreter import Interpreter
-from conclave.runs.real_numbers import growth
 from conclave.runs.replay import ReplayError
 from conclave.runs.trace import Trace
 
@@ -34,7 +34,7 @@ class Observer:
         self.model = model
         self.growing = growing
         self.interpreter = Interpreter(model)
-        self.kinds: list[Kind] = []
+        self.kinds: list[FairnessKind] = []
         self._rules = {rule.name: rule for rule in model.rules}
         self._groups: dict[Hashable, int] = {}
         self._enabled: dict[State, tuple[Step, ...]] = vars(model).setdefault(ENABLED_STEPS, {})
@@ -44,75 +44,82 @@ class Observer:
         """Return the enabled steps, including those that cross the horizon."""
         steps = self._enabled.get(state)
         if steps is None:
-            steps = self._enabled[state] = tuple(self.interpreter.possible(state))
+            steps = self._enabled[state] = tuple(self.interpreter.enabled_steps(state))
         return steps
 
-    def group(self, step: Step) -> int:
+    def fairness_group(self, step: Step) -> int:
         """Return the index of a step's fairness constraint, or -1 if it has none."""
         rule = self._rules[step.rule]
-        grows = any(counter.name in self.growing for a in step.arguments for counter, _ in numbers_in(a.type, a.value))
-        group = rule.group(step.arguments)
+        grows = any(
+            counter.name in self.growing for a in step.arguments for counter, _ in counter_values(a.type, a.value)
+        )
+        group = rule.fairness_group(step.arguments)
         if rule.fairness is Owed.NONE or (grows and group is None and rule.fairness is not Owed.STRONG):
             return -1
-        key_names = {parameter.name for parameter in rule.parameters if not parameter.drawn}
+        key_names = {parameter.name for parameter in rule.parameters if not parameter.is_random}
         if rule.network is not None:
             key_names.update(rule.message_names)
-        key = group or (step.rule, tuple((a.name, self._same(a)) for a in step.arguments if a.name in key_names))
+        key = group or (
+            step.rule,
+            tuple((a.name, self._without_growing(a)) for a in step.arguments if a.name in key_names),
+        )
         if key not in self._groups:
             self._groups[key] = len(self.kinds)
             self.kinds.append(STRONG if rule.fairness is Owed.STRONG else WEAK)
         return self._groups[key]
 
-    def _same(self, argument: Argument) -> Plain:
+    def _without_growing(self, argument: Argument) -> Plain:
         """Return an argument's value with the growing counters set to 0."""
-        return moved(argument.type, argument.value, lambda kind, number: 0 if kind.name in self.growing else number)
+        return map_counters(
+            argument.type, argument.value, lambda kind, number: 0 if kind.name in self.growing else number
+        )
 
     def holds(self, atom: Atom, state: State) -> bool:
-        return bool(self.interpreter.evaluate(applied(atom), state))
+        return bool(self.interpreter.evaluate(atom_function(atom), state))
 
-    def moment(self, state: State, step: Step | None, formula: Formula) -> Moment:
+    def observe(self, state: State, step: Step | None, formula: Formula) -> Position:
         """Return the atoms and fairness groups at one position. ``step`` is None if the run stutters forever."""
-        groups = {self.group(enabled) for enabled in self.enabled(state)} - {-1}
-        return Moment(
+        groups = {self.fairness_group(enabled) for enabled in self.enabled(state)} - {-1}
+        return Position(
             state,
             frozenset(name for name, atom in atoms_of(formula).items() if self.holds(atom, state)),
             frozenset() if step is None else frozenset(name for name in steps_of(formula) if self.is_named(step, name)),
             frozenset(groups),
-            frozenset() if step is None else frozenset({self.group(step)} - {-1}),
+            frozenset() if step is None else frozenset({self.fairness_group(step)} - {-1}),
         )
 
     def is_named(self, step: Step, text: str) -> bool:
         """Return whether a step name in a formula matches this step."""
-        return is_named(self.model, text, step.rule, step.arguments)
+        return matches_step_name(self.model, text, step.rule, step.arguments)
 
 
-def applied(atom: Atom) -> Callable[[Any], Any]:
+def atom_function(atom: Atom) -> Callable[[Any], Any]:
     """Return the atom's predicate with its arguments bound."""
     predicate = atom.predicate
     assert predicate is not None
     return lambda model: predicate(model, *atom.arguments)
 
 
-def observed(trace: Trace, formula: Formula) -> tuple[ObservedRun, list[Kind]]:
+def observe_lasso(trace: Trace, formula: Formula) -> tuple[ObservedRun, list[FairnessKind]]:
     """Return the lasso as the interpreter sees it, and the kind of each fairness group.
 
     Raises ``ReplayError`` if the run stops although a fair step is enabled.
     """
     assert trace.loop_start is not None
-    observer = Observer(trace.model, growth(trace))
-    positions = [observer.moment(step.before, step.step, formula) for step in trace]
+    observer = Observer(trace.model, loop_growth(trace))
+    positions = [observer.observe(step.before, step.step, formula) for step in trace]
     last = trace.states[-1]
     if trace.loop_start == len(trace):
-        fair_steps = [step for step in observer.enabled(last) if observer.group(step) >= 0]
+        fair_steps = [step for step in observer.enabled(last) if observer.fairness_group(step) >= 0]
         if fair_steps:
             raise ReplayError(f"the run is said to end where {fair_steps[0]} has to happen")
-        positions.append(observer.moment(last, None, formula))
+        positions.append(observer.observe(last, None, formula))
     return ObservedRun(tuple(positions), trace.loop_start, last), observer.kinds
 
 
 def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
     """Return the observed lasso, or raise ``ReplayError`` unless it is fair and violates the formula."""
-    run, kinds = observed(trace, formula)
+    run, kinds = observe_lasso(trace, formula)
     problems = check_lasso(run, formula, kinds)
     if problems:
         raise ReplayError(f"the run that is to refute {formula} does not: {'; '.join(problems)}")

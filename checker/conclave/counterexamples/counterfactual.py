@@ -10,13 +10,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
-from conclave.counterexamples.causes import Cell, value_at, with_values
-from conclave.counterexamples.continuations import Continuations, Moment
-from conclave.language.counters import forgotten, lowest_form
-from conclave.language.formula import Formula, is_branching
-from conclave.language.model import Action, Model, State
+from conclave.counterexamples.causality import StatePath, value_at, with_values
+from conclave.counterexamples.continuations import Continuations, RunPoint
+from conclave.language.counters import normal_form, reset_dead_counters
+from conclave.language.formula import Formula, is_ctl
+from conclave.language.model import Model, RuleAction, State
 from conclave.language.properties import Property, Scope
 from conclave.language.steps import Step
 from conclave.runs.interpreter import Interpreter, Message, StepOutcome
@@ -36,8 +36,8 @@ class Intervention:
     """
 
     without: frozenset[int] = frozenset()
-    first: Mapping[int, Message] = field(default_factory=dict)
-    kept: Mapping[int, tuple[Cell, ...]] = field(default_factory=dict)
+    deliver_before: Mapping[int, Message] = field(default_factory=dict)
+    frozen: Mapping[int, tuple[StatePath, ...]] = field(default_factory=dict)
     initial: State | None = None
 
 
@@ -57,128 +57,132 @@ class Counterfactual:
         model: the model with normalized counters, if the trace shows their actual values.
         cache: see ``Continuations``.
         """
-        self.trace, self.asked, self.model = trace, prop, model or trace.model
+        self.trace, self.prop, self.model = trace, prop, model or trace.model
         self._interpreter = Interpreter(trace.model)
         self._rules = {rule.name: rule for rule in trace.model.rules}
         cache = {} if cache is None else cache
         self._continuations = Continuations(self.model, cache)
-        self._chances = Continuations(self.model, cache)
+        self._witness_search = Continuations(self.model, cache)
         """A separate budget for existential queries, which may succeed early even if the state space is too large."""
 
     @property
-    def is_about_every_state(self) -> bool:
-        return isinstance(self.asked, Property) and self.asked.scope is Scope.ALWAYS
+    def is_invariant(self) -> bool:
+        return isinstance(self.prop, Property) and self.prop.scope is Scope.ALWAYS
 
     def is_bad(self, state: State) -> bool:
-        assert isinstance(self.asked, Property)
-        return not self._interpreter.evaluate(self.asked.function, state)
+        assert isinstance(self.prop, Property)
+        return not self._interpreter.evaluate(self.prop.function, state)
 
-    def avoided_by(self, *interventions: Intervention) -> bool:
+    def is_prevented_by(self, *interventions: Intervention) -> bool:
         """Return whether each of the interventions provably prevents the violation."""
         try:
-            return bool(interventions) and all(self._is_avoided(self.run(i)) for i in interventions)
+            return bool(interventions) and all(self._satisfies(self.replay_with(i)) for i in interventions)
         except ConclaveError:
             return False
 
-    def can_end_well(self, number: int) -> bool:
+    def can_recover_after(self, number: int) -> bool:
         """Return whether the formula can still be satisfied after step ``number``."""
         state = self.trace.states[number]
         try:
-            assert isinstance(self.asked, Formula)
-            return self._continuations.can_satisfy(self._lowest(state), self.asked)
+            assert isinstance(self.prop, Formula)
+            return self._continuations.can_satisfy(self._normalize(state), self.prop)
         except ConclaveError:
             return False
 
-    def ends_without(self, step: Step) -> bool:
+    def holds_without(self, step: Step) -> bool:
         """Return whether the LTL formula holds on every fair run that avoids ``step`` from the start of the loop on."""
-        assert self.trace.loop_start is not None and isinstance(self.asked, Formula)
+        assert self.trace.loop_start is not None and isinstance(self.prop, Formula)
         try:
-            return self._continuations.always_satisfy(self._begun(self.trace.loop_start), self.asked, never=step)
+            return self._continuations.always_satisfy(self._prefix(self.trace.loop_start), self.prop, excluded=step)
         except ConclaveError:
             return False
 
     def may_hold(self, *interventions: Intervention) -> bool:
         """Return whether, after each of the interventions, some continuation provably satisfies the property."""
         try:
-            return all(self._can_hold(self._distances(self.run(intervention))) for intervention in interventions)
+            return all(
+                self._can_hold(self._normalized_run(self.replay_with(intervention))) for intervention in interventions
+            )
         except ConclaveError:
             return False
 
-    def settled_by(self) -> int | None:
+    def decisive_step(self) -> int | None:
         """Return the number of the step that makes the violation inevitable, if one is found."""
         try:
             for number in range(len(self.trace), 0, -1):
-                if self._can_hold(self._begun(number - 1)):
-                    return number if self._continuations.always_fail(self._begun(number), self.asked) else None
+                if self._can_hold(self._prefix(number - 1)):
+                    return number if self._continuations.always_fail(self._prefix(number), self.prop) else None
         except ConclaveError:
             pass
         return None
 
-    def _can_hold(self, run: list[Moment]) -> bool:
-        if isinstance(self.asked, Property):
-            return self._chances.can_end_well(run[-1].state, self.asked)
-        reaches_goal = self._chances.can_satisfy(run[-1].state, self.asked)
-        return reaches_goal or self._chances.can_be_satisfied(run, self.asked)
+    def _can_hold(self, run: list[RunPoint]) -> bool:
+        if isinstance(self.prop, Property):
+            return self._witness_search.holds_in_some_end(run[-1].state, self.prop)
+        reaches_goal = self._witness_search.can_satisfy(run[-1].state, self.prop)
+        return reaches_goal or self._witness_search.can_be_satisfied(run, self.prop)
 
-    def _begun(self, length: int) -> list[Moment]:
-        return self._distances(self.run(Intervention(without=frozenset(range(length + 1, len(self.trace) + 1)))))
+    def _prefix(self, length: int) -> list[RunPoint]:
+        return self._normalized_run(
+            self.replay_with(Intervention(without=frozenset(range(length + 1, len(self.trace) + 1))))
+        )
 
-    def _distances(self, run: list[Moment] | None) -> list[Moment]:
+    def _normalized_run(self, run: list[RunPoint] | None) -> list[RunPoint]:
         """Normalize the counters of a run. Raises ``ReplayError`` if the run ended in a model error."""
         if run is None:
             raise ReplayError("the run ends in a fault of the model")
-        return [Moment(self._lowest(point.state), point.step, point.number) for point in run]
+        return [RunPoint(self._normalize(point.state), point.step, point.number) for point in run]
 
-    def is_shown_without(self, omitted: frozenset[int]) -> bool:
+    def is_violated_without(self, omitted: frozenset[int]) -> bool:
         """Return whether the remaining steps alone form a counterexample to the state property."""
-        if not isinstance(self.asked, Property) or self.trace.loop_start is not None:
+        if not isinstance(self.prop, Property) or self.trace.loop_start is not None:
             return False
         kept = [step.step for step in self.trace if step.number not in omitted]
         try:
-            return not holds_at_end(self.asked, replay(self.trace.model, self.trace.initial, kept))
+            return not holds_at_end(self.prop, replay(self.trace.model, self.trace.initial, kept))
         except ConclaveError:
             return False
 
-    def run(self, intervention: Intervention) -> list[Moment] | None:
+    def replay_with(self, intervention: Intervention) -> list[RunPoint] | None:
         """Replay the trace under an intervention. Return None on a model error."""
         state = self.trace.initial if intervention.initial is None else intervention.initial
-        points = [Moment(state)]
+        points = [RunPoint(state)]
         for step in self.trace:
-            keep_going()
-            if step.number in intervention.first:
-                taken = self._delivery(state, intervention.first[step.number])
+            check_deadlines()
+            if step.number in intervention.deliver_before:
+                taken = self._delivery(state, intervention.deliver_before[step.number])
                 if taken is not None:
                     if taken.state is None:
                         return None
-                    state = self._told(taken.state)
-                    points.append(Moment(state, taken.step))
+                    state = self._clear_dead_counters(taken.state)
+                    points.append(RunPoint(state, taken.step))
             if step.number in intervention.without:
                 continue
-            outcome = self._interpreter.perform(state, step.step) or self._similar(state, step)
+            outcome = self._interpreter.perform(state, step.step) or self._receive_other(state, step)
             if outcome is None:
                 continue
             if outcome.state is None:
                 return None
-            frozen_values = {cell: value_at(state, cell) for cell in intervention.kept.get(step.number, ())}
-            state = self._told(with_values(outcome.state, frozen_values))
-            points.append(Moment(state, outcome.step, step.number))
+            frozen_values = {cell: value_at(state, cell) for cell in intervention.frozen.get(step.number, ())}
+            state = self._clear_dead_counters(with_values(outcome.state, frozen_values))
+            points.append(RunPoint(state, outcome.step, step.number))
         return points
 
-    def _told(self, state: State) -> State:
+    def _clear_dead_counters(self, state: State) -> State:
         if self.model is self.trace.model:
             return state
         self.model.load(state)
-        return forgotten(self.model)
+        return reset_dead_counters(self.model)
 
     def _delivery(self, state: State, message: Message) -> StepOutcome | None:
         rules = [rule for rule in self._rules.values() if rule.network == message.network]
         ends = (message.target, message.source, message.content)
-        for step in self._interpreter.steps(state, [rule for rule in rules if rule.action is Action.METHOD]):
+        for step in self._interpreter.steps(state, [rule for rule in rules if rule.action is RuleAction.METHOD]):
             if tuple(argument.value for argument in step.arguments[:3]) == ends:
                 return self._interpreter.perform(state, step)
         return None
 
-    def _similar(self, state: State, step: TraceStep) -> StepOutcome | None:
+    def _receive_other(self, state: State, step: TraceStep) -> StepOutcome | None:
         """Take a receive step with another message on the same link, because the original message is missing."""
         if step.received is None:
             return None
@@ -188,20 +192,20 @@ class Counterfactual:
                 return self._interpreter.perform(state, candidate)
         return None
 
-    def _is_avoided(self, run: list[Moment] | None) -> bool:
+    def _satisfies(self, run: list[RunPoint] | None) -> bool:
         if run is None:
             return False
-        if isinstance(self.asked, Property) and self.asked.scope is Scope.ALWAYS:
-            return all(self._interpreter.evaluate(self.asked.function, point.state) for point in run)
-        run = self._distances(run)
-        if isinstance(self.asked, Property):
-            return self._continuations.always_ends_well(run[-1].state, self.asked)
-        if is_branching(self.asked):
-            return self._continuations.can_reach(run[-1].state, self.asked)
-        return self._continuations.always_satisfy(run, self.asked)
+        if isinstance(self.prop, Property) and self.prop.scope is Scope.ALWAYS:
+            return all(self._interpreter.evaluate(self.prop.function, point.state) for point in run)
+        run = self._normalized_run(run)
+        if isinstance(self.prop, Property):
+            return self._continuations.holds_in_all_ends(run[-1].state, self.prop)
+        if is_ctl(self.prop):
+            return self._continuations.can_reach(run[-1].state, self.prop)
+        return self._continuations.always_satisfy(run, self.prop)
 
-    def _lowest(self, state: State) -> State:
+    def _normalize(self, state: State) -> State:
         if self.model is self.trace.model:
             return state
         self.model.load(state)
-        return lowest_form(self.model)
+        return normal_form(self.model)

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from conclave.counterexamples.confirm import Observer
-from conclave.counterexamples.failure import affirmed, denied
+from conclave.counterexamples.ltl_text import describe_false, describe_true
 from conclave.language.formula import And as Both
-from conclave.language.formula import Atom, Branching, Constant, Formula, Implies, Not, Or, is_propositional
+from conclave.language.formula import Atom, Constant, CtlFormula, Formula, Implies, Not, Or, is_propositional
 from conclave.language.model import State
-from conclave.language.properties import Telling
-from conclave.runs.real_numbers import with_real_numbers
+from conclave.language.properties import ReportHints
+from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.replay import ReplayError
 from conclave.runs.trace import Trace
 
-LOOKED_AT = 150
+MAX_CONFIRMED_STATES = 150
 """Number of states that the interpreter searches before it trusts the engine's result."""
 
 
@@ -24,22 +24,22 @@ def confirm_dead_end(trace: Trace, formula: Formula) -> None:
     observer = Observer(trace.model)
     last = trace.states[-1]
     match formula:
-        case Branching(path="A", operator="G", parts_=(Implies(premise, _),)) if is_propositional(premise):
-            if not is_true(observer, premise, last):
+        case CtlFormula(path="A", operator="G", operands=(Implies(premise, _),)) if is_propositional(premise):
+            if not holds_in_state(observer, premise, last):
                 raise ReplayError(f"the run that is to refute {formula} ends in a state where {premise} does not hold")
-    goal = goal_of(formula)
+    goal = reachability_goal(formula)
     if goal is None:
         match formula:
-            case Branching(path="A", operator="G", parts_=(invariant,)) if is_propositional(invariant) and is_true(
-                observer, invariant, last
-            ):
+            case CtlFormula(path="A", operator="G", operands=(invariant,)) if is_propositional(
+                invariant
+            ) and holds_in_state(observer, invariant, last):
                 raise ReplayError(f"the run that is to refute {formula} ends in a state where {invariant} holds")
         return
     seen = {last}
     stack = [last]
-    while stack and len(seen) < LOOKED_AT:
+    while stack and len(seen) < MAX_CONFIRMED_STATES:
         state = stack.pop()
-        if is_true(observer, goal, state):
+        if holds_in_state(observer, goal, state):
             raise ReplayError(f"{goal} is said to be out of reach, but the interpreter reaches it")
         for outcome in observer.interpreter.outcomes(state):
             if outcome.state is not None and outcome.state not in seen:
@@ -47,41 +47,41 @@ def confirm_dead_end(trace: Trace, formula: Formula) -> None:
                 stack.append(outcome.state)
 
 
-def why_dead_end(trace: Trace, formula: Formula, wording: Telling) -> str:
-    goal = goal_of(formula)
+def explain_dead_end(trace: Trace, formula: Formula, wording: ReportHints) -> str:
+    goal = reachability_goal(formula)
     when = f"after step {len(trace)}" if len(trace) else "from the start"
     details = ""
     if wording.told_by is not None:
-        denormalized = with_real_numbers(trace)
+        denormalized = with_absolute_counters(trace)
         denormalized.model.load(denormalized.states[-1])
         details = f": {wording.told_by(denormalized.model)}"
     if goal is not None:
-        problem = wording.otherwise or f"there is no way left to a state where {affirmed(goal)}"
+        problem = wording.otherwise or f"there is no way left to a state where {describe_true(goal)}"
         if not len(trace):  # The goal was never reachable.
             problem = problem.replace("no longer", "not")
         return f"{when} {problem}{details}"
     match formula:
-        case Branching(path="A", operator="G", parts_=(invariant,)):
-            return f"{when} {denied(invariant)}{details}"
+        case CtlFormula(path="A", operator="G", operands=(invariant,)):
+            return f"{when} {describe_false(invariant)}{details}"
     return f"'{formula}' fails in the initial state of this run{details}"
 
 
-def goal_of(formula: Formula) -> Formula | None:
+def reachability_goal(formula: Formula) -> Formula | None:
     """Return ``p`` if the formula is ``AG EF p`` or ``AG (q -> EF p)`` with a propositional ``p``."""
     match formula:
-        case Branching(
+        case CtlFormula(
             path="A",
             operator="G",
-            parts_=(
-                Branching(path="E", operator="F", parts_=(p,))
-                | Implies(_, Branching(path="E", operator="F", parts_=(p,))),
+            operands=(
+                CtlFormula(path="E", operator="F", operands=(p,))
+                | Implies(_, CtlFormula(path="E", operator="F", operands=(p,))),
             ),
         ):
             return p if is_propositional(p) else None
     return None
 
 
-def is_true(observer: Observer, formula: Formula, state: State) -> bool:
+def holds_in_state(observer: Observer, formula: Formula, state: State) -> bool:
     """Evaluate a propositional formula in a state."""
     match formula:
         case Constant(value):
@@ -89,11 +89,11 @@ def is_true(observer: Observer, formula: Formula, state: State) -> bool:
         case Atom():
             return observer.holds(formula, state)
         case Not(operand):
-            return not is_true(observer, operand, state)
+            return not holds_in_state(observer, operand, state)
         case Both(left, right):
-            return is_true(observer, left, state) and is_true(observer, right, state)
+            return holds_in_state(observer, left, state) and holds_in_state(observer, right, state)
         case Or(left, right):
-            return is_true(observer, left, state) or is_true(observer, right, state)
+            return holds_in_state(observer, left, state) or holds_in_state(observer, right, state)
         case Implies(left, right):
-            return not is_true(observer, left, state) or is_true(observer, right, state)
+            return not holds_in_state(observer, left, state) or holds_in_state(observer, right, state)
     raise AssertionError(formula)

@@ -20,11 +20,11 @@ from conclave.runs.trace import Trace, TraceStep
 
 REORDERED = "Independent steps are reordered to group the steps of each node. The final state is the same."
 
-_MOST_EXECUTED = 2500
+_STEP_BUDGET = 2500
 """Approximate number of steps to execute. It sets the beam width, so long traces may not get the best order."""
 
 
-def retell(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
+def reorder_trace(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
     """Return the trace with fewer context switches, marked by a ``remark``, or unchanged if no better order is found.
 
     ``refutes`` tests whether a trace is still a counterexample. A finite trace is cut if the new order violates the
@@ -34,17 +34,17 @@ def retell(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
     parts = [trace.steps[:loop_start], trace.steps[loop_start:]]
     if trace.fault is not None:
         parts = [trace.steps[:-1], trace.steps[-1:]]
-    reordered_parts = [_reordered(trace.model, part) for part in parts]
+    reordered_parts = [_beam_search(trace.model, part) for part in parts]
     steps = [step for part in reordered_parts for step in part]
-    if switches(actors_of(trace.steps)) <= _switches_of(trace, steps):
+    if count_switches(actors_of(trace.steps)) <= _switches_of(trace, steps):
         return trace
     reordered = replay(trace.model, trace.initial, steps, trace.loop_start)
     if reordered.states[-1] != trace.states[-1] or not refutes(reordered):
         return trace
-    return replace(_cut(reordered, refutes), remark=REORDERED)
+    return replace(_shortest_prefix(reordered, refutes), remark=REORDERED)
 
 
-def _cut(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
+def _shortest_prefix(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
     if trace.loop_start is not None or trace.fault is not None:
         return trace
     prefixes = (replace(trace, steps=trace.steps[:length]) for length in range(len(trace)))
@@ -56,18 +56,18 @@ def actors_of(steps: Sequence[TraceStep]) -> list[Plain]:
     return [step.actor for step in steps]
 
 
-def switches(actors: Sequence[Plain]) -> int:
+def count_switches(actors: Sequence[Plain]) -> int:
     return sum(a != b for a, b in pairwise(actors))
 
 
 def _switches_of(trace: Trace, steps: Sequence[Step]) -> int:
     """Count the context switches in a permutation of the trace's steps."""
     actor_of = {step.step: step.actor for step in trace}
-    return switches([actor_of[step] for step in steps])
+    return count_switches([actor_of[step] for step in steps])
 
 
 @dataclass(frozen=True)
-class _Beginning:
+class _Schedule:
     """A partial schedule: steps done per actor, resulting state, last actor, number of switches, and step indices."""
 
     done: tuple[int, ...]
@@ -77,19 +77,19 @@ class _Beginning:
     order: tuple[int, ...]
 
 
-def _reordered(model: Model, steps: Sequence[TraceStep]) -> list[Step]:
+def _beam_search(model: Model, steps: Sequence[TraceStep]) -> list[Step]:
     """Return the best order found that reaches the same state, or else the original order."""
     original = [step.step for step in steps]
     if len(steps) < 3 or steps[-1].state is None:
         return original
     actors = list(dict.fromkeys(actors_of(steps)))
     queues = [[k for k, step in enumerate(steps) if step.actor == actor] for actor in actors]
-    beam = [_Beginning((0,) * len(actors), steps[0].before, -1, -1, ())]
-    beam_width = max(_MOST_EXECUTED // (len(steps) * len(actors)), 10)
+    beam = [_Schedule((0,) * len(actors), steps[0].before, -1, -1, ())]
+    beam_width = max(_STEP_BUDGET // (len(steps) * len(actors)), 10)
     interpreter = Interpreter(model)
     successors: dict[tuple[State, Step], State | None] = {}
     for _ in steps:
-        candidates: dict[tuple[tuple[int, ...], State, int], _Beginning] = {}
+        candidates: dict[tuple[tuple[int, ...], State, int], _Schedule] = {}
         for schedule in beam:
             for actor, queue in enumerate(queues):
                 if schedule.done[actor] == len(queue):
@@ -101,9 +101,9 @@ def _reordered(model: Model, steps: Sequence[TraceStep]) -> list[Step]:
                     successors[key] = None if outcome is None else outcome.state
                 successor = successors[key]
                 if successor is not None:
-                    _keep(candidates, _longer(schedule, actor, k, successor))
+                    _keep_best(candidates, _extend(schedule, actor, k, successor))
         totals = [len(queue) for queue in queues]
-        beam = sorted(candidates.values(), key=lambda b: (_least(b, totals), b.order))[:beam_width]
+        beam = sorted(candidates.values(), key=lambda b: (_cost_bound(b, totals), b.order))[:beam_width]
     complete = [schedule for schedule in beam if schedule.state == steps[-1].state]
     if not complete:
         return original
@@ -111,13 +111,13 @@ def _reordered(model: Model, steps: Sequence[TraceStep]) -> list[Step]:
     return [original[k] for k in best.order]
 
 
-def _longer(schedule: _Beginning, actor: int, k: int, state: State) -> _Beginning:
+def _extend(schedule: _Schedule, actor: int, k: int, state: State) -> _Schedule:
     done = tuple(count + (i == actor) for i, count in enumerate(schedule.done))
     cost = schedule.cost + (actor != schedule.last)
-    return _Beginning(done, state, actor, cost, (*schedule.order, k))
+    return _Schedule(done, state, actor, cost, (*schedule.order, k))
 
 
-def _keep(candidates: dict[tuple[tuple[int, ...], State, int], _Beginning], schedule: _Beginning) -> None:
+def _keep_best(candidates: dict[tuple[tuple[int, ...], State, int], _Schedule], schedule: _Schedule) -> None:
     """Among schedules with the same continuations, keep the cheapest. Ties go to the one closest to the original."""
     key = (schedule.done, schedule.state, schedule.last)
     incumbent = candidates.get(key)
@@ -125,7 +125,7 @@ def _keep(candidates: dict[tuple[tuple[int, ...], State, int], _Beginning], sche
         candidates[key] = schedule
 
 
-def _least(schedule: _Beginning, totals: Sequence[int]) -> int:
+def _cost_bound(schedule: _Schedule, totals: Sequence[int]) -> int:
     """Return a lower bound on the final cost: each other actor with steps left needs a switch."""
     unfinished = sum(
         done < total and actor != schedule.last

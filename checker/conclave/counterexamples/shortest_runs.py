@@ -8,23 +8,23 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.liveness.graph import GraphArrays
-from conclave.liveness.lasso import Path
+from conclave.liveness.graph.csr import GraphArrays
+from conclave.liveness.graph.lasso import Path
 
-_MOST_KEPT = 20_000
+_BEAM_WIDTH = 20_000
 """Number of partial paths kept per level, preferring those with the fewest switches."""
 
-_NOT = np.iinfo(np.int32).max
+_INFINITY = np.iinfo(np.int32).max
 
 
-_CHANGE = 1 << 20
+_SWITCH_COST = 1 << 20
 """The cost of a context switch, which outweighs any total penalty for late faults."""
 
 _Key = tuple[int, int | None]
 """A state and the last actor: the key of the dynamic program."""
 
 
-def clearest_way(
+def simplest_path(
     graph: GraphArrays, is_goal: NDArray[np.bool_], is_fault: NDArray[np.bool_], actor: NDArray[np.int64]
 ) -> Path | None:
     """Return a path to a goal that minimizes length, faults and context switches in this order, or None.
@@ -74,13 +74,13 @@ def _fewest_faults(
     is_fault: NDArray[np.bool_],
 ) -> NDArray[np.int32]:
     """Return, for each state, the fewest faults on a shortest path to a goal, or ``_INFINITY``."""
-    cost = np.full(graph.offsets.size - 1, _NOT, np.int32)
+    cost = np.full(graph.offsets.size - 1, _INFINITY, np.int32)
     last = levels[-1]
     cost[last[is_goal[last]]] = 0
     for number in range(len(levels) - 2, -1, -1):
         sources, edges = _edges(graph, levels[number])
         targets = graph.targets[edges].astype(np.int64)
-        is_on_path = (depth[targets] == number + 1) & (cost[targets] < _NOT)
+        is_on_path = (depth[targets] == number + 1) & (cost[targets] < _INFINITY)
         sources, edges, targets = sources[is_on_path], edges[is_on_path], targets[is_on_path]
         np.minimum.at(cost, sources, cost[targets] + is_fault[graph.labels[edges]].astype(np.int32))
     return cost
@@ -100,22 +100,22 @@ def _fewest_switches(
     """
     starts = levels[0]
     min_faults = int(cost[starts].min())
-    layer: dict[_Key, int] = {(int(s), None): -_CHANGE for s in starts if cost[s] == min_faults}
+    layer: dict[_Key, int] = {(int(s), None): -_SWITCH_COST for s in starts if cost[s] == min_faults}
     rank = {key: number for number, key in enumerate(layer)}  # Lexicographic order of the paths by labels.
     parents_by_level: list[dict[_Key, tuple[_Key, int]]] = []
     for number, _ in enumerate(levels[1:]):
         scores: dict[_Key, tuple[int, int, int]] = {}
         parents: dict[_Key, tuple[_Key, int]] = {}
         for (state, last), penalty in layer.items():
-            for label, target in _kept(graph, depth, cost, is_fault, state):
+            for label, target in _optimal_edges(graph, depth, cost, is_fault, state):
                 current = int(actor[label])
-                total = penalty + _CHANGE * (current != last) + number * bool(is_fault[label])
+                total = penalty + _SWITCH_COST * (current != last) + number * bool(is_fault[label])
                 key: _Key = (target, current)
                 score = (total, rank[state, last], label)
                 if key not in scores or score < scores[key]:
                     scores[key] = score
                     parents[key] = ((state, last), label)
-        best = sorted(scores, key=lambda candidate: scores[candidate])[:_MOST_KEPT]
+        best = sorted(scores, key=lambda candidate: scores[candidate])[:_BEAM_WIDTH]
         layer = {candidate: scores[candidate][0] for candidate in best}
         rank = {candidate: k for k, candidate in enumerate(sorted(best, key=lambda candidate: scores[candidate][1:]))}
         parents_by_level.append(parents)
@@ -128,13 +128,13 @@ def _fewest_switches(
     return Path(cursor[0], tuple(reversed(steps)))
 
 
-def _kept(
+def _optimal_edges(
     graph: GraphArrays, depth: NDArray[np.int32], cost: NDArray[np.int32], is_fault: NDArray[np.bool_], state: int
 ) -> Iterator[tuple[int, int]]:
     """Yield the label and target of each edge that continues a shortest path with the fewest faults."""
     for edge in range(int(graph.offsets[state]), int(graph.offsets[state + 1])):
         label, target = int(graph.labels[edge]), int(graph.targets[edge])
-        if depth[target] != depth[state] + 1 or cost[target] == _NOT:
+        if depth[target] != depth[state] + 1 or cost[target] == _INFINITY:
             continue
         if cost[target] + int(is_fault[label]) == cost[state]:
             yield label, target

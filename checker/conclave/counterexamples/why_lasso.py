@@ -5,34 +5,38 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from conclave.counterexamples.confirm import Observer
-from conclave.counterexamples.failure import failure
-from conclave.language.counters import lowest_numbers
+from conclave.counterexamples.ltl_text import describe_failure
+from conclave.language.counters import counter_minima
 from conclave.language.formula import Always, Eventually, Formula, Implies, Or, is_propositional
-from conclave.language.properties import Telling
+from conclave.language.properties import ReportHints
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Step
 from conclave.language.timers import runs
 from conclave.language.types import Plain
-from conclave.liveness.lasso_check import ObservedRun, evaluate
+from conclave.liveness.ltl.lasso_check import ObservedRun, evaluate
+from conclave.runs.absolute_counters import loop_growth, shift_step, with_absolute_counters
 from conclave.runs.interpreter import Message
 from conclave.runs.parties import parties
-from conclave.runs.real_numbers import growth, raised, with_real_numbers
 from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.words import content_words, listed, node_name, short_node_name
+from conclave.runs.trace_text import format_content, join_with_and, node_name, short_node_name
 
-MOST_NAMED = 3
+MAX_NAMED_STEPS = 3
 
 
-def why(trace: Trace, run: ObservedRun, formula: Formula, wording: Telling) -> str:
+def explain_lasso(trace: Trace, run: ObservedRun, formula: Formula, wording: ReportHints) -> str:
     """Describe what repeats forever, how that violates the formula, and the states of the loop."""
-    observer, denormalized = Observer(trace.model, growth(trace)), with_real_numbers(trace)
-    behavior = _rest(trace, observer) if trace.loop_start == len(trace) else _loop(trace, observer, denormalized)
-    problem = wording.otherwise or failure(run, formula)
-    details = f": {_told(denormalized, run, formula, wording)}" if wording.told_by is not None else ""
+    observer, denormalized = Observer(trace.model, loop_growth(trace)), with_absolute_counters(trace)
+    behavior = (
+        _describe_end(trace, observer)
+        if trace.loop_start == len(trace)
+        else _describe_loop(trace, observer, denormalized)
+    )
+    problem = wording.otherwise or describe_failure(run, formula)
+    details = f": {_describe_loop_states(denormalized, run, formula, wording)}" if wording.told_by is not None else ""
     return f"{behavior}, and {problem}{details}"
 
 
-def _told(trace: Trace, run: ObservedRun, formula: Formula, wording: Telling) -> str:
+def _describe_loop_states(trace: Trace, run: ObservedRun, formula: Formula, wording: ReportHints) -> str:
     """Describe the loop's state with the property's formatter or, if states differ, those that together refute it."""
     assert wording.told_by is not None and trace.loop_start is not None
     descriptions = []
@@ -42,16 +46,16 @@ def _told(trace: Trace, run: ObservedRun, formula: Formula, wording: Telling) ->
     if len(set(descriptions)) == 1:
         return descriptions[0]
     first_step: dict[str, int] = {}
-    for position in _telling_places(run, formula):
+    for position in _refuting_positions(run, formula):
         first_step.setdefault(descriptions[position], trace.loop_start + position)
     return ", but ".join(
         f"{f'after step {number}' if number else 'initially'}, {text}" for text, number in first_step.items()
     )
 
 
-def _telling_places(run: ObservedRun, formula: Formula) -> list[int]:
+def _refuting_positions(run: ObservedRun, formula: Formula) -> list[int]:
     """Choose few loop positions such that each goal of the formula is false at one of them (greedy set cover)."""
-    goals = [evaluate(run, goal)[run.loop_start :] for goal in _lasting_goals(formula)]
+    goals = [evaluate(run, goal)[run.loop_start :] for goal in _liveness_goals(formula)]
     chosen = []
     while goals:
         position = max(range(len(goals[0])), key=lambda k: sum(not goal[k] for goal in goals))
@@ -63,51 +67,58 @@ def _telling_places(run: ObservedRun, formula: Formula) -> list[int]:
     return sorted(chosen) or [0]
 
 
-def _lasting_goals(formula: Formula) -> Iterator[Formula]:
+def _liveness_goals(formula: Formula) -> Iterator[Formula]:
     """Yield the state formulas ``p`` of the disjuncts ``F p``, ``FG p`` and ``GF p``."""
     match formula:
         case Or(left, right):
-            yield from (*_lasting_goals(left), *_lasting_goals(right))
+            yield from (*_liveness_goals(left), *_liveness_goals(right))
         case Implies(_, right):
-            yield from _lasting_goals(right)
+            yield from _liveness_goals(right)
         case Eventually(Always(p)) | Always(Eventually(p)) | Eventually(p) if is_propositional(p):
             yield p
 
 
-def _rest(trace: Trace, observer: Observer) -> str:
+def _describe_end(trace: Trace, observer: Observer) -> str:
     """Describe why the run may end in its last state."""
     rules = {rule.name: rule for rule in trace.model.rules}
-    enabled = [step for step in observer.enabled(trace.states[-1]) if not rules[step.rule].may_never_come]
+    enabled = [step for step in observer.enabled(trace.states[-1]) if not rules[step.rule].is_delivery_optional]
     if not enabled:
         text = "no step is enabled" if len(trace) else "no step is ever enabled"
     elif all(rules[step.rule].kind is RuleKind.FAULT for step in enabled):
         text = "only faults are enabled, and faults are optional"
     else:
-        text = f"only optional steps are enabled ({_listed([str(s) for s in enabled])})"
+        text = f"only optional steps are enabled ({_abbreviated_list([str(s) for s in enabled])})"
     return f"after step {len(trace)} {text}" if len(trace) else text
 
 
-def _message(trace: Trace, message: Message) -> str:
+def _describe_message(trace: Trace, message: Message) -> str:
     model = trace.model
     source, target = node_name(model, message.source), node_name(model, message.target)
-    return f"the message {content_words(model, message)} from {source} to {target}"
+    return f"the message {format_content(model, message)} from {source} to {target}"
 
 
-def _loop(trace: Trace, observer: Observer, denormalized: Trace) -> str:
+def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace) -> str:
     """Describe a nonempty loop. ``denormalized`` is the same trace with the actual counter values."""
     assert trace.loop_start is not None
     loop = trace.steps[trace.loop_start :]
     first, last = loop[0].number, loop[-1].number
     connective = "and" if last == first + 1 else "to"
     subject = f"step {first} repeats" if first == last else f"steps {first} {connective} {last} repeat"
-    is_explained = draws(trace, loop) or stopped_clocks(trace, loop)
-    remarks = [*filter(None, (_faults(loop), _put_off(denormalized, loop, observer), _ignored(denormalized)))] or (
-        [] if is_explained else [_only(trace, loop)]
-    )
+    is_explained = describe_random_choices(trace, loop) or describe_zeno(trace, loop)
+    remarks = [
+        *filter(
+            None,
+            (
+                _describe_faults(loop),
+                _describe_starved_steps(denormalized, loop, observer),
+                _describe_ignored_message(denormalized),
+            ),
+        )
+    ] or ([] if is_explained else [_describe_loop_rules(trace, loop)])
     return f"{subject} forever" + (f" ({'; '.join(remarks)})" if remarks else "")
 
 
-def stopped_clocks(trace: Trace, loop: Sequence[TraceStep]) -> str:
+def describe_zeno(trace: Trace, loop: Sequence[TraceStep]) -> str:
     """Describe Zeno behavior, if present: a timer runs, but urgent steps keep time from passing."""
     if any(step.rule.timing is Timing.TICK for step in loop):
         return ""
@@ -115,19 +126,19 @@ def stopped_clocks(trace: Trace, loop: Sequence[TraceStep]) -> str:
     return "no time passes, because an urgent step (prompt=True) is always enabled" if runs(trace.model) else ""
 
 
-def _only(trace: Trace, loop: Sequence[TraceStep]) -> str:
+def _describe_loop_rules(trace: Trace, loop: Sequence[TraceStep]) -> str:
     parts = []
     for rule in dict.fromkeys(step.rule.name for step in loop):
         actors = dict.fromkeys(step.actor for step in loop if step.rule.name == rule)
-        parts.append(rule if None in actors else f"{rule} at {names_of(trace, list(actors))}")
-    return f"the loop contains only {_listed(parts)}"
+        parts.append(rule if None in actors else f"{rule} at {describe_parties(trace, list(actors))}")
+    return f"the loop contains only {_abbreviated_list(parts)}"
 
 
-def draws(trace: Trace, loop: Sequence[TraceStep]) -> str:
+def describe_random_choices(trace: Trace, loop: Sequence[TraceStep]) -> str:
     """Describe the loop's random choices, pointing out if all actors choose the same value."""
     picks: list[tuple[TraceStep, str, str]] = []
     for step in loop:
-        names = {parameter.name for parameter in step.rule.parameters if parameter.drawn}
+        names = {parameter.name for parameter in step.rule.parameters if parameter.is_random}
         for argument in step.step.arguments:
             if argument.name in names:
                 picks.append((step, argument.name, argument.type.show(argument.value)))
@@ -136,63 +147,64 @@ def draws(trace: Trace, loop: Sequence[TraceStep]) -> str:
     if len({(name, value) for _, name, value in picks}) == 1 and all(step.actor is not None for step, _, _ in picks):
         value = picks[0][2]
         actors = list(dict.fromkeys(step.actor for step, _, _ in picks))
-        subject = names_of(trace, actors)
+        subject = describe_parties(trace, actors)
         predicate = "choose the same value" if len(actors) > 1 else "chooses the same value"
         return f"{subject} {predicate}, {value}, infinitely often"
-    return f"the same random choices repeat: {_listed([str(step.step) for step, _, _ in picks])}"
+    return f"the same random choices repeat: {_abbreviated_list([str(step.step) for step, _, _ in picks])}"
 
 
-def names_of(trace: Trace, nodes: Sequence[Plain | None]) -> str:
+def describe_parties(trace: Trace, nodes: Sequence[Plain | None]) -> str:
     """Return text such as ``nodes 0 and 2``, or the full names if some parties are not nodes."""
     ordered = [party for party in parties(trace.model) if party in nodes]
     names = [node_name(trace.model, party) for party in ordered]
     if len(names) > 1 and all(party in trace.nodes for party in ordered):
         short_names = [short_node_name(trace.model, party) for party in ordered]
         names = [f"nodes {short_names[0]}", *short_names[1:]]
-    return listed(names)
+    return join_with_and(names)
 
 
-def _faults(loop: Sequence[TraceStep]) -> str:
+def _describe_faults(loop: Sequence[TraceStep]) -> str:
     faults = list(dict.fromkeys(step.rule.name for step in loop if step.is_fault_of_environment))
     return f"each time with the fault {' and '.join(faults)}" if faults else ""
 
 
-def _ignored(trace: Trace) -> str:
+def _describe_ignored_message(trace: Trace) -> str:
     """Describe the first message in the loop whose receipt has no effect."""
     for step in trace.steps[trace.loop_start :]:
         if step.received is not None and not (step.changes or step.sent or step.is_fault_of_environment):
-            content = content_words(trace.model, step.received)
+            content = format_content(trace.model, step.received)
             target, source = (node_name(trace.model, party) for party in (step.received.target, step.received.source))
             return f"{target} ignores the message {content} from {source} in step {step.number}"
     return ""
 
 
-def _put_off(denormalized: Trace, loop: Sequence[TraceStep], observer: Observer) -> str:
+def _describe_starved_steps(denormalized: Trace, loop: Sequence[TraceStep], observer: Observer) -> str:
     """Describe the weakly fair steps that the loop enables intermittently but never takes."""
-    taken, names = {observer.group(step.step) for step in loop}, []
+    taken, names = {observer.fairness_group(step.step) for step in loop}, []
     for loop_step in loop:
-        starved = [s for s in observer.enabled(loop_step.before) if observer.group(s) not in (-1, *taken)]
+        starved = [s for s in observer.enabled(loop_step.before) if observer.fairness_group(s) not in (-1, *taken)]
         if starved:
             observer.model.load(denormalized.steps[loop_step.number - 1].before)
-            minimums = lowest_numbers(observer.model)
-            names += [_named(denormalized, raised(s, minimums)) for s in starved]
+            minimums = counter_minima(observer.model)
+            names += [_describe_step(denormalized, shift_step(s, minimums)) for s in starved]
     names = list(dict.fromkeys(names))
     if not names:
         return ""
     verb, them = ("is", "it") if len(names) == 1 else ("are", "them")
-    return f"{_listed(names)} {verb} enabled at times but not continuously, so weak fairness does not force {them}"
+    subject = _abbreviated_list(names)
+    return f"{subject} {verb} enabled at times but not continuously, so weak fairness does not force {them}"
 
 
-def _named(trace: Trace, step: Step) -> str:
+def _describe_step(trace: Trace, step: Step) -> str:
     network = next(rule.network for rule in trace.model.rules if rule.name == step.rule)
     if network is None:
         return str(step)
     target, source, content = (argument.value for argument in step.arguments[:3])
-    return f"the arrival of {_message(trace, Message(network, source, target, content))}"
+    return f"the arrival of {_describe_message(trace, Message(network, source, target, content))}"
 
 
-def _listed(names: Sequence[str]) -> str:
+def _abbreviated_list(names: Sequence[str]) -> str:
     names = list(dict.fromkeys(names))
-    if len(names) <= MOST_NAMED:
+    if len(names) <= MAX_NAMED_STEPS:
         return ", ".join(names)
-    return f"{', '.join(names[:MOST_NAMED])} and {len(names) - MOST_NAMED} more"
+    return f"{', '.join(names[:MAX_NAMED_STEPS])} and {len(names) - MAX_NAMED_STEPS} more"

@@ -15,23 +15,23 @@ from typing import Any
 
 import z3
 
-from conclave.base.deadline import until
-from conclave.every_n.invariants.answers import impossible
+from conclave.base.deadline import interruptible
+from conclave.every_n.invariants.lemma_selection import find_unsat_core
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.proof import Proof
-from conclave.every_n.termination.endings import Question
-from conclave.every_n.translation.signature import Term, opened, within
-from conclave.every_n.translation.steps import Rules, Step
-from conclave.every_n.validation.findings import NotValidated
-from conclave.smt.certificate import Origin, header
+from conclave.every_n.termination.conditions import VerificationCondition
+from conclave.every_n.translation.signature import Term, open_quantifier, subterms
+from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.every_n.validation.errors import NotValidated
+from conclave.smt.certificate import CertificateSubject, header
 from conclave.smt.limits import Limits
 from conclave.smt.script import QUANTIFIERS, Obligation, ProofScript, Refused, certificate_check, echoed
-from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, words
+from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, tokenize
 
 TITLE = "; Conclave certificate, form 3: lemmas for every number of nodes"
-SECOND = "; Conclave certificate, form 2: lemmas for every number of nodes"
+FORM_2_TITLE = "; Conclave certificate, form 2: lemmas for every number of nodes"
 """Title of certificates with other variable names. Their lemmas are read, and their obligations regenerated."""
-ENDING = "; Conclave certificate, form 4: why runs end, for every number of nodes"
+TERMINATION_TITLE = "; Conclave certificate, form 4: why runs end, for every number of nodes"
 """Title of termination certificates. The measures come from the model, and no formula stands for the property."""
 
 TRANSLATION = "(set-info :source |Conclave, translation 2|)"
@@ -52,56 +52,61 @@ OPERATORS = frozenset({
 
 
 @dataclass(frozen=True)
-class Statement:
+class CertifiedFormula:
     """The property or a lemma as a closed formula whose bound variables have unique names."""
 
     formula: Term
 
-    def broken_after(self, step: Step) -> list[Term]:
+    def violation_after(self, step: GuardedTransition) -> list[Term]:
         """Return formulas stating that ``step`` falsifies the formula, with its variables as Skolem constants."""
-        body = opened(self.formula)[1] if _is_general(self.formula) else self.formula
+        body = open_quantifier(self.formula)[1] if _is_universal(self.formula) else self.formula
         return [*(() if step.is_first else (body,)), z3.Not(step.after(body))]
 
 
-def certificate(rules: Rules, proof: Proof, origin: Origin) -> str:
+def invariant_certificate(rules: TranslatedRules, proof: Proof, origin: CertificateSubject) -> str:
     """Return a certificate that the first formula of ``proof`` is an invariant."""
-    return _text(TITLE, origin, rules, next(iter(proof)), proof, ())
+    return _certificate_text(TITLE, origin, rules, next(iter(proof)), proof, ())
 
 
-def certificate_of_runs(
-    rules: Rules, results: Sequence[tuple[Question, Sequence[Lemma]]], proof: Proof, origin: Origin
+def termination_certificate(
+    rules: TranslatedRules,
+    results: Sequence[tuple[VerificationCondition, Sequence[Lemma]]],
+    proof: Proof,
+    origin: CertificateSubject,
 ) -> str:
     """Return a termination certificate. ``results`` pairs each condition with the lemmas that prove it."""
-    return _text(ENDING, origin, rules, None, proof, results)
+    return _certificate_text(TERMINATION_TITLE, origin, rules, None, proof, results)
 
 
-def _text(
+def _certificate_text(
     title: str,
-    origin: Origin,
-    rules: Rules,
+    origin: CertificateSubject,
+    rules: TranslatedRules,
     goal: Lemma | None,
     proof: Proof,
-    results: Sequence[tuple[Question, Sequence[Lemma]]],
+    results: Sequence[tuple[VerificationCondition, Sequence[Lemma]]],
 ) -> str:
     names = {lemma: f"lemma {k}" for k, lemma in enumerate((lemma for lemma in proof if lemma is not goal), 1)}
     try:
-        formulas = {name: _read(rules, lemma.everywhere.sexpr(), k) for k, (lemma, name) in enumerate(names.items(), 1)}
+        formulas = {
+            name: _parse_lemma(rules, lemma.closed.sexpr(), k) for k, (lemma, name) in enumerate(names.items(), 1)
+        }
     except z3.Z3Exception:
         raise NotSmtLib("a lemma speaks of a number that formulas do not know exactly") from None
     if goal is not None:
-        names[goal], formulas = PROPERTY, {PROPERTY: statement(goal.everywhere, 0), **formulas}
+        names[goal], formulas = PROPERTY, {PROPERTY: rename_bound_variables(goal.closed, 0), **formulas}
     cores = [*(lemmas for _, lemmas in results), *(lemmas for steps in proof.values() for lemmas in steps.values())]
     used = [[names[lemma] for lemma in lemmas] for lemmas in cores]
-    return _script(rules, formulas, used, [condition for condition, _ in results]).text(header(title, origin))
+    return _build_script(rules, formulas, used, [condition for condition, _ in results]).text(header(title, origin))
 
 
 @certificate_check
 def verify(
     text: str,
-    rules: Rules,
+    rules: TranslatedRules,
     goal: Lemma | None,
     limits: Limits,
-    extra: Sequence[Question] = (),
+    extra: Sequence[VerificationCondition] = (),
     validate: Callable[[Sequence[Lemma]], object] = lambda _: None,
 ) -> str:
     """Check a certificate against the model and the property that it names.
@@ -109,24 +114,24 @@ def verify(
     ``goal``: the state property, or None for a temporal property, whose conditions are ``extra``.
     ``validate``: runs translation validation, given the lemmas.
     """
-    stored, stored_tokens = ProofScript.read(text), _words(text)
+    stored, stored_tokens = ProofScript.read(text), _tokenize(text)
     lemmas = [
         command.partition(" Bool\n")[2][:-1] for keyword, command in commands(text) if _is_lemma(keyword, command)
     ]
-    formulas = {} if goal is None else {PROPERTY: statement(goal.everywhere, 0)}
-    formulas |= {f"lemma {k + 1}": _read(rules, source, k + 1) for k, source in enumerate(lemmas)}
+    formulas = {} if goal is None else {PROPERTY: rename_bound_variables(goal.closed, 0)}
+    formulas |= {f"lemma {k + 1}": _parse_lemma(rules, source, k + 1) for k, source in enumerate(lemmas)}
     names = {symbol(name): name for name in formulas}
     used = [[names[part] for part in obligation.parts if part in names] for obligation in stored.obligations]
-    is_current = words(TRANSLATION) in stored_tokens
+    is_current = tokenize(TRANSLATION) in stored_tokens
     if not is_current:  # the obligations may differ, or be in another order
         assumed = defaultdict[str, dict[str, None]](dict)
         for obligation, lemma_names in zip(stored.obligations, used, strict=True):
             assumed[obligation.name] |= dict.fromkeys(lemma_names)
-        used = [[*(assumed[echoed(vc.name)] or formulas)] for vc in _questions(rules, formulas, extra)]
-    expected = _script(rules, formulas, used, extra)
-    if is_current and _words(expected.text()) != stored_tokens:
+        used = [[*(assumed[echoed(vc.name)] or formulas)] for vc in _all_conditions(rules, formulas, extra)]
+    expected = _build_script(rules, formulas, used, extra)
+    if is_current and _tokenize(expected.text()) != stored_tokens:
         raise Refused("it says or asks other things than the model demands")
-    with until(limits):
+    with interruptible(limits):
         cores = [_unsat_core(expected.preamble, obligation) for obligation in expected.obligations]
         try:
             validate([Lemma((), lemma.formula) for lemma in formulas.values()])
@@ -136,8 +141,8 @@ def verify(
     return ProofScript(expected.preamble, cores).check_with_cvc5(limits, QUANTIFIERS) + note
 
 
-def _words(text: str) -> list[list[str]]:
-    return [words(command) for _, command in commands(text)]
+def _tokenize(text: str) -> list[list[str]]:
+    return [tokenize(command) for _, command in commands(text)]
 
 
 def _unsat_core(preamble: Sequence[str], obligation: Obligation) -> Obligation:
@@ -147,15 +152,15 @@ def _unsat_core(preamble: Sequence[str], obligation: Obligation) -> Obligation:
     """
     parts = {f"part {k}": part for k, part in enumerate(obligation.parts)}
     tracked = [f"(declare-const |{name}| Bool)\n(assert (=> |{name}| {part}))" for name, part in parts.items()]
-    core = impossible("\n".join([*preamble, *tracked]), [*parts])
+    core = find_unsat_core("\n".join([*preamble, *tracked]), [*parts])
     if core is not None:
         return replace(obligation, parts=tuple(part for name, part in parts.items() if name in core))
-    if impossible("\n".join([*preamble, *obligation.assertions])) is None:
+    if find_unsat_core("\n".join([*preamble, *obligation.assertions])) is None:
         raise Refused("Z3 does not find that the lemmas prove the property")
     return obligation
 
 
-def statement(formula: Term, number: int) -> Statement:
+def rename_bound_variables(formula: Term, number: int) -> CertifiedFormula:
     """Give every bound variable of ``formula`` a unique name."""
     numbers = count(1)
 
@@ -168,14 +173,14 @@ def statement(formula: Term, number: int) -> Statement:
         patterns = [z3.MultiPattern(*part.children()) for part in terms[1:]]
         return (z3.ForAll if term.is_forall() else z3.Exists)(names, rename(terms[0]), patterns=patterns)
 
-    return Statement(rename(formula))
+    return CertifiedFormula(rename(formula))
 
 
 def _patterns(quantifier: Term) -> list[Term]:
     return [quantifier.pattern(k) for k in range(quantifier.num_patterns())]
 
 
-def _is_general(formula: Term) -> bool:
+def _is_universal(formula: Term) -> bool:
     return bool(z3.is_quantifier(formula) and formula.is_forall())
 
 
@@ -183,8 +188,11 @@ def _is_lemma(name: str, command: str) -> bool:
     return name == "define-fun" and defined_name(command).startswith("lemma ")
 
 
-def _script(
-    rules: Rules, lemmas: Mapping[str, Statement], used: Sequence[Sequence[str]], extra: Sequence[Question]
+def _build_script(
+    rules: TranslatedRules,
+    lemmas: Mapping[str, CertifiedFormula],
+    used: Sequence[Sequence[str]],
+    extra: Sequence[VerificationCondition],
 ) -> ProofScript:
     """Build the script for the property and its lemmas. Every obligation must be ``unsat``.
 
@@ -192,10 +200,12 @@ def _script(
     ``extra``: further conditions. Their bound variables are named by position, because Z3 may swap the variable names
         of equal formulas.
     """
-    conditions = _questions(rules, lemmas, extra)
+    conditions = _all_conditions(rules, lemmas, extra)
     if extra:
-        conditions = [replace(vc, formulas=[statement(part, 0).formula for part in vc.formulas]) for vc in conditions]
-    axioms = [statement(axiom, 0).formula for axiom in rules.axioms] if extra else rules.axioms
+        conditions = [
+            replace(vc, formulas=[rename_bound_variables(part, 0).formula for part in vc.formulas]) for vc in conditions
+        ]
+    axioms = [rename_bound_variables(axiom, 0).formula for axiom in rules.axioms] if extra else rules.axioms
     all_formulas = [formula for vc in conditions for formula in vc.formulas]
     declarations = _declarations([*rules.axioms, *(lemma.formula for lemma in lemmas.values()), *all_formulas])
     definitions = [f"(define-fun {symbol(name)} () Bool\n{lemma.formula.sexpr()})" for name, lemma in lemmas.items()]
@@ -208,11 +218,15 @@ def _script(
     return ProofScript(["(set-logic ALL)", TRANSLATION, *declarations, *definitions], obligations)
 
 
-def _questions(rules: Rules, lemmas: Mapping[str, Statement], extra: Sequence[Question]) -> list[Question]:
+def _all_conditions(
+    rules: TranslatedRules, lemmas: Mapping[str, CertifiedFormula], extra: Sequence[VerificationCondition]
+) -> list[VerificationCondition]:
     conditions = list(extra)
     for name, lemma in lemmas.items():
         for step in (rules.initially, *rules.steps):
-            conditions.append(Question(f"{step.name} keeps: {name}", "", [step.guard, *lemma.broken_after(step)]))
+            conditions.append(
+                VerificationCondition(f"{step.name} keeps: {name}", "", [step.guard, *lemma.violation_after(step)])
+            )
     return conditions
 
 
@@ -222,15 +236,15 @@ def _declarations(formulas: Sequence[Term]) -> list[str]:
     return [part for name, part in commands(solver.to_smt2()) if name.startswith("declare-")]
 
 
-def _read(rules: Rules, text: str, number: int) -> Statement:
+def _parse_lemma(rules: TranslatedRules, text: str, number: int) -> CertifiedFormula:
     """Parse a lemma that may mention only the model's vocabulary."""
-    symbols = [term.decl() for term in within(z3.And(rules.axioms)) if z3.is_app(term)]
+    symbols = [term.decl() for term in subterms(z3.And(rules.axioms)) if z3.is_app(term)]
     functions = {decl.name(): decl for decl in symbols if decl.kind() == z3.Z3_OP_UNINTERPRETED}
     functions |= {leaf.name: leaf.function for leaf in rules.leaves.values()}
     kinds = (kind.sort for leaf in rules.leaves.values() for kind in (*leaf.keys, leaf.value))
     kinds = (sort.domain() if sort.kind() == z3.Z3_ARRAY_SORT else sort for sort in kinds)
     sorts = {sort.name(): sort for sort in kinds if sort.kind() == z3.Z3_DATATYPE_SORT}
-    return statement(admitted(text, functions, sorts), number)
+    return rename_bound_variables(parse_formula(text, functions, sorts), number)
 
 
 # The forms of SMT-LIB that a lemma of a certificate may have. A step is applied to a lemma by replacing each
@@ -238,7 +252,7 @@ def _read(rules: Rules, text: str, number: int) -> Statement:
 # its value from before the step. So every form that is not listed is refused.
 
 
-def admitted(text: str, functions: Mapping[str, Any], enums: Mapping[str, Any]) -> Term:
+def parse_formula(text: str, functions: Mapping[str, Any], enums: Mapping[str, Any]) -> Term:
     """Parse one formula over the given functions and sorts. Raises ``NotSmtLib`` or ``Z3Exception``."""
     script = f"(assert {text}\n)"
     if len(list(commands(script))) != 1:
@@ -246,19 +260,19 @@ def admitted(text: str, functions: Mapping[str, Any], enums: Mapping[str, Any]) 
     parsed = list(z3.parse_smt2_string(script, sorts=enums, decls=functions))
     if len(parsed) != 1:
         raise NotSmtLib("a lemma is no single formula")
-    _check(parsed[0], functions, enums.values())
+    _check_admitted(parsed[0], functions, enums.values())
     return parsed[0]
 
 
-def _check(formula: Term, functions: Mapping[str, Any], enums: Collection[Any]) -> None:
-    for subterm in within(formula):
+def _check_admitted(formula: Term, functions: Mapping[str, Any], enums: Collection[Any]) -> None:
+    for subterm in subterms(formula):
         sorts = [subterm.sort()]
         if z3.is_quantifier(subterm):
             if subterm.is_lambda():
                 raise _not_admitted("lambda")
             sorts += [subterm.var_sort(k) for k in range(subterm.num_vars())]
             for term in (part for k in range(subterm.num_patterns()) for part in subterm.pattern(k).children()):
-                _check(term, functions, enums)
+                _check_admitted(term, functions, enums)
         elif z3.is_app(subterm):
             name, operator = subterm.decl().name(), subterm.decl().kind()
             if operator == z3.Z3_OP_UNINTERPRETED and not (name in functions and functions[name].eq(subterm.decl())):

@@ -8,7 +8,7 @@ from typing import Any
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.numerals import plural
 from conclave.frontend.core import Function
-from conclave.language.model import nearest
+from conclave.language.model import did_you_mean
 
 
 def bind(
@@ -33,7 +33,7 @@ def bind(
     for name, value in keywords.items():
         if name in bound or name not in names[function.unnamed :]:
             raise ModelMistake(
-                f"{signature} has no parameter {name}{nearest(name, names)} left to give", remedy, position
+                f"{signature} has no parameter {name}{did_you_mean(name, names)} left to give", remedy, position
             )
         bound[name] = value
     extra = arguments[function.positional :]

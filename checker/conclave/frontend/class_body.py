@@ -8,7 +8,7 @@ import sys
 from collections.abc import Iterator
 
 from conclave.base.errors import ModelMistake
-from conclave.frontend.source import body_of, place_of
+from conclave.frontend.source import body_of, node_position
 from conclave.language.model import Model
 
 
@@ -29,32 +29,32 @@ def defined_twice(cls: type) -> Iterator[ModelMistake]:
                 yield ModelMistake(
                     f"{name} is defined a second time in {cls.__name__}, which hides what it is in line {seen[name]}",
                     "give one of the two another name",
-                    place_of(node, file),
+                    node_position(node, file),
                 )
             seen[name] = node.lineno
 
 
 def never_called(model: type[Model]) -> Iterator[ModelMistake]:
     """Yield a mistake for each unused method that returns nothing, and so probably lacks a rule decorator."""
-    for node, file in _loose(model):
+    for node, file in _unused_methods(model):
         if not any(isinstance(inner, ast.Return) and inner.value for inner in ast.walk(node)):
             yield ModelMistake(
                 f"{node.name} is no rule, and nothing calls it",
                 "write @rule(...) or @receive(...) above it, or remove it",
-                place_of(node, file),
+                node_position(node, file),
             )
 
 
-def never_asked(model: type[Model]) -> dict[str, str]:
+def unchecked_predicates(model: type[Model]) -> dict[str, str]:
     """Return the unused methods that look like properties, each with a remedy."""
     return {
         node.name.replace("_", " "): "nothing calls it; write @invariant above it if it is to hold"
-        for node, _ in _loose(model)
-        if len(node.args.args) == 1 and _returns_truth(node)
+        for node, _ in _unused_methods(model)
+        if len(node.args.args) == 1 and _returns_bool(node)
     }
 
 
-def _returns_truth(node: ast.FunctionDef) -> bool:
+def _returns_bool(node: ast.FunctionDef) -> bool:
     """Return whether a method's annotation or syntax shows that it returns a Boolean."""
     if node.returns is not None:
         return ast.unparse(node.returns) == "bool"
@@ -67,7 +67,7 @@ def _returns_truth(node: ast.FunctionDef) -> bool:
     )
 
 
-def _loose(model: type[Model]) -> Iterator[tuple[ast.FunctionDef, str]]:
+def _unused_methods(model: type[Model]) -> Iterator[tuple[ast.FunctionDef, str]]:
     """Yield each undecorated method that overrides nothing and is mentioned nowhere, with its file.
 
     Only the model's own module is searched, since a base class elsewhere may serve other models. Mentions in the

@@ -116,7 +116,7 @@ class Spread(Expression):
 
 
 @dataclass(eq=False, repr=False)
-class Display(Expression):
+class CollectionLiteral(Expression):
     """A tuple, list, set or dict literal. The items of a dict are (key, value) pairs."""
 
     kind: Collection
@@ -328,8 +328,8 @@ class While(Statement):
     otherwise: Block
 
 
-MOST_WHILE_TURNS = 64
-TOO_MANY_TURNS = f"a while loop takes more than {MOST_WHILE_TURNS} turns"
+MAX_WHILE_ITERATIONS = 64
+TOO_MANY_ITERATIONS = f"a while loop takes more than {MAX_WHILE_ITERATIONS} turns"
 
 
 @dataclass(eq=False, repr=False)
@@ -438,10 +438,10 @@ def is_condition(node: Expression) -> bool:
     return isinstance(node, Compare | Truth | Not) or (isinstance(node, Constant) and isinstance(node.value, bool))
 
 
-def tested(node: Expression) -> Expression:
+def as_condition(node: Expression) -> Expression:
     """Return the condition that tests the truth value of an expression."""
     if is_condition(node):
         return node
     if isinstance(node, Junction):
-        return Junction(node.at, node.is_and, tuple(map(tested, node.operands)), True)
+        return Junction(node.at, node.is_and, tuple(map(as_condition, node.operands)), True)
     return Truth(node.at, node)

@@ -16,7 +16,7 @@ from typing import Any, cast
 
 from conclave.base.errors import ModelMistake
 from conclave.frontend import core
-from conclave.frontend.core import Builtin, Call, Constant, Expression, Generator, Local, Reduce, tested
+from conclave.frontend.core import Builtin, Call, Constant, Expression, Generator, Local, Reduce, as_condition
 from conclave.language.rules import when, within
 
 BUILTINS = {
@@ -49,7 +49,7 @@ BUILTINS = {
 }
 """The names of ``core.Builtin`` nodes, with their arguments."""
 
-_COMPUTED = (pow, round, float, str, repr, bin, ord, chr)
+_TABULATED = (pow, round, float, str, repr, bin, ord, chr)
 LOG_LEVELS = ("debug", "info", "warning", "error", "exception", "critical", "log")
 _OPERATORS: dict[Any, core.Operator] = {
     operator.add: "+",
@@ -61,10 +61,10 @@ _OPERATORS: dict[Any, core.Operator] = {
 }
 
 
-def is_computed(function: Any) -> bool:
+def is_tabulated(function: Any) -> bool:
     """Return whether a function maps numbers or strings to numbers or strings, so the compiler can tabulate it."""
     is_math = inspect.isbuiltin(function) and function.__module__ == "math"
-    return is_math or any(function is candidate for candidate in _COMPUTED)
+    return is_math or any(function is candidate for candidate in _TABULATED)
 
 
 def is_logging(function: Any) -> bool:
@@ -75,14 +75,14 @@ def is_logging(function: Any) -> bool:
     return is_method or function is getattr(logging, function.__name__)
 
 
-def lowered_call(function: Any, call: Call, scope: core.Function) -> Expression | None:
+def lower_call(function: Any, call: Call, scope: core.Function) -> Expression | None:
     """Lower a call of ``function``. Return None if the library does not include it."""
-    builder = _Forms(call, scope)
+    builder = _CallBuilder(call, scope)
     if function is print or is_logging(function):
         return builder.builtin("print", builder.tuple_of(*call.arguments, *(value for _, value in call.keywords)))
-    if not (inspect.isroutine(function) or isinstance(function, type)) or function not in _FORMS:
+    if not (inspect.isroutine(function) or isinstance(function, type)) or function not in _LOWERINGS:
         return None
-    lowering, keywords = _FORMS[function], dict(call.keywords)
+    lowering, keywords = _LOWERINGS[function], dict(call.keywords)
     try:
         _signature(lowering).bind(builder, *call.arguments, **keywords)
     except TypeError as problem:
@@ -96,7 +96,7 @@ def lowered_call(function: Any, call: Call, scope: core.Function) -> Expression 
 _signature = functools.cache(inspect.signature)
 
 
-class _Forms:
+class _CallBuilder:
     """Builds core nodes for one call. A method named after a Python function has that function's signature."""
 
     def __init__(self, call: Call, scope: core.Function) -> None:
@@ -110,7 +110,7 @@ class _Forms:
         return Builtin(self.at, name, tuple(nodes))
 
     def tuple_of(self, *items: Expression) -> Expression:
-        return core.Display(self.at, "tuple", items)
+        return core.CollectionLiteral(self.at, "tuple", items)
 
     def function(self, result: Callable[..., Expression], count: int = 1) -> Expression:
         """Return a lambda with ``count`` parameters, whose body is built by ``result``."""
@@ -125,7 +125,7 @@ class _Forms:
     def key(self, key: Expression | None) -> Expression | None:
         return None if isinstance(key, Constant) and key.value is None else key
 
-    def each(self, over: Expression, element: Callable[[Local], Expression]) -> Generator:
+    def generator(self, over: Expression, element: Callable[[Local], Expression]) -> Generator:
         item = Local(self.at, "%each")
         return Generator(self.at, (core.Clause(self.at, item, over, ()),), element(item))
 
@@ -153,21 +153,21 @@ class _Forms:
     def sorted(
         self, over: Expression, /, *, key: Expression | None = None, reverse: Expression | None = None
     ) -> Expression:
-        return Reduce(self.at, "sorted", over, self.key(key), reverse=reverse and tested(reverse))
+        return Reduce(self.at, "sorted", over, self.key(key), reverse=reverse and as_condition(reverse))
 
     def dict(self, over: Expression | None = None, /, **keywords: Expression) -> Expression:
         if over is not None and not keywords:
             return Reduce(self.at, "dict", over)
         first = () if over is None else (core.Spread(self.at, Reduce(self.at, "dict", over)),)
         pairs = (self.tuple_of(Constant(self.at, name), value) for name, value in keywords.items())
-        return core.Display(self.at, "dict", (*first, *pairs))
+        return core.CollectionLiteral(self.at, "dict", (*first, *pairs))
 
     def temporary(self) -> Local:
         return Local(self.at, f"%{self.at.position.line}:{self.at.position.column}")
 
     def fromkeys(self, keys: Expression, value: Expression | None = None, /) -> Expression:
         temporary = self.temporary()
-        pairs = self.each(keys, lambda key: self.tuple_of(key, temporary))
+        pairs = self.generator(keys, lambda key: self.tuple_of(key, temporary))
         return core.Let(self.at, temporary.name, value or Constant(self.at, None), Reduce(self.at, "dict", pairs))
 
     def range(self, first: Expression, stop: Expression | None = None, step: Expression | None = None, /) -> Expression:
@@ -177,7 +177,7 @@ class _Forms:
         return self.builtin("enumerate", iterable, start or 0)
 
     def zip(self, *iterables: Expression, strict: Expression | None = None) -> Expression:
-        return self.builtin("zip", self.tuple_of(*iterables), tested(strict) if strict else False)
+        return self.builtin("zip", self.tuple_of(*iterables), as_condition(strict) if strict else False)
 
     def product(self, *iterables: Expression, repeat: Expression | None = None) -> Expression:
         return self.builtin("product", self.tuple_of(*iterables), repeat or 1)
@@ -189,7 +189,7 @@ class _Forms:
 
     def map(self, function: Expression, over: Expression, /, *more_iterables: Expression) -> Expression:
         temporary, rows = self.temporary(), self.zip(over, *more_iterables) if more_iterables else over
-        calls = self.each(
+        calls = self.generator(
             rows, lambda item: Call(self.at, temporary, (core.Spread(self.at, item) if more_iterables else item,), ())
         )
         return core.Let(self.at, temporary.name, function, calls)
@@ -197,7 +197,7 @@ class _Forms:
     def filter(self, function: Expression, over: Expression, /) -> Expression:
         temporary, item = self.temporary(), Local(self.at, "%each")
         test = item if self.key(function) is None else Call(self.at, temporary, (item,), ())
-        kept = Generator(self.at, (core.Clause(self.at, item, over, (tested(test),)),), item)
+        kept = Generator(self.at, (core.Clause(self.at, item, over, (as_condition(test),)),), item)
         return core.Let(self.at, temporary.name, function, kept)
 
     def fold(self, function: Expression, over: Expression, initial: Expression | None = None, /) -> Expression:
@@ -235,14 +235,14 @@ class _Forms:
         return self.builtin("defaultdict", factory)
 
 
-def _plain(name: str) -> Callable[..., Expression]:
+def _unary_builtin(name: str) -> Callable[..., Expression]:
     return lambda builder, value, /: builder.builtin(name, value)
 
 
 def _guard(name: str) -> Callable[..., Expression]:
-    def lowering(builder: _Forms, condition: Expression, *extra: Expression) -> Expression:
+    def lowering(builder: _CallBuilder, condition: Expression, *extra: Expression) -> Expression:
         if not extra:
-            return builder.builtin(name, tested(condition))
+            return builder.builtin(name, as_condition(condition))
         if isinstance(extra[-1], Constant) and isinstance(extra[-1].value, str):
             extra = extra[:-1]  # a message, as for assert
         parts = [
@@ -258,9 +258,9 @@ def _quantifier(kind: core.Reduction) -> Callable[..., Expression]:
 
 
 def _collector(kind: core.Reduction) -> Callable[..., Expression]:
-    def lowering(builder: _Forms, over: Expression | None = None, /) -> Expression:
+    def lowering(builder: _CallBuilder, over: Expression | None = None, /) -> Expression:
         if over is None and kind != "frozenset":
-            return core.Display(builder.at, cast(core.Collection, kind), ())
+            return core.CollectionLiteral(builder.at, cast(core.Collection, kind), ())
         return Reduce(builder.at, kind, over or builder.tuple_of())
 
     return lowering
@@ -270,50 +270,50 @@ def _operator(symbol: core.Operator) -> Callable[..., Expression]:
     return lambda builder, a, b, /: core.Binary(builder.at, symbol, a, b)
 
 
-_FORMS: dict[Any, Callable[..., Expression]] = {
+_LOWERINGS: dict[Any, Callable[..., Expression]] = {
     when: _guard("when"),
     within: _guard("within"),
     any: _quantifier("any"),
     all: _quantifier("all"),
-    sum: _Forms.sum,
-    min: _Forms.min,
-    max: _Forms.max,
-    next: _Forms.next,
-    sorted: _Forms.sorted,
+    sum: _CallBuilder.sum,
+    min: _CallBuilder.min,
+    max: _CallBuilder.max,
+    next: _CallBuilder.next,
+    sorted: _CallBuilder.sorted,
     tuple: _collector("tuple"),
     list: _collector("list"),
     set: _collector("set"),
     frozenset: _collector("frozenset"),
-    dict: _Forms.dict,
-    dict.fromkeys: _Forms.fromkeys,
-    len: _plain("len"),
-    abs: _plain("abs"),
+    dict: _CallBuilder.dict,
+    dict.fromkeys: _CallBuilder.fromkeys,
+    len: _unary_builtin("len"),
+    abs: _unary_builtin("abs"),
     int: lambda builder, value=0, /: builder.builtin("int", value),
-    bool: lambda builder, value=None, /: Constant(builder.at, False) if value is None else tested(value),
-    range: _Forms.range,
+    bool: lambda builder, value=None, /: Constant(builder.at, False) if value is None else as_condition(value),
+    range: _CallBuilder.range,
     isinstance: lambda builder, value, classes, /: builder.builtin("isinstance", value, classes),
-    type: _plain("type"),
-    iter: _plain("iter"),
-    enumerate: _Forms.enumerate,
-    reversed: _plain("reversed"),
-    zip: _Forms.zip,
-    map: _Forms.map,
-    filter: _Forms.filter,
-    divmod: _Forms.divmod,
-    itertools.product: _Forms.product,
+    type: _unary_builtin("type"),
+    iter: _unary_builtin("iter"),
+    enumerate: _CallBuilder.enumerate,
+    reversed: _unary_builtin("reversed"),
+    zip: _CallBuilder.zip,
+    map: _CallBuilder.map,
+    filter: _CallBuilder.filter,
+    divmod: _CallBuilder.divmod,
+    itertools.product: _CallBuilder.product,
     itertools.combinations: lambda builder, iterable, r: builder.builtin("combinations", iterable, r),
     itertools.permutations: lambda builder, iterable, r=None: builder.builtin("permutations", iterable, r),
-    itertools.pairwise: _plain("pairwise"),
+    itertools.pairwise: _unary_builtin("pairwise"),
     itertools.chain: lambda builder, *iterables: builder.flattened(builder.tuple_of(*iterables)),
-    itertools.chain.from_iterable: _Forms.flattened,
-    functools.reduce: _Forms.fold,
-    math.prod: _Forms.prod,
-    operator.itemgetter: _Forms.itemgetter,
-    operator.attrgetter: _Forms.attrgetter,
-    copy.copy: _plain("copy"),
-    copy.deepcopy: _plain("deepcopy"),
-    dataclasses.replace: _Forms.replace,
+    itertools.chain.from_iterable: _CallBuilder.flattened,
+    functools.reduce: _CallBuilder.fold,
+    math.prod: _CallBuilder.prod,
+    operator.itemgetter: _CallBuilder.itemgetter,
+    operator.attrgetter: _CallBuilder.attrgetter,
+    copy.copy: _unary_builtin("copy"),
+    copy.deepcopy: _unary_builtin("deepcopy"),
+    dataclasses.replace: _CallBuilder.replace,
     collections.Counter: lambda builder, over=None, /: builder.builtin("counter", over or builder.tuple_of()),
-    collections.defaultdict: _Forms.defaultdict,
+    collections.defaultdict: _CallBuilder.defaultdict,
     **{function: _operator(symbol) for function, symbol in _OPERATORS.items()},
 }

@@ -12,9 +12,9 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.frontend import core
-from conclave.frontend.core import Block, Constant, Expression, Local, Statement, Target, tested
-from conclave.frontend.library import is_computed, lowered_call
-from conclave.frontend.patterns import Patterns
+from conclave.frontend.core import Block, Constant, Expression, Local, Statement, Target, as_condition
+from conclave.frontend.library import is_tabulated, lower_call
+from conclave.frontend.patterns import PatternLowering
 from conclave.frontend.source import FunctionSource, Origin, source_of
 
 _ATOMIC = "a rule is one atomic step: make two rules of it"
@@ -94,7 +94,7 @@ class _Lowering:
         at = self.at(node)
         return core.Refused(at, ModelMistake(problem, remedy, at.position))
 
-    def unknown(self, node: ast.AST) -> core.Refused:
+    def unsupported(self, node: ast.AST) -> core.Refused:
         return self.refuse(node, *REFUSED.get(type(node), (type(node).__name__, "see docs/language.md")))
 
     def temporary(self, node: ast.AST) -> Local:
@@ -106,10 +106,10 @@ class _Lowering:
         yield
         self.scopes.pop()
 
-    def known(self, node: Expression) -> Any:
+    def resolve(self, node: Expression) -> Any:
         """Return the Python object that a non-local, possibly dotted name refers to, or ``_UNKNOWN``."""
         if isinstance(node, core.Attribute):
-            base = self.known(node.base)
+            base = self.resolve(node.base)
             is_fixed = inspect.ismodule(base) or isinstance(base, type) or type(base).__module__ == "logging"
             return getattr(base, node.name, _UNKNOWN) if is_fixed else _UNKNOWN
         try:
@@ -125,7 +125,7 @@ class _Lowering:
         names = (*positional, *(arg.arg for arg in args.kwonlyargs))
         rest = args.vararg.arg if args.vararg else None
         body = tree.body if isinstance(tree, ast.FunctionDef) else [ast.copy_location(ast.Return(tree.body), tree.body)]
-        local = frozenset((*names, *([rest] if rest else []), *_bound(body))) - _nonlocal(body)
+        local = frozenset((*names, *([rest] if rest else []), *_bound_names(body))) - _nonlocal_names(body)
         name, optional = getattr(tree, "name", "<lambda>"), frozenset(_defaults(args))
         unnamed = len(args.posonlyargs)
         function = core.Function(
@@ -142,10 +142,10 @@ class _Lowering:
             isinstance(statement, core.Fail) and "NotImplementedError" in statement.text
             for statement in function.body[:1]
         ):
-            function.body = self.left_to_the_model(function)
+            function.body = self.abstract_body(function)
         return function
 
-    def left_to_the_model(self, function: core.Function) -> Block:
+    def abstract_body(self, function: core.Function) -> Block:
         """Return the body for a function that only raises ``NotImplementedError``."""
         problem = f"{function.name} is not written yet: {self.source.function.__qualname__} leaves it to the model"
         remedy = f"write def {function.name}({', '.join(function.parameters)}): ... in the model"
@@ -161,10 +161,10 @@ class _Lowering:
         statements: list[Statement] = []
         for node in body:
             method = getattr(self, f"_{type(node).__name__}", None)
-            statements.extend(self.dropped(self.unknown(node)) if method is None else method(node))
+            statements.extend(self.statement_of(self.unsupported(node)) if method is None else method(node))
         return tuple(statements)
 
-    def dropped(self, value: Expression) -> Block:
+    def statement_of(self, value: Expression) -> Block:
         return (core.Evaluate(value.at, value),)
 
     def _Pass(self, node: ast.Pass) -> Block:
@@ -173,7 +173,7 @@ class _Lowering:
     def _Nonlocal(self, node: ast.Nonlocal) -> Block:
         if all(any(name in names for names in self.scopes) for name in node.names):
             return ()
-        return self.dropped(
+        return self.statement_of(
             self.refuse(node, "nonlocal for a name outside of the method", "keep state in variables of the model")
         )
 
@@ -181,10 +181,10 @@ class _Lowering:
         if isinstance(node.value, ast.Constant):
             return ()
         value = self.expression(node.value)
-        if isinstance(value, core.Refused) or _may_act(node.value):
-            return self.dropped(value)
+        if isinstance(value, core.Refused) or _may_have_effect(node.value):
+            return self.statement_of(value)
         problem = f"{ast.unparse(node)} computes a value and drops it"
-        return self.dropped(self.mistake(node, problem, "assign it, or disable the step with when(...)"))
+        return self.statement_of(self.mistake(node, problem, "assign it, or disable the step with when(...)"))
 
     def _FunctionDef(self, node: ast.FunctionDef) -> Block:
         value = self._Lambda(node)
@@ -208,7 +208,7 @@ class _Lowering:
 
     def _AugAssign(self, node: ast.AugAssign) -> Block:
         if type(node.op) not in _OPERATORS:
-            return self.dropped(self.matrices(node))
+            return self.statement_of(self.matmul(node))
         operator = _OPERATORS[type(node.op)]
         return (core.Update(self.at(node), self.target(node.target), operator, self.expression(node.value)),)
 
@@ -218,7 +218,7 @@ class _Lowering:
         if len(parts) == len(targets):
             return tuple(parts)
         construct = "del of something other than an element"
-        return self.dropped(self.refuse(node, construct, "assign another value, or use discard or clear"))
+        return self.statement_of(self.refuse(node, construct, "assign another value, or use discard or clear"))
 
     def _If(self, node: ast.If) -> Block:
         return (core.If(self.at(node), self.condition(node.test), self.block(node.body), self.block(node.orelse)),)
@@ -231,7 +231,10 @@ class _Lowering:
         return (core.While(self.at(node), self.condition(node.test), self.block(node.body), self.block(node.orelse)),)
 
     def _Match(self, node: ast.Match) -> Block:
-        subject, patterns = self.temporary(node.subject), Patterns(self.at, self.expression, self.known, self.refuse)
+        subject, patterns = (
+            self.temporary(node.subject),
+            PatternLowering(self.at, self.expression, self.resolve, self.refuse),
+        )
         rest: Block = ()
         for case in reversed(node.cases):
             guards = [self.condition(case.guard)] if case.guard else []
@@ -259,11 +262,13 @@ class _Lowering:
         """Lower an assertion without its message, which only Python evaluates, when the assertion fails."""
         if not __debug__:
             remedy = "run Python without -O, and without PYTHONOPTIMIZE"
-            return self.dropped(self.refuse(node, "assert under python -O, which skips it,", remedy))
+            return self.statement_of(self.refuse(node, "assert under python -O, which skips it,", remedy))
         message_nodes = core.walk(self.expression(node.msg)) if node.msg else ()
-        if any(isinstance(child, core.Call) and not is_computed(self.known(child.callee)) for child in message_nodes):
+        if any(
+            isinstance(child, core.Call) and not is_tabulated(self.resolve(child.callee)) for child in message_nodes
+        ):
             remedy = 'name values only: assert self.x < 3, f"x is {self.x}"'
-            return self.dropped(self.refuse(node, "a call of a method in the words of an assertion", remedy))
+            return self.statement_of(self.refuse(node, "a call of a method in the words of an assertion", remedy))
         if isinstance(node.test, ast.Constant) and not node.test.value:
             return (core.Fail(self.at(node), "an assertion fails"),)
         return (core.Assert(self.at(node), self.condition(node.test)),)
@@ -286,12 +291,12 @@ class _Lowering:
     # Expressions.
 
     def expression(self, node: ast.expr) -> Expression:
-        method = getattr(self, f"_{type(node).__name__}", self.unknown)
+        method = getattr(self, f"_{type(node).__name__}", self.unsupported)
         lowered: Expression = method(node)
         return lowered
 
     def condition(self, node: ast.expr) -> Expression:
-        return tested(self.expression(node))
+        return as_condition(self.expression(node))
 
     def _Constant(self, node: ast.Constant) -> Expression:
         if isinstance(node.value, complex | bytes):
@@ -320,23 +325,23 @@ class _Lowering:
         return core.Spread(self.at(node), self.expression(node.value))
 
     def _Tuple(self, node: ast.Tuple) -> Expression:
-        return core.Display(self.at(node), "tuple", tuple(map(self.expression, node.elts)))
+        return core.CollectionLiteral(self.at(node), "tuple", tuple(map(self.expression, node.elts)))
 
     def _List(self, node: ast.List) -> Expression:
-        return core.Display(self.at(node), "list", tuple(map(self.expression, node.elts)))
+        return core.CollectionLiteral(self.at(node), "list", tuple(map(self.expression, node.elts)))
 
     def _Set(self, node: ast.Set) -> Expression:
-        return core.Display(self.at(node), "set", tuple(map(self.expression, node.elts)))
+        return core.CollectionLiteral(self.at(node), "set", tuple(map(self.expression, node.elts)))
 
     def _Dict(self, node: ast.Dict) -> Expression:
         items = (
             core.Spread(self.at(value), self.expression(value)) if key is None else self.pair(key, value)
             for key, value in zip(node.keys, node.values, strict=True)
         )
-        return core.Display(self.at(node), "dict", tuple(items))
+        return core.CollectionLiteral(self.at(node), "dict", tuple(items))
 
     def pair(self, key: ast.expr, value: ast.expr) -> Expression:
-        return core.Display(self.at(key), "tuple", (self.expression(key), self.expression(value)))
+        return core.CollectionLiteral(self.at(key), "tuple", (self.expression(key), self.expression(value)))
 
     def _JoinedStr(self, node: ast.JoinedStr) -> Expression:
         at, values = self.at(node), list[Expression]()
@@ -351,7 +356,9 @@ class _Lowering:
 
         fields = [field(part) for part in node.values if isinstance(part, ast.FormattedValue)]
         formats = "".join(part for part in fields if not part.endswith(":}"))
-        return core.Builtin(at, "text", (core.Display(at, "tuple", tuple(values)), core.Constant(at, formats)))
+        return core.Builtin(
+            at, "text", (core.CollectionLiteral(at, "tuple", tuple(values)), core.Constant(at, formats))
+        )
 
     def _UnaryOp(self, node: ast.UnaryOp) -> Expression:
         if isinstance(node.op, ast.Not):
@@ -363,11 +370,11 @@ class _Lowering:
 
     def _BinOp(self, node: ast.BinOp) -> Expression:
         if type(node.op) not in _OPERATORS:
-            return self.matrices(node)
+            return self.matmul(node)
         left, right = self.expression(node.left), self.expression(node.right)
         return core.Binary(self.at(node), _OPERATORS[type(node.op)], left, right)
 
-    def matrices(self, node: ast.AST) -> Expression:
+    def matmul(self, node: ast.AST) -> Expression:
         return self.refuse(node, "the operator @", "write the sum of the products: sum(a * b for a, b in zip(x, y))")
 
     def _BoolOp(self, node: ast.BoolOp) -> Expression:
@@ -401,7 +408,7 @@ class _Lowering:
     def generator(self, node: ast.AST, loops: list[ast.comprehension], element: Callable[[], Expression]) -> Expression:
         first = self.expression(loops[0].iter)
         clauses = []
-        with self.binding(frozenset(_bound([loop.target for loop in loops]))):
+        with self.binding(frozenset(_bound_names([loop.target for loop in loops]))):
             for loop in loops:
                 over = first if loop is loops[0] else self.expression(loop.iter)
                 clauses.append(
@@ -424,24 +431,24 @@ class _Lowering:
 
     def _Call(self, node: ast.Call) -> Expression:
         callee = self.expression(node.func)
-        function = self.known(callee)
+        function = self.resolve(callee)
         if function is super:
-            return self.parent(node)
+            return self.super_call(node)
         if any(keyword.arg is None for keyword in node.keywords):
             return self.refuse(node, "** in a call", "write the arguments one by one")
         keywords = tuple((str(keyword.arg), self.expression(keyword.value)) for keyword in node.keywords)
         call = core.Call(self.at(node), callee, tuple(map(self.expression, node.args)), keywords)
-        return call if function is _UNKNOWN else lowered_call(function, call, self.scope) or call
+        return call if function is _UNKNOWN else lower_call(function, call, self.scope) or call
 
-    def parent(self, node: ast.Call) -> Expression:
+    def super_call(self, node: ast.Call) -> Expression:
         if node.args:
             return self.mistake(node, "super with arguments", "write super(), or call a method of another name")
         if len(self.scopes) > 1:
             construct = "super() inside a generator or an inner function, where Python does not know the model,"
             return self.refuse(node, construct, "call it in a method of its own")
-        if self.source.written_in is None or not self.source.parameters:
+        if self.source.defining_class is None or not self.source.parameters:
             return self.mistake(node, "super() outside of a method of the model", "call the method by its name")
-        return core.Super(self.at(node), Local(self.at(node), self.source.parameters[0]), self.source.written_in)
+        return core.Super(self.at(node), Local(self.at(node), self.source.parameters[0]), self.source.defining_class)
 
 
 def _defaults(args: ast.arguments) -> dict[str, ast.expr]:
@@ -455,7 +462,7 @@ def _defaults(args: ast.arguments) -> dict[str, ast.expr]:
     return {parameter.arg: value for parameter, value in pairs if value is not None}
 
 
-def _bound(roots: Sequence[ast.AST]) -> Iterator[str]:
+def _bound_names(roots: Sequence[ast.AST]) -> Iterator[str]:
     worklist = list(roots)
     for node in worklist:  # grows during the loop
         if isinstance(node, ast.Name):
@@ -473,16 +480,16 @@ def _bound(roots: Sequence[ast.AST]) -> Iterator[str]:
             worklist.extend(ast.iter_child_nodes(node))
 
 
-def _nonlocal(body: Sequence[ast.AST]) -> set[str]:
+def _nonlocal_names(body: Sequence[ast.AST]) -> set[str]:
     names = {name for node in body if isinstance(node, ast.Nonlocal) for name in node.names}
     blocks = (node for node in body if isinstance(node, ast.If | ast.For | ast.While | ast.Match | ast.match_case))
-    return names.union(*(_nonlocal(list(ast.iter_child_nodes(node))) for node in blocks))
+    return names.union(*(_nonlocal_names(list(ast.iter_child_nodes(node))) for node in blocks))
 
 
-def _may_act(node: ast.expr) -> bool:
+def _may_have_effect(node: ast.expr) -> bool:
     """Return whether an expression may be written for its side effect, like a call or ``ready and self.go()``."""
     if isinstance(node, ast.BoolOp):
-        return _may_act(node.values[-1])
+        return _may_have_effect(node.values[-1])
     if isinstance(node, ast.IfExp):
-        return _may_act(node.body) or _may_act(node.orelse)
-    return _may_act(node.elt) if isinstance(node, ast.ListComp) else isinstance(node, ast.Call | ast.NamedExpr)
+        return _may_have_effect(node.body) or _may_have_effect(node.orelse)
+    return _may_have_effect(node.elt) if isinstance(node, ast.ListComp) else isinstance(node, ast.Call | ast.NamedExpr)

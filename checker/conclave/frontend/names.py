@@ -15,28 +15,28 @@ from conclave.base.errors import ModelMistake
 from conclave.frontend import core
 from conclave.frontend.core import Attribute, Function, Local, Outer
 from conclave.frontend.foreign_calls import foreign_call
-from conclave.frontend.library import is_computed
+from conclave.frontend.library import is_tabulated
 from conclave.frontend.source import is_foreign
 from conclave.language.data_types import is_record_class
 from conclave.language.domains import Domain
-from conclave.language.model import Model, nearest
-from conclave.language.source_places import is_tool
+from conclave.language.model import Model, did_you_mean
+from conclave.language.source_positions import is_checker_file
 
-_NOTHING = object()
+_UNDEFINED = object()
 
 
-def names_refused(function: Function, model: Model, is_method: bool) -> Iterator[ModelMistake]:
+def name_mistakes(function: Function, model: Model, is_method: bool) -> Iterator[ModelMistake]:
     """Yield a mistake for each name that is undefined or refers to an unsupported callee.
 
     If ``is_method``, the first parameter is the model, and its attributes are checked too.
     """
     self_name = function.parameters[0] if is_method and function.parameters else None
     for node in function.nodes:
-        if isinstance(node, Outer) and _known(node, function) is _NOTHING:
-            yield _nothing(node, function, model, self_name)
+        if isinstance(node, Outer) and _resolve(node, function) is _UNDEFINED:
+            yield _undefined_name(node, function, model, self_name)
         elif isinstance(node, Attribute):
-            yield from _attribute(node, function, model, self_name)
-        elif isinstance(node, core.Call) and _is_foreign(callee := _known(node.callee, function), model):
+            yield from _attribute_mistakes(node, function, model, self_name)
+        elif isinstance(node, core.Call) and _is_foreign(callee := _resolve(node.callee, function), model):
             yield foreign_call(callee, node.callee.text, node)
         elif isinstance(node, core.Assign) and isinstance(node.target, Local) and node.target.name in model.variables:
             name = node.target.name
@@ -49,26 +49,28 @@ def names_refused(function: Function, model: Model, is_method: bool) -> Iterator
                 yield ModelMistake(problem, f"the variable is self.{name}", node.position)
 
 
-def _known(node: core.Expression, function: Function) -> Any:
+def _resolve(node: core.Expression, function: Function) -> Any:
     """Return the value of a non-local name, which may be qualified by a module, or ``_UNDEFINED``."""
     if isinstance(node, Attribute):
-        base = _known(node.base, function)
-        return getattr(base, node.name, _NOTHING) if inspect.ismodule(base) else _NOTHING
+        base = _resolve(node.base, function)
+        return getattr(base, node.name, _UNDEFINED) if inspect.ismodule(base) else _UNDEFINED
     try:
-        return function.outer(node.name) if isinstance(node, Outer) else _NOTHING
+        return function.outer(node.name) if isinstance(node, Outer) else _UNDEFINED
     except KeyError:
-        return _NOTHING
+        return _UNDEFINED
 
 
 def _is_foreign(callee: Any, model: Model) -> bool:
     if isinstance(callee, FunctionType):
-        return is_foreign(callee, type(model)) and not is_tool(callee.__code__.co_filename)
+        return is_foreign(callee, type(model)) and not is_checker_file(callee.__code__.co_filename)
     if isinstance(callee, type) and (issubclass(callee, Enum) or is_record_class(callee)):
         return False
-    return (inspect.isroutine(callee) or isinstance(callee, type)) and not is_computed(callee)
+    return (inspect.isroutine(callee) or isinstance(callee, type)) and not is_tabulated(callee)
 
 
-def _attribute(node: Attribute, function: Function, model: Model, self_name: str | None) -> Iterator[ModelMistake]:
+def _attribute_mistakes(
+    node: Attribute, function: Function, model: Model, self_name: str | None
+) -> Iterator[ModelMistake]:
     name, cls = node.name, type(model)
     if isinstance(node.base, Local) and node.base.name == self_name:
         if not hasattr(cls, name) and name not in model.variables:
@@ -77,28 +79,28 @@ def _attribute(node: Attribute, function: Function, model: Model, self_name: str
                 remedy = f"write {name} = Map(...), not {name}: Map(...), in the body of the class"
             else:
                 candidates = [*model.variables, *model.parameters, *(n for n in dir(cls) if not n.startswith("_"))]
-                problem = f"{cls.__name__} has no {name}{nearest(name, candidates)}"
+                problem = f"{cls.__name__} has no {name}{did_you_mean(name, candidates)}"
                 remedy = f"declare it in the body of the class: {name} = Var(...) or Map(...)"
             yield ModelMistake(problem, remedy, node.position)
         return
-    owner = _known(node.base, function) if isinstance(node.base, Outer) else None
+    owner = _resolve(node.base, function) if isinstance(node.base, Outer) else None
     if isinstance(owner, type) and issubclass(owner, Enum) and not hasattr(owner, name):
         members = [member.name for member in owner]
-        problem = f"{owner.__name__} has no member {name}{nearest(name, members)}"
+        problem = f"{owner.__name__} has no member {name}{did_you_mean(name, members)}"
         yield ModelMistake(problem, f"its members are {', '.join(members)}", node.position)
     elif isinstance(owner, type) and issubclass(owner, Model) and isinstance(getattr(owner, name, None), Domain):
         problem = f"{node.text} is the declaration, not its value in this model"
         yield ModelMistake(problem, f"write self.{name}", node.position)
 
 
-def _nothing(node: Outer, function: Function, model: Model, self_name: str | None) -> ModelMistake:
+def _undefined_name(node: Outer, function: Function, model: Model, self_name: str | None) -> ModelMistake:
     name = node.name
     if hasattr(type(model), name) or name in model.variables:
         return ModelMistake(f"{name} is not defined here", f"write {self_name or 'self'}.{name}", node.position)
     attributes = [*model.variables, *(n for n in dir(type(model)) if not n.startswith("_"))]
     candidates = [*function.local_names, *function.source.function.__globals__, *attributes]
     remedy = "define it at the top of the file, or give it a value before it is used"
-    return ModelMistake(f"{name} is not defined here{nearest(name, candidates)}", remedy, node.position)
+    return ModelMistake(f"{name} is not defined here{did_you_mean(name, candidates)}", remedy, node.position)
 
 
 def functions_used(function: Function, model: Model, is_method: bool) -> Iterator[tuple[FunctionType, bool]]:
@@ -106,16 +108,16 @@ def functions_used(function: Function, model: Model, is_method: bool) -> Iterato
     self_name = function.parameters[0] if is_method and function.parameters else None
     for node in function.nodes:
         if isinstance(node, Attribute) and isinstance(node.base, core.Super):
-            yield from _member(node.name, type(model), node.base.after)
+            yield from _resolve_method(node.name, type(model), node.base.after)
         elif isinstance(node, Attribute) and isinstance(node.base, Local) and node.base.name == self_name:
-            yield from _member(node.name, type(model), None)
+            yield from _resolve_method(node.name, type(model), None)
         elif isinstance(node, Outer):
-            value = _known(node, function)
+            value = _resolve(node, function)
             if isinstance(value, FunctionType) and not is_foreign(value, type(model)):
                 yield value, False
 
 
-def _member(name: str, model: type, after: type | None) -> Iterator[tuple[FunctionType, bool]]:
+def _resolve_method(name: str, model: type, after: type | None) -> Iterator[tuple[FunctionType, bool]]:
     """Yield the function behind a model attribute. For ``super()``, lookup starts after the class ``after``."""
     bases = list(model.__mro__)
     if after is not None:

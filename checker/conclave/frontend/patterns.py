@@ -16,12 +16,12 @@ _Parts = tuple[list[Expression], list[Expression]]
 
 
 @dataclass
-class Patterns:
+class PatternLowering:
     """Lowers patterns, using callbacks from the lowering of the enclosing function."""
 
     at: Callable[[ast.AST], Origin]
     expression: Callable[[ast.expr], Expression]
-    known: Callable[[Expression], Any]
+    resolve: Callable[[Expression], Any]
     refuse: Callable[[ast.AST, str, str], core.Refused]
 
     def condition(self, pattern: ast.pattern, subject: Expression, *guards: Expression) -> Expression:
@@ -77,7 +77,7 @@ class Patterns:
     def _instance(self, pattern: ast.MatchClass, subject: Expression) -> _Parts:
         at, cls = self.at(pattern), self.expression(pattern.cls)
         is_instance = core.Truth(at, Builtin(at, "isinstance", (subject, cls)))
-        if self.known(cls) in (bool, int, str) and len(pattern.patterns) == 1:
+        if self.resolve(cls) in (bool, int, str) and len(pattern.patterns) == 1:
             return self._all([is_instance], [(pattern.patterns[0], subject)])
         fields: list[Expression] = [
             Builtin(at, "match_argument", (subject, cls, Constant(at, k))) for k in range(len(pattern.patterns))

@@ -14,15 +14,15 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.base.stack import make_room
+from conclave.base.stack import raise_recursion_limit
 from conclave.language.domains import Domain
 from conclave.language.shipped_additions import GUARDED_TREE
-from conclave.language.source_places import LIBRARIES, SHIPPED, is_tool
+from conclave.language.source_positions import LIBRARY_DIRS, SHIPPED_DIRS, is_checker_file
 
 CODE_LOCK = threading.RLock()
 """Held while the interpreter swaps the code of functions, which all threads would see."""
 
-_CHANGING = frozenset(
+_MUTATING_METHODS = frozenset(
     {
         "add",
         "discard",
@@ -41,7 +41,7 @@ _CHANGING = frozenset(
 )
 
 _BLOCKS = frozenset({"body", "orelse", "finalbody", "handlers", "cases"})
-_LEFT_OUT = ("annotation", "ctx", "op")
+_SKIPPED_FIELDS = ("annotation", "ctx", "op")
 
 
 @dataclass(eq=False)
@@ -53,14 +53,14 @@ class Origin:
 
     @cached_property
     def position(self) -> Position:
-        return place_of(self.syntax, self.file)
+        return node_position(self.syntax, self.file)
 
     @cached_property
     def text(self) -> str:
         """The source text. For a compound statement, only its first line."""
         return ast.unparse(self.syntax).strip().partition("\n")[0]
 
-    def as_read(self, parameters: Mapping[str, str]) -> str:
+    def simplified_text(self, parameters: Mapping[str, str]) -> str:
         """Format the expression without ``self``: ``self.ballot[i] < self.ballots`` becomes ``ballot[i] < 3``."""
 
         class DropSelf(ast.NodeTransformer):
@@ -96,7 +96,7 @@ class FunctionSource:
         return frozenset(code.co_varnames + code.co_cellvars)
 
     @cached_property
-    def written_in(self) -> type | None:
+    def defining_class(self) -> type | None:
         """The class in whose body the method was defined. It is known only if the method uses ``super()``."""
         try:
             cls = self.outer("__class__")
@@ -115,14 +115,18 @@ class FunctionSource:
     @cached_property
     def nodes(self) -> tuple[ast.AST, ...]:
         """The nodes of the body in breadth-first order, without annotations, contexts and operators."""
-        return _all_below(self.body)
+        return _walk(self.body)
 
     @cached_property
-    def changed_through(self) -> frozenset[str]:
+    def mutated_names(self) -> frozenset[str]:
         """The names through which the function mutates an object: ``me`` in ``me.term += 1`` or ``me.votes.add(j)``."""
         names = set()
         for node in self.nodes:
-            if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.func.attr in _CHANGING:
+            if (
+                isinstance(node, ast.Call)
+                and isinstance(node.func, ast.Attribute)
+                and node.func.attr in _MUTATING_METHODS
+            ):
                 node = node.func
             elif not isinstance(node, ast.Attribute | ast.Subscript) or isinstance(node.ctx, ast.Load):
                 continue
@@ -135,7 +139,7 @@ class FunctionSource:
     def position(self, node: ast.AST) -> Position:
         position = self._places.get(node)
         if position is None:
-            position = self._places[node] = place_of(node, self.file)
+            position = self._places[node] = node_position(node, self.file)
         return position
 
     def outer(self, name: str) -> Any:
@@ -151,7 +155,7 @@ class FunctionSource:
         return scope[name] if name in scope else vars(builtins)[name]
 
 
-def place_of(node: ast.AST, file: str) -> Position:
+def node_position(node: ast.AST, file: str) -> Position:
     node = node.target if isinstance(node, ast.comprehension) else node  # a comprehension has no position
     return Position(file, getattr(node, "lineno", 1), getattr(node, "col_offset", 0) + 1)
 
@@ -189,33 +193,35 @@ def source_of(function: Callable[..., Any]) -> FunctionSource:
     matches = [tree for tree in trees if _is_tree_of(tree, code)]
     if len(matches) > 1:
         matches = [tree for tree in matches if _spans(tree, code)]
-    if len(matches) != 1 or not (_has_pytest_in_it(code) or any(_is_same(code, compiled) for compiled in codes)):
+    if len(matches) != 1 or not (
+        _is_rewritten_by_pytest(code) or any(_is_same_code(code, compiled) for compiled in codes)
+    ):
         raise ModelMistake(
             f"{function.__qualname__} is not what stands in its file now",
             "the file has changed: load it again",
             position,
         )
-    _demand_shallow(matches[0], file)
+    _check_depth(matches[0], file)
     return FunctionSource(function, matches[0], file)
 
 
-DEEPEST = 350
+MAX_SYNTAX_DEPTH = 350
 """Limit on nesting in a function. Each ``elif`` and each operator in a chain is one level."""
 
 
-def _demand_shallow(tree: ast.FunctionDef | ast.Lambda, file: str) -> None:
+def _check_depth(tree: ast.FunctionDef | ast.Lambda, file: str) -> None:
     level: list[ast.AST] = [tree]
-    for depth in range(DEEPEST):
+    for depth in range(MAX_SYNTAX_DEPTH):
         level = [child for node in level for child in ast.iter_child_nodes(node) if child._fields]
         if not level:
             return
-        if depth == DEEPEST // 10:
-            make_room()
+        if depth == MAX_SYNTAX_DEPTH // 10:
+            raise_recursion_limit()
     raise ModelMistake(
-        f"{getattr(tree, 'name', 'a lambda')} is nested more than {DEEPEST} levels deep; "
+        f"{getattr(tree, 'name', 'a lambda')} is nested more than {MAX_SYNTAX_DEPTH} levels deep; "
         "each elif is a level, and each operator in a row",
         "look values up in a dict or a tuple, or write a loop or sum(...)",
-        place_of(tree, file),
+        node_position(tree, file),
     )
 
 
@@ -231,10 +237,10 @@ def _statements(text: str, file: str) -> tuple[ast.AST, ...]:
 
 @lru_cache(maxsize=256)
 def _syntax(text: str, file: str) -> tuple[ast.AST, ...]:
-    return _all_below(_statements(text, file)[:1])
+    return _walk(_statements(text, file)[:1])
 
 
-def _all_below(roots: Sequence[ast.AST]) -> tuple[ast.AST, ...]:
+def _walk(roots: Sequence[ast.AST]) -> tuple[ast.AST, ...]:
     """Return all nodes breadth first, without ``_SKIPPED_FIELDS``. This is three times as fast as ``ast.walk``."""
     nodes = list(roots)
     for node in nodes:  # grows during the loop
@@ -242,7 +248,7 @@ def _all_below(roots: Sequence[ast.AST]) -> tuple[ast.AST, ...]:
             value = getattr(node, name, None)
             if isinstance(value, list):
                 nodes.extend([child for child in value if isinstance(child, ast.AST)])
-            elif isinstance(value, ast.AST) and name not in _LEFT_OUT:
+            elif isinstance(value, ast.AST) and name not in _SKIPPED_FIELDS:
                 nodes.append(value)
     return tuple(nodes)
 
@@ -272,19 +278,19 @@ def _codes(text: str, file: str) -> dict[int, list[CodeType]]:
     return by_line
 
 
-def _is_same(a: CodeType, b: CodeType) -> bool:
+def _is_same_code(a: CodeType, b: CodeType) -> bool:
     """Return whether two code objects have the same bytecode, names and constants."""
     if (a.co_name, a.co_firstlineno, a.co_code) != (b.co_name, b.co_firstlineno, b.co_code):
         return False
     if (a.co_names, a.co_varnames, a.co_freevars) != (b.co_names, b.co_varnames, b.co_freevars):
         return False
     return len(a.co_consts) == len(b.co_consts) and all(
-        _is_same(x, y) if isinstance(x, CodeType) and isinstance(y, CodeType) else type(x) is type(y) and x == y
+        _is_same_code(x, y) if isinstance(x, CodeType) and isinstance(y, CodeType) else type(x) is type(y) and x == y
         for x, y in zip(a.co_consts, b.co_consts, strict=True)
     )
 
 
-def _has_pytest_in_it(code: CodeType) -> bool:
+def _is_rewritten_by_pytest(code: CodeType) -> bool:
     """Return whether pytest has rewritten the assertions, as it does in test modules."""
     return "@pytest_ar" in code.co_names
 
@@ -317,16 +323,16 @@ def _spans(tree: ast.FunctionDef | ast.Lambda, code: CodeType) -> bool:
 def expression_at(position: Position) -> str:
     """Return the text of the longest expression that starts at a position, or an empty string."""
     nodes = _syntax("".join(linecache.getlines(position.file)), position.file)
-    matches = (node for node in nodes if isinstance(node, ast.expr) and place_of(node, position.file) == position)
+    matches = (node for node in nodes if isinstance(node, ast.expr) and node_position(node, position.file) == position)
     return next(map(ast.unparse, matches), "")
 
 
 def is_foreign(function: FunctionType, model: type) -> bool:
     """Return whether a function belongs to a library or to Conclave, and not to the model's author."""
     file = function.__code__.co_filename
-    if is_tool(file):
+    if is_checker_file(file):
         return True
-    if not file.startswith(LIBRARIES) or file.startswith((*SHIPPED, "<")):
+    if not file.startswith(LIBRARY_DIRS) or file.startswith((*SHIPPED_DIRS, "<")):
         return False
     packages = {base.__module__.split(".")[0] for base in model.__mro__ if base is not object}
     return (function.__module__ or "").split(".")[0] not in packages

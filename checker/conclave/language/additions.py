@@ -19,19 +19,19 @@ from types import FunctionType
 from typing import Any, cast
 
 from conclave.base.errors import UsageError
-from conclave.language.domains import Domain
-from conclave.language.marks import LEMMA, MARK, MEASURE, WITHDRAWN, what_it_is
-from conclave.language.names_read import names_in, names_reached
-from conclave.language.overriding import KIND, is_marked, place_of_member
-from conclave.language.own_code import (
+from conclave.language.bytecode import (
+    declaration_dependencies,
     functions_of,
-    is_authors,
     is_environment_class,
-    names_declared_with,
+    is_user_class,
     returns_nothing,
     uses_in,
 )
+from conclave.language.domains import Domain
+from conclave.language.marks import LEMMA, MEASURE, RULE_MARK, WITHDRAWN, describe_mark
+from conclave.language.overriding import OVERRIDE_WARNING, is_explicit_override, member_position
 from conclave.language.params import Parameter
+from conclave.language.referenced_names import names_in, reachable_names
 from conclave.language.shipped_additions import guard_uses, names_gained_by
 from conclave.language.warnings import ModelWarning
 
@@ -52,13 +52,13 @@ class Addition:
         setattr(owner, flag, True)
         setattr(owner, _ADDITIONS, (*vars(owner).get(_ADDITIONS, ()), self))
 
-    def heirs(self, cls: type) -> list[type]:
+    def user_classes(self, cls: type) -> list[type]:
         """Return the bases of ``cls`` that may have used the names before the owner gained them."""
         return [base for base in cls.__mro__ if base not in self.owner.__mro__ and not is_environment_class(base)]
 
-    def taken_in(self, cls: type) -> dict[str, type]:
+    def clashes_in(self, cls: type) -> dict[str, type]:
         """Map each name that the model defines itself to the class that defines it."""
-        return {name: sub for sub in reversed(self.heirs(cls)) for name in self.names if name in vars(sub)}
+        return {name: sub for sub in reversed(self.user_classes(cls)) for name in self.names if name in vars(sub)}
 
 
 def added(*names: str, keyword: str | None = None) -> bool:
@@ -70,59 +70,59 @@ def additions_of(cls: type) -> list[Addition]:
     return [addition for base in cls.__mro__ for addition in vars(base).get(_ADDITIONS, ())]
 
 
-def withdrawn_from(cls: type) -> list[Addition]:
+def withdrawn_additions(cls: type) -> list[Addition]:
     return [addition for addition in additions_of(cls) if not getattr(cls, addition.flag)]
 
 
-def is_own(cls: type, name: str) -> bool:
+def is_shadowed(cls: type, name: str) -> bool:
     """Return whether the model uses ``name``, which belongs to an addition, for its own purpose."""
-    return any(name in addition.taken_in(cls) for addition in withdrawn_from(cls))
+    return any(name in addition.clashes_in(cls) for addition in withdrawn_additions(cls))
 
 
-def is_on_request(cls: type, parameter: str) -> bool:
+def is_leftover_parameter(cls: type, parameter: str) -> bool:
     """Return whether ``parameter`` remains from a withdrawn addition, and so is irrelevant unless it is given."""
-    return any(parameter in a.names and parameter not in a.taken_in(cls) for a in withdrawn_from(cls))
+    return any(parameter in a.names and parameter not in a.clashes_in(cls) for a in withdrawn_additions(cls))
 
 
-def withdraw(cls: type) -> None:
+def resolve_additions(cls: type) -> None:
     """Decide which additions ``cls`` keeps, and record the members that it must not inherit."""
     if _ADDITIONS not in vars(cls):
         for name in names_gained_by(cls):
             Addition((name,), None).__set_name__(cls, f"__has_{name}__")
     members: set[tuple[type, str]] = set()
     for addition in additions_of(cls):
-        clashes = addition.taken_in(cls)
-        is_kept = not clashes or _is_asked(cls, addition, clashes)
+        clashes = addition.clashes_in(cls)
+        is_kept = not clashes or _opts_in(cls, addition, clashes)
         if getattr(cls, addition.flag) != is_kept:
             setattr(cls, addition.flag, is_kept)
         if is_kept:
             continue
         guard_uses(cls, addition.names)
-        bases = [base for base in cls.__mro__ if base not in addition.heirs(cls)]
-        members |= {(base, name) for base in bases for name in _gone(base, addition, clashes)}
+        bases = [base for base in cls.__mro__ if base not in addition.user_classes(cls)]
+        members |= {(base, name) for base in bases for name in _dropped_names(base, addition, clashes)}
         for name, sub in clashes.items():
             if cls.__mro__.index(sub) > cls.__mro__.index(addition.owner):  # a mix-in listed after the base
                 setattr(cls, name, vars(sub)[name])
-    setattr(cls, WITHDRAWN, frozenset(members | set(_proofs_out_of_reach(cls))))
+    setattr(cls, WITHDRAWN, frozenset(members | set(_unusable_proofs(cls))))
 
 
-def _is_asked(cls: type, addition: Addition, clashes: Mapping[str, type]) -> bool:
+def _opts_in(cls: type, addition: Addition, clashes: Mapping[str, type]) -> bool:
     """Return whether a model that defines names of ``addition`` was written with the addition in mind."""
-    subclasses = addition.heirs(cls)
-    user_classes = list(filter(is_authors, subclasses))  # the uses in a shipped model are guarded
+    subclasses = addition.user_classes(cls)
+    user_classes = list(filter(is_user_class, subclasses))  # the uses in a shipped model are guarded
     uses = [use for function in functions_of(user_classes) for use in uses_in(function) if use.name in addition.names]
     values = [value for sub in user_classes for value in vars(sub).values()]
-    declared = {name for value in values if isinstance(value, Domain) for name in names_declared_with(value)}
-    used = {use.name for use in uses if use.of_self} | (declared & set(addition.names))
+    declared = {name for value in values if isinstance(value, Domain) for name in declaration_dependencies(value)}
+    used = {use.name for use in uses if use.on_self} | (declared & set(addition.names))
     once = {name for name in addition.names if sum(name in vars(sub) for sub in subclasses) < 2}
     if used - clashes.keys() or any(
-        use.of_base and use.name in once and _is_method(addition, use.name) for use in uses
+        use.on_base and use.name in once and _is_method(addition, use.name) for use in uses
     ):
         return True
-    if addition.keyword and any(getattr(getattr(value, MARK, None), addition.keyword, False) for value in values):
+    if addition.keyword and any(getattr(getattr(value, RULE_MARK, None), addition.keyword, False) for value in values):
         return True
     return any(
-        is_marked(sub, name) or (name not in used and _only_overrides(vars(sub)[name], addition, name))
+        is_explicit_override(sub, name) or (name not in used and _must_be_override(vars(sub)[name], addition, name))
         for name, sub in clashes.items()
     )
 
@@ -131,33 +131,33 @@ def _is_method(addition: Addition, name: str) -> bool:
     return isinstance(getattr(addition.owner, name), FunctionType)
 
 
-def _only_overrides(member: object, addition: Addition, name: str) -> bool:
+def _must_be_override(member: object, addition: Addition, name: str) -> bool:
     """Return whether a definition that the model itself never uses makes sense only as an override."""
     original = getattr(addition.owner, name)
     if isinstance(original, Parameter):
         return isinstance(member, Parameter) and member.unlimited
     if not isinstance(original, FunctionType):
         return False
-    if not isinstance(member, FunctionType) or what_it_is(member):
+    if not isinstance(member, FunctionType) or describe_mark(member):
         return member is None
-    is_variant = not is_environment_class(addition.owner) and _fits(member, original)
+    is_variant = not is_environment_class(addition.owner) and _can_override(member, original)
     return is_variant or returns_nothing(member)
 
 
-def _gone(base: type, addition: Addition, clashes: Mapping[str, type]) -> Iterator[str]:
+def _dropped_names(base: type, addition: Addition, clashes: Mapping[str, type]) -> Iterator[str]:
     """Yield the names of a withdrawn addition that ``base`` defines, except harmless parameters and variables."""
-    changed = {name for name, sub in clashes.items() if not _is_number(vars(sub)[name])}
+    changed = {name for name, sub in clashes.items() if not _is_int_parameter(vars(sub)[name])}
     for name in addition.names:
         value = vars(base).get(name)
         is_harmless = isinstance(value, Parameter) or (
             isinstance(value, Domain)
-            and not any(_is_parameter(addition, used) for used in names_declared_with(value) & changed)
+            and not any(_is_parameter(addition, used) for used in declaration_dependencies(value) & changed)
         )
         if name in vars(base) and (name in clashes or not is_harmless):
             yield name
 
 
-def _is_number(value: object) -> bool:
+def _is_int_parameter(value: object) -> bool:
     return type(value) is Parameter and type(value.default) is int
 
 
@@ -165,39 +165,39 @@ def _is_parameter(addition: Addition, name: str) -> bool:
     return isinstance(getattr(addition.owner, name), Parameter)
 
 
-def _proofs_out_of_reach(cls: type) -> Iterator[tuple[type, str]]:
+def _unusable_proofs(cls: type) -> Iterator[tuple[type, str]]:
     """Yield the lemmas and measures of shipped models that depend on a name that ``cls`` redefines incompatibly."""
-    user_classes = [base for base in cls.__mro__ if is_authors(base)]
-    shipped = [base for base in cls.__mro__[:-1] if not is_authors(base) and not is_environment_class(base)]
+    user_classes = [base for base in cls.__mro__ if is_user_class(base)]
+    shipped = [base for base in cls.__mro__[:-1] if not is_user_class(base) and not is_environment_class(base)]
     if not user_classes or not shipped:
         return
     changed = {
         name
         for base in user_classes
         for name, member in vars(base).items()
-        if isinstance(original := getattr(shipped[0], name, None), FunctionType) and not _fits(member, original)
+        if isinstance(original := getattr(shipped[0], name, None), FunctionType) and not _can_override(member, original)
     }
     for base in shipped if changed else ():
         for name, value in vars(base).items():
             is_for_proofs = isinstance(value, FunctionType) and (hasattr(value, LEMMA) or hasattr(value, MEASURE))
-            if is_for_proofs and changed & names_reached(base, [name]):
+            if is_for_proofs and changed & reachable_names(base, [name]):
                 yield base, name
 
 
-def _fits(member: object, original: FunctionType) -> bool:
+def _can_override(member: object, original: FunctionType) -> bool:
     if not isinstance(member, FunctionType):
         return member is None
     return (
         member.__code__.co_argcount == original.__code__.co_argcount
-        and what_it_is(member) in ("", what_it_is(original))
+        and describe_mark(member) in ("", describe_mark(original))
         and (not returns_nothing(member) or returns_nothing(original))
     )
 
 
-def refuse_idle_parameters(model: Any, bounds: Sequence[str | None]) -> None:
+def reject_unused_parameters(model: Any, bounds: Sequence[str | None]) -> None:
     """Raise ``UsageError`` if a withdrawn addition's parameter is set, unless it is among the fault ``bounds``."""
-    for addition in withdrawn_from(type(model)):
-        clashes = addition.taken_in(type(model))
+    for addition in withdrawn_additions(type(model)):
+        clashes = addition.clashes_in(type(model))
         for name in addition.names:
             parameter = model.declared_parameters.get(name)
             if parameter is None or name in clashes or name in bounds or model.parameters[name] == parameter.default:
@@ -211,45 +211,50 @@ def refuse_idle_parameters(model: Any, bounds: Sequence[str | None]) -> None:
 
 def addition_warnings(cls: type) -> Iterator[ModelWarning]:
     """Warn about each name that is treated as the model's own although it may be meant as an override."""
-    for addition in withdrawn_from(cls):
-        clashes = addition.taken_in(cls)
+    for addition in withdrawn_additions(cls):
+        clashes = addition.clashes_in(cls)
         for name, sub in clashes.items():
             inherited = f"{addition.owner.__name__}.{name}"
-            if reason := _doubt(cls, addition, name, clashes):
+            if reason := _lost_effect(cls, addition, name, clashes):
                 mark = (
                     f"write {name} = override(Param(...))"
                     if _is_parameter(addition, name)
                     else "mark it with @override"
                 )
                 yield ModelWarning(
-                    KIND,
+                    OVERRIDE_WARNING,
                     f"{name} is taken as the model's own, not as {inherited}: {reason}",
                     f"rename it, or {mark} if it is to replace {inherited}",
-                    place_of_member(sub, name),
+                    member_position(sub, name),
                 )
 
 
-def _doubt(cls: type, addition: Addition, name: str, clashes: Mapping[str, type]) -> str:
+def _lost_effect(cls: type, addition: Addition, name: str, clashes: Mapping[str, type]) -> str:
     """Describe the effect that a definition lacks by not being an override; empty if it cannot be meant as one."""
     member, original = vars(clashes[name])[name], getattr(addition.owner, name)
     parameters = [member for member in addition.names if _is_parameter(addition, member)]
-    if _is_number(member) and name in parameters and clashes.keys() == {name}:
-        subclasses = addition.heirs(cls)
+    if _is_int_parameter(member) and name in parameters and clashes.keys() == {name}:
+        subclasses = addition.user_classes(cls)
         read = {used for function in functions_of(subclasses) for used in names_in(function.__code__)}
         declarations = [value for sub in subclasses for value in vars(sub).values() if isinstance(value, Domain)]
-        return "" if name in read | names_declared_with(declarations) else "nothing reads it"
+        return "" if name in read | declaration_dependencies(declarations) else "nothing reads it"
     if not isinstance(member, FunctionType) or not isinstance(original, FunctionType):
         return ""
-    if hasattr(original, MARK):
-        is_same_kind = hasattr(member, MARK) and getattr(member, MARK).kind is getattr(original, MARK).kind
+    if hasattr(original, RULE_MARK):
+        is_same_kind = (
+            hasattr(member, RULE_MARK) and getattr(member, RULE_MARK).kind is getattr(original, RULE_MARK).kind
+        )
         is_bounded = (
-            is_same_kind and getattr(member, MARK).kind.value == "fault" and parameters and parameters[0] not in clashes
+            is_same_kind
+            and getattr(member, RULE_MARK).kind.value == "fault"
+            and parameters
+            and parameters[0] not in clashes
         )
         return f"{parameters[0]}=0 does not switch it off" if is_bounded else ""
     older_methods = [method for method in functions_of([addition.owner]) if method.__name__ not in addition.names]
     is_called = any(name in names_in(method.__code__) for method in older_methods)
     return (
         "the environment does not call it"
-        if is_called and not returns_nothing(member) and _fits(member, original)
+        if is_called and not returns_nothing(member) and _can_override(member, original)
         else ""
     )

@@ -7,7 +7,7 @@ from types import FrameType
 from typing import Any, ForwardRef
 
 from conclave.language.data_types import field_names
-from conclave.language.source_places import is_tool, mistake_here
+from conclave.language.source_positions import is_checker_file, mistake_here
 
 
 def annotations_of(cls: type) -> dict[str, Any]:
@@ -16,7 +16,7 @@ def annotations_of(cls: type) -> dict[str, Any]:
     String annotations can refer to the module of the class and to the body of the model that is being declared.
     """
     frame: FrameType | None = sys._getframe(1)
-    while frame is not None and is_tool(frame.f_code.co_filename):
+    while frame is not None and is_checker_file(frame.f_code.co_filename):
         frame = frame.f_back
     caller_scope = {**frame.f_globals, **frame.f_locals} if frame is not None else {}
     annotations = {}

@@ -6,28 +6,28 @@ from collections.abc import Mapping
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position, UsageError
-from conclave.language.additions import refuse_idle_parameters
-from conclave.language.bound_rules import Rule, bound_rules, rule_of_time
-from conclave.language.counters import Counting, counting
-from conclave.language.declarations import Declarations, place_of_declaration
+from conclave.language.additions import reject_unused_parameters
+from conclave.language.bound_rules import Rule, bound_rules, tick_rule
+from conclave.language.counters import CounterVariable, counter_variables
+from conclave.language.declarations import Declarations, declaration_position
 from conclave.language.domains import Domain
-from conclave.language.fault_bounds import bounded
+from conclave.language.fault_bounds import with_budget
 from conclave.language.initial_values import InitialValues, declared_values, initial_values
 from conclave.language.network import Links, Network
-from conclave.language.params import Setting
-from conclave.language.party import everybody
+from conclave.language.params import PerNodeParameter
+from conclave.language.party import all_parties_type
 from conclave.language.party_crashes import crash_rules, party_variables
 from conclave.language.sizes import SIZES, Overflow
-from conclave.language.source_places import mistake_of
-from conclave.language.spelling import nearest
-from conclave.language.timers import RunningDown, tick, timers_of
+from conclave.language.source_positions import as_mistake
+from conclave.language.spelling import did_you_mean
+from conclave.language.timers import TimerLeaf, tick, timers_of
 from conclave.language.types import IntType, Type
-from conclave.language.warnings import begin_warnings
+from conclave.language.warnings import init_warnings
 
-MOST_LEAVES = 100_000
+MAX_LEAVES = 100_000
 """Maximum number of scalars and queues in a variable."""
 
-_Starts = dict[str, tuple[Any, Position | None]]
+_Initializers = dict[str, tuple[Any, Position | None]]
 """For each variable, its declaration or initial value, and the source position for error messages."""
 
 
@@ -37,12 +37,12 @@ class BoundModel(Declarations):
     parameters: dict[str, Any]
     variables: dict[str, Type]
     networks: dict[str, Links]
-    counting: tuple[Counting, ...]
+    counting: tuple[CounterVariable, ...]
     rules: tuple[Rule, ...]
     party_type: IntType | None
     """The type of all external processes."""
     initial_values: dict[str, InitialValues]
-    _timers: list[RunningDown]
+    _timers: list[TimerLeaf]
     __given__: tuple[str, ...]
     """Names of the parameters that were passed explicitly, in order."""
     _resolved: dict[int, Any]
@@ -57,7 +57,7 @@ class BoundModel(Declarations):
             try:
                 resolved = declaration.resolve(self.parameters, self)
             except Exception as error:
-                raise mistake_of(error, name, declaration.position) from None
+                raise as_mistake(error, name, declaration.position) from None
             self._resolved[id(declaration)] = resolved
         return resolved
 
@@ -72,22 +72,22 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) 
     attributes = vars(model)
     while True:
         attributes.clear()
-        begin_warnings(model)
+        init_warnings(model)
         _bind_parameters(model, given, sizes)
         initializers = _bind_variables(model)
         _bind_rules(model)
         try:
             model.check_parameters()
         except Exception as error:
-            raise mistake_of(error, "check_parameters", None) from None
+            raise as_mistake(error, "check_parameters", None) from None
         try:
             values = {name: _initial_values(model, name, *initializers[name]) for name in model.variables}
             break
         except Overflow as overflow:
             sizes = {**sizes, overflow.size.name: 1 << overflow.needed.bit_length()}
     attributes["initial_values"] = values
-    attributes["rules"] = tuple(bounded(rule, model, values) for rule in model.rules)
-    refuse_idle_parameters(model, [rule.bound for rule in model.rules])
+    attributes["rules"] = tuple(with_budget(rule, model, values) for rule in model.rules)
+    reject_unused_parameters(model, [rule.bound for rule in model.rules])
 
 
 def parameter_values(cls: type[Declarations], given: Mapping[str, Any]) -> dict[str, Any]:
@@ -97,7 +97,7 @@ def parameter_values(cls: type[Declarations], given: Mapping[str, Any]) -> dict[
         if name not in declared:
             listed = ", ".join(declared) or "none"
             raise UsageError(
-                f"{cls.__name__} has no parameter {name}{nearest(name, declared)} (its parameters: {listed})"
+                f"{cls.__name__} has no parameter {name}{did_you_mean(name, declared)} (its parameters: {listed})"
             )
     return {name: parameter.accept(given.get(name, parameter.default)) for name, parameter in declared.items()}
 
@@ -106,20 +106,20 @@ def _bind_parameters(model: BoundModel, given: Mapping[str, Any], sizes: Mapping
     values = parameter_values(type(model), given) | ({SIZES: sizes} if sizes else {})
     vars(model).update(parameters=values, __given__=tuple(given), __open__={}, _resolved={}, _sent=[])
     for name, parameter in model.declared_parameters.items():
-        if isinstance(parameter, Setting):
-            values[name] = parameter.for_each(model)
-    vars(model)["party_type"] = everybody(model)
+        if isinstance(parameter, PerNodeParameter):
+            values[name] = parameter.expand(model)
+    vars(model)["party_type"] = all_parties_type(model)
 
 
-def _bind_variables(model: BoundModel) -> _Starts:
+def _bind_variables(model: BoundModel) -> _Initializers:
     """Resolve the declared variables, and add those that count the faults of networks and parties."""
     variables: dict[str, Type] = {}
     networks: dict[str, Links] = {}
-    initializers: _Starts = {}
+    initializers: _Initializers = {}
     for name, declaration in model.declared_variables.items():
         variables[name] = model._resolve(declaration, name)
-        if variables[name].width > MOST_LEAVES:
-            problem = f"{name} consists of {variables[name].width} values; at most {MOST_LEAVES} are possible"
+        if variables[name].width > MAX_LEAVES:
+            problem = f"{name} consists of {variables[name].width} values; at most {MAX_LEAVES} are possible"
             raise ModelMistake(problem, "use smaller domains", declaration.position)
         initializers[name] = declaration, declaration.position
         if isinstance(declaration, Network):
@@ -132,7 +132,7 @@ def _bind_variables(model: BoundModel) -> _Starts:
         variables[name], initializers[name] = variable_type, (initial, None)
     attributes = vars(model)
     attributes["variables"] = variables
-    attributes["counting"] = counting(model, variables)
+    attributes["counting"] = counter_variables(model, variables)
     attributes["networks"] = networks
     # The author's code may read variables before the initial values are known.
     attributes["_state"] = {name: variable_type.first for name, variable_type in variables.items()}
@@ -145,13 +145,13 @@ def _fault_counter(cls: type[Declarations], network: str, fault: str) -> str:
     counter = f"{network}_{fault}_left"
     if counter in cls.declared_variables or hasattr(cls, counter):
         problem = f"{counter} is what the {fault} of {network} are counted in"
-        raise ModelMistake(problem, "choose another name", place_of_declaration(getattr(cls, counter)))
+        raise ModelMistake(problem, "choose another name", declaration_position(getattr(cls, counter)))
     return counter
 
 
 def _bind_rules(model: BoundModel) -> None:
     rules = (*bound_rules(type(model), model.rule_names, model.networks, model._resolve, model), *crash_rules(model))
-    vars(model)["rules"] = (*rules, rule_of_time(tick, model.rule_names)) if model._timers else rules
+    vars(model)["rules"] = (*rules, tick_rule(tick, model.rule_names)) if model._timers else rules
 
 
 def _initial_values(model: BoundModel, name: str, initial: Any, position: Position | None) -> InitialValues:
@@ -162,7 +162,7 @@ def _initial_values(model: BoundModel, name: str, initial: Any, position: Positi
     except Exception as error:
         if isinstance(error, Overflow) and error.size.is_open:
             raise
-        mistake = mistake_of(error, f"the initial value of {name}", position)
+        mistake = as_mistake(error, f"the initial value of {name}", position)
         if isinstance(mistake, ModelMistake) and not mistake.remedy:
             mistake = ModelMistake(mistake.problem, f"initial= takes values of {variable_type}", mistake.position)
         raise mistake from None

@@ -11,22 +11,22 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.counters import counters_in
-from conclave.language.domains import Domain, Uniform, declared, is_same
+from conclave.language.domains import Domain, Uniform, as_domain, is_same_domain
 from conclave.language.marks import mark_of
 from conclave.language.network import Links, Network
 from conclave.language.params import UNLIMITED
 from conclave.language.party import Parties
-from conclave.language.rules import FAIR, FIRST_NODE, Fairness, Per, RuleKind, RuleMark, Timing
-from conclave.language.source_places import position_of
+from conclave.language.rules import DEFAULT_FAIRNESS, FIRST_NODE, Fairness, FairnessGroup, RuleKind, RuleMark, Timing
+from conclave.language.source_positions import position_of
 from conclave.language.steps import Argument
 from conclave.language.types import EnumType, MapType, OptionalType, Plain, Type
 from conclave.language.weighted import Weighted
 
-MOST_INSTANCES = 1_000_000
+MAX_INSTANCES = 1_000_000
 """Maximum number of instances of one rule."""
 
 
-class Action(Enum):
+class RuleAction(Enum):
     """The effect of a rule: a method of the model, or a built-in link fault."""
 
     METHOD = "method"
@@ -40,7 +40,7 @@ class RuleParameter:
 
     name: str
     type: Type
-    drawn: bool
+    is_random: bool
     probabilities: tuple[tuple[Plain, Fraction], ...] = ()
     """The distribution of a random parameter; empty if it is uniform."""
 
@@ -56,7 +56,7 @@ class Rule:
     kind: RuleKind
     fairness: Fairness
     parameters: tuple[RuleParameter, ...]
-    action: Action
+    action: RuleAction
     function: Callable[..., Any] | None
     network: str | None
     message_names: tuple[str, str, str]
@@ -67,12 +67,12 @@ class Rule:
     position: Position | None
     receivers: frozenset[Plain] | None = None
     """For a rule on messages, the processes that receive by this rule; None means all."""
-    may_never_come: bool = False
+    is_delivery_optional: bool = False
     """Whether the rule receives from a monotonic network, on which delivery is never guaranteed."""
     timing: Timing = Timing.LATE
     may_hang: bool = False
     """Whether the step belongs to the part of a node that can hang."""
-    named: int | None = None
+    first_node: int | None = None
     """Index of the first argument that is a node, which need not be the actor."""
     bound: str | None = None
     """For a fault, the parameter that limits its occurrences in a run."""
@@ -80,21 +80,21 @@ class Rule:
     """Whether the rule is a fault with a finite budget."""
     counter: str | None = None
     """The variable that a bounded fault decrements, whether or not its method does so itself."""
-    per: Per = Per.STEP
+    per: FairnessGroup = FairnessGroup.STEP
     handler: Callable[..., Any] | None = None
     """The ``Actor`` method that the rule wraps, which reports show as its source."""
 
-    def group(self, arguments: Sequence[Argument]) -> Hashable | None:
+    def fairness_group(self, arguments: Sequence[Argument]) -> Hashable | None:
         """Return a key shared by all steps under the same fairness constraint; None if the step has its own."""
-        if self.per is Per.STEP:
+        if self.per is FairnessGroup.STEP:
             return None
-        node = None if self.per is Per.RULE or self.actor is None else arguments[self.actor].value
-        return self.per, self.fairness, "" if self.per is Per.NODE else self.name, node
+        node = None if self.per is FairnessGroup.RULE or self.actor is None else arguments[self.actor].value
+        return self.per, self.fairness, "" if self.per is FairnessGroup.NODE else self.name, node
 
     @property
-    def about(self) -> int | None:
+    def subject(self) -> int | None:
         """Index of the argument that is the actor, or else the node that the step affects."""
-        return self.named if self.actor is None else self.actor
+        return self.first_node if self.actor is None else self.actor
 
     @property
     def is_fair(self) -> bool:
@@ -102,7 +102,7 @@ class Rule:
         return self.fairness is not Fairness.NONE and self.kind is not RuleKind.FAULT
 
     @property
-    def acts(self) -> bool:
+    def is_node_step(self) -> bool:
         """Whether a node takes the step, which requires that the node is up."""
         return self.actor is not None and self.kind is not RuleKind.FAULT
 
@@ -119,7 +119,7 @@ def bound_rules(
     names: the methods that are rules.
     resolve: maps a declaration to its concrete type.
     """
-    nodes = _nodes(cls) if names else []
+    nodes = _process_domains(cls) if names else []
     rules = [_method_rule(cls, name, networks, resolve, model, nodes) for name in names]
     for rule in rules:
         if rule.network is not None and rule.receivers is None:
@@ -130,21 +130,32 @@ def bound_rules(
         yield rule
     taken = set(names)
     for name, links in networks.items():
-        if links.forgets_nothing:
+        if links.is_monotonic:
             continue  # Loss and duplication need no steps on a monotonic network.
-        for action, budget in ((Action.LOSE, links.losses), (Action.DUPLICATE, links.duplicates)):
+        for action, budget in ((RuleAction.LOSE, links.losses), (RuleAction.DUPLICATE, links.duplicates)):
             if budget != 0:
                 short_name = action.value if len(networks) == 1 else f"{action.value}_{name}"
                 title = short_name if short_name not in taken else f"{action.value}_message_of_{name}"
                 yield _link_rule(title, action, name, is_bounded=budget != UNLIMITED)
 
 
-def rule_of_time(tick: Callable[..., Any], taken: tuple[str, ...]) -> Rule:
+def tick_rule(tick: Callable[..., Any], taken: tuple[str, ...]) -> Rule:
     """Return the rule that advances time. It has no actor and is strongly fair, even against prompt steps."""
     name, doc = "tick" if "tick" not in taken else "time_passes", inspect.getdoc(tick) or ""
     names = ("", "", "")
     return Rule(
-        name, RuleKind.RULE, Fairness.STRONG, (), Action.METHOD, tick, None, names, None, doc, None, timing=Timing.TICK
+        name,
+        RuleKind.RULE,
+        Fairness.STRONG,
+        (),
+        RuleAction.METHOD,
+        tick,
+        None,
+        names,
+        None,
+        doc,
+        None,
+        timing=Timing.TICK,
     )
 
 
@@ -190,7 +201,7 @@ def _method_rule(
         arguments = arguments[3:]
         receivers = _receivers(mark, networks[network], resolve, pos)
     if set(arguments) != set(mark.parameters):
-        raise _unfit(mark, name, arguments, names if mark.network is not None else (), pos)
+        raise _signature_mismatch(mark, name, arguments, names if mark.network is not None else (), pos)
     parameters = []
     for argument in arguments:
         declaration = mark.parameters[argument]
@@ -206,16 +217,16 @@ def _method_rule(
     count = 1
     for parameter in parameters:
         count *= parameter.type.size
-    if count > MOST_INSTANCES:
+    if count > MAX_INSTANCES:
         has_map = any(isinstance(parameter.type, MapType) for parameter in parameters)
         raise ModelMistake(
-            f"{name} has {count} instances for each state; at most {MOST_INSTANCES} are possible",
+            f"{name} has {count} instances for each state; at most {MAX_INSTANCES} are possible",
             "give its parameters smaller types"
             + (", or choose for one key at a time, in a rule of its own" if has_map else ""),
             pos,
         )
     actor = 0 if mark.kind is RuleKind.RECEIVE else _actor(cls, name, mark, parameters, resolve, pos, nodes)
-    is_optional = network is not None and networks[network].forgets_nothing
+    is_optional = network is not None and networks[network].is_monotonic
     fairness, per = _fairness(cls, mark, function, actor)
     if is_optional and mark.fairness is Fairness.STRONG:
         raise ModelMistake(
@@ -236,7 +247,7 @@ def _method_rule(
         mark.kind,
         Fairness.NONE if is_optional else fairness,
         tuple(parameters),
-        Action.METHOD,
+        RuleAction.METHOD,
         function,
         network,
         names,
@@ -252,9 +263,11 @@ def _method_rule(
     )
 
 
-def _fairness(cls: type, mark: RuleMark, function: Callable[..., Any], actor: int | None) -> tuple[Fairness, Per]:
+def _fairness(
+    cls: type, mark: RuleMark, function: Callable[..., Any], actor: int | None
+) -> tuple[Fairness, FairnessGroup]:
     """Return the rule's fairness, or else the default of its class. Environment rules ignore that default."""
-    per_node = (Per.NODE, Per.RULE_AND_NODE)
+    per_node = (FairnessGroup.NODE, FairnessGroup.RULE_AND_NODE)
     stated = mark.fairness, mark.per
     if mark.per in per_node and actor is None:
         raise ModelMistake(
@@ -262,12 +275,12 @@ def _fairness(cls: type, mark: RuleMark, function: Callable[..., Any], actor: in
             f'name the node with by="i", or write fair="{mark.fairness.value} per rule"',
             position_of(function),
         )
-    if stated != (Fairness.WEAK, Per.STEP) or function.__module__.startswith("conclave.language."):
+    if stated != (Fairness.WEAK, FairnessGroup.STEP) or function.__module__.startswith("conclave.language."):
         return stated
-    fairness, per = getattr(cls, FAIR, stated)
+    fairness, per = getattr(cls, DEFAULT_FAIRNESS, stated)
     if fairness is Fairness.NONE and mark.timing is Timing.PROMPT:
         return stated
-    return fairness, Per.RULE if per in per_node and actor is None else per
+    return fairness, FairnessGroup.RULE if per in per_node and actor is None else per
 
 
 def _receivers(
@@ -298,9 +311,9 @@ def _actor(
         return None if mark.by is None else names.index(str(mark.by))
     first = _first_node(nodes, mark, names)
     if mark.kind is RuleKind.RULE and hasattr(cls, "is_alive"):
-        kinds = [_kind(resolve(node)) for node in nodes]
+        kinds = [_type_family(resolve(node)) for node in nodes]
         for parameter in parameters[:first]:
-            if (not kinds or _kind(parameter.type) in kinds) and not (parameter.drawn and first is not None):
+            if (not kinds or _type_family(parameter.type) in kinds) and not (parameter.is_random and first is not None):
                 declared = ", ".join(f"{p}=..." for p in names)
                 raise ModelMistake(
                     f"{name} does not say whose step it is: {parameter.name} may be a node, which takes no steps "
@@ -312,26 +325,30 @@ def _actor(
 
 
 def _first_node(nodes: list[Domain[Any]], mark: RuleMark, names: list[str]) -> int | None:
-    return next((k for k, p in enumerate(names) if any(is_same(mark.parameters[p], node) for node in nodes)), None)
+    return next(
+        (k for k, p in enumerate(names) if any(is_same_domain(mark.parameters[p], node) for node in nodes)), None
+    )
 
 
-def _nodes(cls: type) -> list[Domain[Any]]:
+def _process_domains(cls: type) -> list[Domain[Any]]:
     """Return the domains whose members can take steps: ``Node``, the parties, and the endpoints of networks."""
     domains = []
     for base in cls.__mro__:
-        domains += [declared(value) for name, value in vars(base).items() if name == "Node"]
+        domains += [as_domain(value) for name, value in vars(base).items() if name == "Node"]
         domains += [value for value in vars(base).values() if isinstance(value, Parties)]
         domains += [end for value in vars(base).values() if isinstance(value, Network) for end in value.ends]
     return domains
 
 
-def _kind(typ: Type) -> object:
+def _type_family(typ: Type) -> object:
     """Return a key that is equal for two types if their values may overlap."""
-    typ = typ.of if isinstance(typ, OptionalType) else typ
+    typ = typ.element_type if isinstance(typ, OptionalType) else typ
     return typ if isinstance(typ, EnumType) else type(typ)
 
 
-def _unfit(mark: RuleMark, name: str, arguments: list[str], message: tuple[str, ...], pos: Position) -> ModelMistake:
+def _signature_mismatch(
+    mark: RuleMark, name: str, arguments: list[str], message: tuple[str, ...], pos: Position
+) -> ModelMistake:
     start = "net" if mark.network is not None else ""
     declared = ", ".join(part for part in (start, *(f"{p}=..." for p in arguments)) if part)
     extra = [p for p in mark.parameters if p not in arguments]
@@ -362,9 +379,9 @@ def _network_of(cls: type, declared: Network[Any, Any], networks: Mapping[str, L
     )
 
 
-def _link_rule(title: str, action: Action, network: str, *, is_bounded: bool) -> Rule:
+def _link_rule(title: str, action: RuleAction, network: str, *, is_bounded: bool) -> Rule:
     doc = f"The network loses a message of {network}."
-    if action is Action.DUPLICATE:
+    if action is RuleAction.DUPLICATE:
         doc = f"The network delivers a message of {network} once more."
     names = ("target", "source", "message")
     return Rule(

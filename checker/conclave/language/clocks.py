@@ -8,8 +8,8 @@ from typing import Any, TypeVar
 from conclave.base.errors import UsageError
 from conclave.language.additions import added
 from conclave.language.crashes import Crashes
-from conclave.language.domains import Bool, Map, Range, Set, Var, declared
-from conclave.language.marks import MARK, put_mark
+from conclave.language.domains import Bool, Map, Range, Set, Var, as_domain
+from conclave.language.marks import RULE_MARK, put_mark
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import Fairness, RuleKind, RuleMark, Timing, fault, rule, when
 from conclave.language.timers import count_down, runs
@@ -17,14 +17,14 @@ from conclave.language.timers import count_down, runs
 F = TypeVar("F", bound=Callable[..., Any])
 
 
-def _fault_of_clocks(**parameters: Any) -> Callable[[F], F]:
+def _clock_fault(**parameters: Any) -> Callable[[F], F]:
     """Like ``@fault``, for a step that advances time."""
-    domains = {name: declared(domain) for name, domain in parameters.items()}
+    domains = {name: as_domain(domain) for name, domain in parameters.items()}
     mark = RuleMark(RuleKind.FAULT, Fairness.NONE, domains, timing=Timing.TICK)
-    return lambda function: put_mark(function, MARK, mark)
+    return lambda function: put_mark(function, RULE_MARK, mark)
 
 
-def _pauses_left(model: Clocks) -> int:
+def _pause_budget(model: Clocks) -> int:
     if model.pauses and not (model._timers and any(rule.timing is Timing.PROMPT for rule in model.rules)):
         raise UsageError(
             f"pauses have no effect on {type(model).__name__}: they delay only steps with prompt=True in "
@@ -33,7 +33,7 @@ def _pauses_left(model: Clocks) -> int:
     return max(model.pauses, 0)
 
 
-def _hangs_left(model: Clocks) -> int:
+def _hang_budget(model: Clocks) -> int:
     is_overridden = type(model).hang is not Clocks.hang  # An override defines for itself what hangs.
     if model.__has_hangs__ and model.hangs and not is_overridden and not any(rule.may_hang for rule in model.rules):
         raise UsageError(
@@ -43,7 +43,7 @@ def _hangs_left(model: Clocks) -> int:
     return max(model.hangs, 0)
 
 
-def _drift_left(model: Clocks) -> int:
+def _drift_budget(model: Clocks) -> int:
     if model.drift and not any(timer.clock is not None for timer in model._timers):
         raise UsageError(
             f"drift has no effect on {type(model).__name__}: none of its timers runs on a node's own "
@@ -72,9 +72,9 @@ class Clocks(Crashes):
 
     paused = Map(Crashes.Node, Bool)
     hung = Map(Crashes.Node, Bool)
-    hangs_left = Var(Range(lambda m: max(m.hangs, 0) + 1), initial=_hangs_left)
-    pauses_left = Var(Range(lambda m: max(m.pauses, 0) + 1), initial=_pauses_left)
-    drift_left = Var(Range(lambda m: max(m.drift, 0) + 1), initial=_drift_left)
+    hangs_left = Var(Range(lambda m: max(m.hangs, 0) + 1), initial=_hang_budget)
+    pauses_left = Var(Range(lambda m: max(m.pauses, 0) + 1), initial=_pause_budget)
+    drift_left = Var(Range(lambda m: max(m.drift, 0) + 1), initial=_drift_budget)
 
     def is_paused(self, i: int) -> bool:
         """Return whether node ``i`` is paused."""
@@ -122,14 +122,14 @@ class Clocks(Crashes):
         when(self.paused[i])
         self.paused[i] = False
 
-    @_fault_of_clocks(i=Crashes.Node)
+    @_clock_fault(i=Crashes.Node)
     def gain_tick(self, i: int) -> None:
         """The clock of ``i`` runs fast: its timers go down by one, and no others."""
         self.spend_drift(1)
         when(runs(self, i))
         count_down(self, i)
 
-    @_fault_of_clocks(late=Set(Range(lambda m: m.n if m.drift else 1)))
+    @_clock_fault(late=Set(Range(lambda m: m.n if m.drift else 1)))
     def miss_tick(self, late: Set[int]) -> None:
         """Time passes, and the clocks of ``late`` run slow: their timers stay as they are."""
         self.spend_drift(len(late))

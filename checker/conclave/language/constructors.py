@@ -9,17 +9,17 @@ from typing import Any
 
 from conclave.language import domains
 
-_IN_GENERAL = "declare variables in the body of the class: x = Var(Range(8), initial=3)"
+_GENERIC_REMEDY = "declare variables in the body of the class: x = Var(Range(8), initial=3)"
 
 
-def in_place_of(method: Any, cls: type) -> str:
+def constructor_remedy(method: Any, cls: type) -> str:
     """Describe how to replace a constructor. The advice is exact if it only assigns to variables and map elements."""
     try:
         (tree,) = ast.parse(textwrap.dedent(inspect.getsource(method))).body
     except (OSError, TypeError, SyntaxError, ValueError):
-        return _IN_GENERAL
+        return _GENERIC_REMEDY
     if not isinstance(tree, ast.FunctionDef) or tree.name != "__init__" or len(tree.args.args) != 1:
-        return _IN_GENERAL
+        return _GENERIC_REMEDY
     values: dict[str, str] = {}
     elements: dict[str, list[str]] = {}
     for statement in tree.body[ast.get_docstring(tree) is not None :]:
@@ -32,18 +32,18 @@ def in_place_of(method: Any, cls: type) -> str:
             case ast.Assign([ast.Subscript(ast.Attribute(ast.Name("self"), name), key)], value):
                 elements.setdefault(name, []).append(f"{ast.unparse(key)}: {ast.unparse(value)}")
             case _:
-                return _IN_GENERAL
+                return _GENERIC_REMEDY
     edits = []
     for name in values | elements:
         declared = getattr(cls, name, None)
-        initial = _with_elements(declared, elements[name]) if name in elements else values[name]
+        initial = _map_initializer(declared, elements[name]) if name in elements else values[name]
         if not isinstance(declared, domains.Domain) or initial is None or (name in values and name in elements):
-            return _IN_GENERAL
+            return _GENERIC_REMEDY
         edits.append(f"{name} with initial={'lambda self: ' * ('self.' in initial)}{initial}")
     return f"remove __init__, and declare {', and '.join(edits)}" if edits else "remove __init__"
 
 
-def _with_elements(declared: Any, elements: list[str]) -> str | None:
+def _map_initializer(declared: Any, elements: list[str]) -> str | None:
     """Return source code for the declared map with ``elements`` overridden; None if there is no simple form."""
     if not isinstance(declared, domains.Map) or declared.initial is not None or declared.domain.name is None:
         return None

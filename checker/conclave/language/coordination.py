@@ -6,21 +6,21 @@ from collections.abc import Mapping
 from typing import Any, ClassVar, NoReturn
 
 from conclave.language.additions import added
+from conclave.language.bytecode import is_user_class
 from conclave.language.domains import Bool, Fifo, Map, Optional, Range, Var
 from conclave.language.election import AllBut, Election, all_but
 from conclave.language.expressions import Expression
-from conclave.language.names_read import names_reached
-from conclave.language.own_code import is_authors
 from conclave.language.params import UNLIMITED, Param
+from conclave.language.referenced_names import reachable_names
 from conclave.language.rules import fault, rule, when
-from conclave.language.sizes import SIZES, Overflow, Size, size_of
+from conclave.language.sizes import SIZES, Overflow, Size, open_size
 from conclave.language.timers import Timer
 from conclave.language.types import Type
 
 FILES = Size("files for each client")
 """Open size: files per client. It is 1 until a run needs more."""
 
-_EACH: Any = Expression(lambda values: values.get(SIZES, {}).get(FILES.name, 1), "files for each client")
+_FILES_PER_CLIENT: Any = Expression(lambda values: values.get(SIZES, {}).get(FILES.name, 1), "files for each client")
 
 
 class _Files(Fifo[int]):
@@ -28,8 +28,8 @@ class _Files(Fifo[int]):
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> Type:
         cls = type(model)
-        if any(map(is_authors, cls.__mro__)) and "create" in names_reached(cls, cls.rule_names):
-            size_of(model, FILES.name, 1)
+        if any(map(is_user_class, cls.__mro__)) and "create" in reachable_names(cls, cls.rule_names):
+            open_size(model, FILES.name, 1)
         return super().resolve(known, model)
 
 
@@ -62,10 +62,12 @@ class Coordination(Election):
     cuts = Param(0, "times in a run that a client loses its connection", least=0, unlimited=True)
 
     Session = Range(Election.n)
-    Place = Range(Election.n * _EACH)
-    __Each__ = Range(_EACH)
+    Place = Range(Election.n * _FILES_PER_CLIENT)
+    __Each__ = Range(_FILES_PER_CLIENT)
 
-    files: Fifo[int] = _Files(Election.Node, capacity=Election.n * _EACH)  # the owner of each file, oldest first
+    files: Fifo[int] = _Files(
+        Election.Node, capacity=Election.n * _FILES_PER_CLIENT
+    )  # the owner of each file, oldest first
     noted = Map(Election.Node, Optional(Place))  # the file that a client remembers; None once it is deleted
     watches = Map(Election.Node, Bool)
     has_event = Map(Election.Node, Bool)  # in transit to the client

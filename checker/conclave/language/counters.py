@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 
 from conclave.base.errors import ModelMistake
 from conclave.language import types
-from conclave.language.domains import Bound, Domain, Map, declared, is_same
+from conclave.language.domains import Bound, Domain, Map, as_domain, is_same_domain
 from conclave.language.expressions import evaluate
 from conclave.language.types import CounterType, Plain, Type
 
@@ -21,16 +21,16 @@ M = TypeVar("M")
 ENABLED_STEPS = "__enabled__"
 """Attribute that caches a model's enabled steps. The cache depends on which counters the model treats as dead."""
 
-ENDLESS = 1 << 12
+ABSOLUTE_SPREAD = 1 << 12
 """Spread of a model with absolute counters: enough for any printed run, yet few bits."""
 
 
-def counts_on(model: Any) -> bool:
+def has_absolute_counters(model: Any) -> bool:
     """Return whether the model stores counter values without normalizing them (see ``absolute_counters``)."""
-    return bool(_counted_to(model))
+    return bool(_absolute_limit(model))
 
 
-def _counted_to(model: Any) -> int:
+def _absolute_limit(model: Any) -> int:
     """Return the largest absolute counter value, or 0 if the model normalizes its counters."""
     return getattr(type(model), "__counts_on__", 0)
 
@@ -61,7 +61,7 @@ class Counter(Domain[int]):
         if not any(counter is self for counter in kinds):
             kinds.append(self)
         kind = next(k for k, counter in enumerate(kinds) if counter is self)
-        return CounterType(self.name or f"Counter at {self.position}", _counted_to(model) or spread, kind)
+        return CounterType(self.name or f"Counter at {self.position}", _absolute_limit(model) or spread, kind)
 
     def _in_effect(self, model: type) -> Domain[Any]:
         """Return this counter's redeclaration in a subclass, or else the counter itself."""
@@ -82,51 +82,51 @@ def _counters_in(typ: Type) -> frozenset[CounterType]:
         return frozenset({replace(typ)})
     parts: tuple[Type, ...] = typ.types if isinstance(typ, types.RecordType) else ()
     if isinstance(typ, types.OptionalType | types.MapType | types.BagType | types.FifoType | types.SetType):
-        parts = (typ.of,)
+        parts = (typ.element_type,)
     return frozenset[CounterType]().union(*map(counters_in, parts))
 
 
-def numbers_in(typ: Type, value: Plain) -> Iterator[tuple[CounterType, int]]:
+def counter_values(typ: Type, value: Plain) -> Iterator[tuple[CounterType, int]]:
     """Yield every counter in ``value``, with its type."""
     if not counters_in(typ) or value is None:
         return
     if isinstance(typ, CounterType):
         yield typ, value
     elif isinstance(typ, types.OptionalType):
-        yield from numbers_in(typ.of, value)
+        yield from counter_values(typ.element_type, value)
     elif isinstance(typ, types.RecordType):
         for part, item in zip(typ.types, value, strict=True):
-            yield from numbers_in(part, item)
+            yield from counter_values(part, item)
     else:
         for item in value:
-            yield from numbers_in(typ.of, item)  # type: ignore[attr-defined]
+            yield from counter_values(typ.element_type, item)  # type: ignore[attr-defined]
 
 
-def moved(typ: Type, value: Plain, function: Callable[[CounterType, int], int]) -> Plain:
+def map_counters(typ: Type, value: Plain, function: Callable[[CounterType, int], int]) -> Plain:
     """Return ``value`` with ``function`` applied to every counter in it."""
     if not counters_in(typ) or value is None:
         return value
     if isinstance(typ, CounterType):
         return function(typ, value)
     if isinstance(typ, types.OptionalType):
-        return moved(typ.of, value, function)
+        return map_counters(typ.element_type, value, function)
     if isinstance(typ, types.RecordType):
-        return tuple(moved(part, item, function) for part, item in zip(typ.types, value, strict=True))
-    mapped = tuple(moved(typ.of, item, function) for item in value)  # type: ignore[attr-defined]
+        return tuple(map_counters(part, item, function) for part, item in zip(typ.types, value, strict=True))
+    mapped = tuple(map_counters(typ.element_type, item, function) for item in value)  # type: ignore[attr-defined]
     return typ.canonical(mapped) if isinstance(typ, types.BagType) else mapped
 
 
-def _is_key(typ: Type) -> bool:
+def _has_counter_keys(typ: Type) -> bool:
     if isinstance(typ, types.MapType):
-        return bool(counters_in(typ.domain)) or _is_key(typ.of)
+        return bool(counters_in(typ.domain)) or _has_counter_keys(typ.element_type)
     if isinstance(typ, types.SetType):
         return bool(counters_in(typ))
-    parts = typ.types if isinstance(typ, types.RecordType) else [getattr(typ, "of", None)]
-    return any(_is_key(part) for part in parts if isinstance(part, Type))
+    parts = typ.types if isinstance(typ, types.RecordType) else [getattr(typ, "element_type", None)]
+    return any(_has_counter_keys(part) for part in parts if isinstance(part, Type))
 
 
 @dataclass(frozen=True)
-class Counting:
+class CounterVariable:
     """A state variable that contains unbounded counters.
 
     place: its index in a state.
@@ -138,42 +138,46 @@ class Counting:
     place: int
     name: str
     type: Any
-    has_nodes: bool
-    is_by_node: bool = False
+    is_per_node: bool
+    ignores_dead: bool = False
 
 
-def kinds_of(model: Any) -> list[CounterType]:
+def counter_types(model: Any) -> list[CounterType]:
     """Return the model's counter types, sorted by name."""
     counters = frozenset[CounterType]().union(*(counters_in(var.type) for var in model.counting))
     return sorted(counters, key=lambda counter: (counter.name, counter.kind))
 
 
-def counting(model: Any, variables: Mapping[str, Type]) -> tuple[Counting, ...]:
-    if counts_on(model):
+def counter_variables(model: Any, variables: Mapping[str, Type]) -> tuple[CounterVariable, ...]:
+    if has_absolute_counters(model):
         return ()
     node = getattr(type(model), "Node", None)
     counter_vars = []
     for index, (name, typ) in enumerate(variables.items()):
         declaration = model.declared_variables.get(name)
-        if _is_key(typ):
+        if _has_counter_keys(typ):
             raise ModelMistake(
                 f"{name} uses an unbounded counter as a key or element",
                 "keep the numbers as values: Map(Node, Term)",
                 declaration.position,
             )
         if counters_in(typ):
-            per_node = isinstance(declaration, Map) and node is not None and is_same(declaration.domain, declared(node))
-            counter_vars.append(Counting(index, name, typ, per_node and hasattr(model, "never_returns")))
+            per_node = (
+                isinstance(declaration, Map)
+                and node is not None
+                and is_same_domain(declaration.domain, as_domain(node))
+            )
+            counter_vars.append(CounterVariable(index, name, typ, per_node and hasattr(model, "never_returns")))
     return tuple(counter_vars)
 
 
-def forgetting(model: M, variables: Collection[str]) -> M:
+def ignoring_dead_counters(model: M, variables: Collection[str]) -> M:
     """Return a model that ignores the counters of permanently crashed nodes in exactly these variables.
 
     ``model`` is not changed. A copy shares its types, rules and warnings.
     """
     original: Any = model
-    wanted = tuple(replace(var, is_by_node=var.has_nodes and var.name in variables) for var in original.counting)
+    wanted = tuple(replace(var, ignores_dead=var.is_per_node and var.name in variables) for var in original.counting)
     if wanted == original.counting:
         return model
     copy = object.__new__(type(model))
@@ -182,12 +186,12 @@ def forgetting(model: M, variables: Collection[str]) -> M:
     return copy
 
 
-def lost_in(model: Any, var: Counting) -> set[int]:
+def dead_indices(model: Any, var: CounterVariable) -> set[int]:
     """Return the indices of the dead counters in a per-node variable: those of permanently crashed nodes."""
-    return {k for k, node in enumerate(var.type.keys) if model.never_returns(node)} if var.is_by_node else set()
+    return {k for k, node in enumerate(var.type.keys) if model.never_returns(node)} if var.ignores_dead else set()
 
 
-def lowest_numbers(model: Any) -> dict[CounterType, int]:
+def counter_minima(model: Any) -> dict[CounterType, int]:
     """Return the smallest live value of each counter type in the current state."""
     minima: dict[CounterType, int] = {}
     state, kinds = model.dump(), {kind for var in model.counting for kind in counters_in(var.type)}
@@ -195,34 +199,39 @@ def lowest_numbers(model: Any) -> dict[CounterType, int]:
         if len(minima) == len(kinds) and not any(minima.values()):  # every minimum is already 0
             break
         values = [(var.type, state[var.place])]
-        if var.is_by_node:
-            dead = lost_in(model, var)
-            values = [(var.type.of, value) for k, value in enumerate(state[var.place]) if k not in dead]
+        if var.ignores_dead:
+            dead = dead_indices(model, var)
+            values = [(var.type.element_type, value) for k, value in enumerate(state[var.place]) if k not in dead]
         for typ, value in values:
-            for counter, number in numbers_in(typ, value):
+            for counter, number in counter_values(typ, value):
                 minima[counter] = min(number, minima.get(counter, number))
     return minima
 
 
-def forgotten(model: Any, minima: Mapping[CounterType, int] | None = None) -> tuple[Plain, ...]:
+def reset_dead_counters(model: Any, minima: Mapping[CounterType, int] | None = None) -> tuple[Plain, ...]:
     """Return the current state with each dead counter set to the minimum of its type."""
     state = list(model.dump())
     if minima is None:
-        minima = lowest_numbers(model) if model.counting else {}
+        minima = counter_minima(model) if model.counting else {}
     for var in model.counting:
-        dead = lost_in(model, var)
+        dead = dead_indices(model, var)
         if dead:
-            reset = [moved(var.type.of, value, lambda counter, _: minima.get(counter, 0)) for value in state[var.place]]
+            reset = [
+                map_counters(var.type.element_type, value, lambda counter, _: minima.get(counter, 0))
+                for value in state[var.place]
+            ]
             state[var.place] = tuple(reset[k] if k in dead else value for k, value in enumerate(state[var.place]))
     return tuple(state)
 
 
-def lowest_form(model: Any) -> tuple[Plain, ...]:
+def normal_form(model: Any) -> tuple[Plain, ...]:
     """Return the current state, shifted so that the smallest counter of each type is 0."""
     if not model.counting:
         return tuple(model.dump())
-    minima = lowest_numbers(model)
-    state = list(forgotten(model, minima))
+    minima = counter_minima(model)
+    state = list(reset_dead_counters(model, minima))
     for var in model.counting if any(minima.values()) else ():
-        state[var.place] = moved(var.type, state[var.place], lambda counter, number: number - minima.get(counter, 0))
+        state[var.place] = map_counters(
+            var.type, state[var.place], lambda counter, number: number - minima.get(counter, 0)
+        )
     return tuple(state)

@@ -59,39 +59,39 @@ def is_frozen(cls: Any) -> bool:
     return issubclass(cls, tuple) or bool(cls.__dataclass_params__.frozen)
 
 
-BUILT_IN = (int, str, float, tuple, list, set, frozenset, dict)
+BUILTIN_CLASSES = (int, str, float, tuple, list, set, frozenset, dict)
 """The Python classes whose operations the compiler implements."""
 
-_GENERATED = ("<string>", collections.__file__, dataclasses.__file__)
+_GENERATED_FILES = ("<string>", collections.__file__, dataclasses.__file__)
 """File names of the methods that ``dataclass`` and ``namedtuple`` generate."""
 
 _TUPLE_FIELD = type(vars(collections.namedtuple("Pair", "first"))["first"])
 
 
-def own_attributes(cls: Any) -> frozenset[str]:
+def user_attributes(cls: Any) -> frozenset[str]:
     """Return the attributes of ``cls``, except generated ones and those of built-in classes and ``Enum``."""
-    return _own_attributes(cls)
+    return _user_attributes(cls)
 
 
 @lru_cache(maxsize=1024)
-def _own_attributes(cls: type) -> frozenset[str]:
+def _user_attributes(cls: type) -> frozenset[str]:
     is_user_defined: dict[str, bool] = {}
     for base in reversed(cls.__mro__):
         is_record = "_fields" in vars(base) or "__dataclass_fields__" in vars(base)
         for name, value in vars(base).items():
             code = getattr(getattr(value, "__func__", value), "__code__", None)
-            is_generated = is_record and getattr(code, "co_filename", None) in _GENERATED
-            is_user_defined[name] = base not in (object, Enum, *BUILT_IN) and not is_generated
+            is_generated = is_record and getattr(code, "co_filename", None) in _GENERATED_FILES
+            is_user_defined[name] = base not in (object, Enum, *BUILTIN_CLASSES) and not is_generated
     return frozenset(name for name in is_user_defined if is_user_defined[name])
 
 
 @lru_cache(maxsize=1024)
-def beyond_fields(cls: Any) -> str | None:
+def custom_behavior(cls: Any) -> str | None:
     """Name the feature that makes a record class more than plain data, or return None if there is none."""
     is_tuple = issubclass(cls, tuple)
     names = ["__post_init__", "__init__", "__eq__", "__lt__", "__bool__", "__len__", "__getattr__", "__getattribute__"]
     names += ["__class__", *([] if is_tuple else ["__new__"]), *([] if is_frozen(cls) else ["__setattr__"])]
-    defined = _own_attributes.__wrapped__(cls)  # not cached: the file that declares the class may still add methods
+    defined = _user_attributes.__wrapped__(cls)  # not cached: the file that declares the class may still add methods
     for name in names:
         if name in defined:
             return name
@@ -139,16 +139,16 @@ class UnionType(RecordType):
     """
 
     variants: tuple[ClassType, ...]
-    places: tuple[tuple[int, ...], ...]
+    field_indices: tuple[tuple[int, ...], ...]
 
     def variant(self, value: Plain) -> tuple[ClassType, Plain]:
         """Return the variant that ``value`` belongs to, and the value in the variant's own type."""
         k = self.types[0].index(value[0])
-        return self.variants[k], tuple(value[index] for index in self.places[k])
+        return self.variants[k], tuple(value[index] for index in self.field_indices[k])
 
-    def of_variant(self, k: int, value: Plain) -> Plain:
+    def inject(self, k: int, value: Plain) -> Plain:
         parts = [self.types[0].at(k), *(field_type.first for field_type in self.types[1:])]
-        for index, part in zip(self.places[k], value, strict=True):
+        for index, part in zip(self.field_indices[k], value, strict=True):
             parts[index] = part
         return tuple(parts)
 
@@ -158,16 +158,16 @@ class UnionType(RecordType):
 
     @property
     def first(self) -> Plain:
-        return self.of_variant(0, self.variants[0].first)
+        return self.inject(0, self.variants[0].first)
 
     def contains(self, value: Plain) -> bool:
         if not super().contains(value):
             return False
         variant, payload = self.variant(value)
-        return variant.contains(payload) and self.of_variant(self.variants.index(variant), payload) == value
+        return variant.contains(payload) and self.inject(self.variants.index(variant), payload) == value
 
     def values(self) -> Iterator[Plain]:
-        return (self.of_variant(k, value) for k, variant in enumerate(self.variants) for value in variant.values())
+        return (self.inject(k, value) for k, variant in enumerate(self.variants) for value in variant.values())
 
     def index(self, value: Plain) -> int:
         variant, payload = self.variant(value)
@@ -176,7 +176,7 @@ class UnionType(RecordType):
     def at(self, index: int) -> Plain:
         for k, variant in enumerate(self.variants):
             if index < variant.size:
-                return self.of_variant(k, variant.at(index))
+                return self.inject(k, variant.at(index))
             index -= variant.size
         raise IndexError(index)
 
@@ -190,7 +190,7 @@ class UnionType(RecordType):
 
 def has_union(value_type: Type) -> bool:
     """Return whether a type contains a union, in which case not every combination of fields is a value."""
-    parts = value_type.types if isinstance(value_type, RecordType) else [getattr(value_type, "of", None)]
+    parts = value_type.types if isinstance(value_type, RecordType) else [getattr(value_type, "element_type", None)]
     return isinstance(value_type, UnionType) or any(has_union(part) for part in parts if isinstance(part, Type))
 
 
@@ -200,20 +200,20 @@ class WideSetType(SetType):
 
     @property
     def width(self) -> int:
-        return self.of.size
+        return self.element_type.size
 
     @cached_property
     def leaves(self) -> tuple[Leaf, ...]:
-        return (ScalarLeaf(0, 1),) * self.of.size
+        return (ScalarLeaf(0, 1),) * self.element_type.size
 
     def values(self) -> Iterator[Plain]:
-        return (self.join([mask >> k & 1 for k in range(self.of.size)]) for mask in range(self.size))
+        return (self.join([mask >> k & 1 for k in range(self.element_type.size)]) for mask in range(self.size))
 
     def split(self, value: Plain) -> tuple[Any, ...]:
-        leaves = [0] * self.of.size
+        leaves = [0] * self.element_type.size
         for element in value:
-            leaves[self.of.index(element)] = 1
+            leaves[self.element_type.index(element)] = 1
         return tuple(leaves)
 
     def join(self, leaves: Sequence[Any]) -> Plain:
-        return frozenset(self.of.at(k) for k, leaf in enumerate(leaves) if leaf)
+        return frozenset(self.element_type.at(k) for k, leaf in enumerate(leaves) if leaf)

@@ -8,14 +8,24 @@ from typing import Any, ClassVar
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.language import domains
-from conclave.language.additions import withdraw
+from conclave.language.additions import resolve_additions
 from conclave.language.domains import Domain
-from conclave.language.fault_bounds import counters_of
-from conclave.language.marks import INITIAL, INVARIANT, KINDS, LEMMA, MARK, MARKED, TEMPORAL, is_withdrawn, mark_of
+from conclave.language.fault_bounds import budget_variables
+from conclave.language.marks import (
+    INITIAL,
+    INVARIANT,
+    LEMMA,
+    MARK_KINDS,
+    MARKED,
+    RULE_MARK,
+    TEMPORAL,
+    is_withdrawn,
+    mark_of,
+)
 from conclave.language.network import Network
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
-from conclave.language.source_places import mistake_here, position_of
+from conclave.language.source_positions import mistake_here, position_of
 
 _VARIABLES = (domains.Variable, domains.Map, domains.Set, domains.Bag, domains.Fifo, Network)
 
@@ -40,11 +50,11 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
 
     ``root`` is the class ``Model``. It and its bases declare nothing, and their names are reserved.
     """
-    withdraw(cls)
+    resolve_additions(cls)
     parameters: dict[str, Parameter] = {}
     variables: dict[str, Domain[Any]] = {}
     parties: dict[str, Parties] = {}
-    marked: dict[str, dict[str, None]] = {kind: {} for kind in KINDS}
+    marked: dict[str, dict[str, None]] = {kind: {} for kind in MARK_KINDS}
     tables: tuple[dict[str, Any], ...] = (parameters, variables, parties, *marked.values())
     mark_by_name, reserved = cache(partial(mark_of, cls)), _reserved_names(root)
     for base in reversed(cls.__mro__):
@@ -55,18 +65,18 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
                 continue
             if name in reserved:
                 raise ModelMistake(
-                    f"{base.__name__}.{name}: this name belongs to Model", "choose another", place_of_declaration(value)
+                    f"{base.__name__}.{name}: this name belongs to Model", "choose another", declaration_position(value)
                 )
             if name in ("__init__", "__new__", "__getattr__", "__setattr__", "__getattribute__"):
-                from conclave.language.constructors import in_place_of
+                from conclave.language.constructors import constructor_remedy
 
                 problem = f"{base.__name__}.{name}: a model is set up by its declarations"
-                raise ModelMistake(problem, in_place_of(value, cls), place_of_declaration(value))
+                raise ModelMistake(problem, constructor_remedy(value, cls), declaration_position(value))
             mark = mark_by_name(name)
             if name.startswith("__"):
                 if mark is not None:
                     problem = f"{name}: names with two underscores belong to Python"
-                    raise ModelMistake(problem, "choose another", place_of_declaration(value))
+                    raise ModelMistake(problem, "choose another", declaration_position(value))
                 continue
             if isinstance(value, Domain) and name in parameters and f"{name}_left" in variables:
                 raise ModelMistake(
@@ -92,15 +102,15 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
                     "write def is_alive(self, i): return self.alive[i]",
                 )
     cls.declared_parameters = parameters
-    cls.declared_variables = variables | counters_of(cls, tuple(marked[MARK]), parameters)
+    cls.declared_variables = variables | budget_variables(cls, tuple(marked[RULE_MARK]), parameters)
     cls.declared_parties = parties
     names = {kind: tuple(methods) for kind, methods in marked.items()}
     setattr(cls, MARKED, names)
-    cls.rule_names, cls.invariant_names, cls.initial_names = names[MARK], names[INVARIANT], names[INITIAL]
+    cls.rule_names, cls.invariant_names, cls.initial_names = names[RULE_MARK], names[INVARIANT], names[INITIAL]
     cls.temporal_names, cls.lemma_names = names[TEMPORAL], names[LEMMA]
 
 
-def place_of_declaration(value: Any) -> Position | None:
+def declaration_position(value: Any) -> Position | None:
     if isinstance(value, Domain | Parameter):
         return value.position
     return position_of(value) if hasattr(value, "__code__") else None

@@ -18,15 +18,22 @@ from conclave.base.errors import ModelFault, ModelMistake, Position
 from conclave.language import data_types, types
 from conclave.language.annotations import annotations_of
 from conclave.language.expressions import Expression, evaluate
-from conclave.language.sizes import FIRST, INT, NEGATIVE, parts_of, room_of, size_of
-from conclave.language.source_places import here, mistake_here, model_here
+from conclave.language.sizes import (
+    INITIAL_SIZE,
+    INT_SIZE,
+    NEGATIVE_INT_SIZE,
+    capacity_of,
+    nested_declarations,
+    open_size,
+)
+from conclave.language.source_positions import calling_model, current_position, mistake_here
 from conclave.language.values import RecordLiteral
 
 T = TypeVar("T")
 K = TypeVar("K")
 V = TypeVar("V")
 
-MOST_KEYS = 10_000
+MAX_KEYS = 10_000
 """Maximum size of a map's key type or a set's element type."""
 
 Bound = int | Expression | Callable[[Any], int]
@@ -67,7 +74,7 @@ class Domain(Generic[T]):
                 example = _EXAMPLES.get(cls.__name__, "it with the arguments that it has")
                 raise mistake_here(f"{cls.__name__}(...): {error}", f"write {example}") from None
             self = super().__new__(cls)
-            self.position, self.keywords = here(), frozenset(named)
+            self.position, self.keywords = current_position(), frozenset(named)
             return self
 
         def __set_name__(self, owner, name):
@@ -96,10 +103,10 @@ _EXAMPLES = {
     "Uniform": "Uniform(Range(6))",
 }
 
-Of = Domain[T] | type[T]
+TypeSpec = Domain[T] | type[T]
 
 
-def declared(spec: Any) -> Domain[Any]:
+def as_domain(spec: Any) -> Domain[Any]:
     """Convert a type specification to a domain; raise ``ModelMistake`` if it is not a valid one."""
     if isinstance(spec, Domain):
         return spec
@@ -109,7 +116,7 @@ def declared(spec: Any) -> Domain[Any]:
         return Bool
     if spec is int:
         return Integer
-    domain = _of_annotation(spec)
+    domain = _from_annotation(spec)
     if domain is not None:
         return domain
     if isinstance(spec, Expression):
@@ -125,19 +132,19 @@ def declared(spec: Any) -> Domain[Any]:
     raise mistake_here(f"{shown} is not a type of the language", remedy)
 
 
-def _of_annotation(annotation: Any) -> Domain[Any] | None:
+def _from_annotation(annotation: Any) -> Domain[Any] | None:
     """Convert a Python type annotation to a domain, or return None if it is unsupported."""
     origin, parts = get_origin(annotation), get_args(annotation)
     if data_types.is_record_class(annotation):
         return _class_record(annotation)
     if origin is Annotated:
-        return declared(next((part for part in parts if isinstance(part, Domain)), parts[0]))
+        return as_domain(next((part for part in parts if isinstance(part, Domain)), parts[0]))
     if origin is Literal:
         strings = StringLiteral(tuple(part for part in parts if part is not None))
         return _OptionalOf(strings) if None in parts else strings
     if origin in (Union, UnionType):
         members = [part for part in parts if part is not type(None)]
-        domain = declared(members[0]) if len(members) == 1 else Variants(members)
+        domain = as_domain(members[0]) if len(members) == 1 else Variants(members)
         return _OptionalOf(domain) if len(members) < len(parts) else domain
     if origin in (set, frozenset):
         return Set(parts[0])
@@ -148,7 +155,7 @@ def _of_annotation(annotation: Any) -> Domain[Any] | None:
     return Map(*parts) if origin is dict else None
 
 
-def _bound(value: Any, known: Mapping[str, Any], model: Any, description: str) -> int:
+def _evaluate_bound(value: Any, known: Mapping[str, Any], model: Any, description: str) -> int:
     number = evaluate(value, known, model)
     if not isinstance(number, int) or isinstance(number, bool):
         raise ModelMistake(
@@ -171,7 +178,9 @@ Bool: Domain[bool] = _Bool()
 
 class _Integer(Domain[int]):
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        return types.IntType(-size_of(model, NEGATIVE, 0), size_of(model, INT, FIRST) - 1, is_open=True)
+        return types.IntType(
+            -open_size(model, NEGATIVE_INT_SIZE, 0), open_size(model, INT_SIZE, INITIAL_SIZE) - 1, is_open=True
+        )
 
     def __repr__(self) -> str:
         return "int"
@@ -185,13 +194,13 @@ def is_unbounded(domain: Domain[Any]) -> bool:
     """Return whether a domain has infinitely many values because it contains an open size."""
     return any(
         part is Integer or None in (getattr(part, "capacity", 0), getattr(part, "most", 0))
-        for _, part in parts_of(domain)
+        for _, part in nested_declarations(domain)
     )
 
 
-def listed(spec: Any, description: str) -> Domain[Any]:
+def finite_domain(spec: Any, description: str) -> Domain[Any]:
     """Like ``as_domain``, but raise ``ModelMistake`` if the values cannot be enumerated."""
-    domain = declared(spec)
+    domain = as_domain(spec)
     if is_unbounded(domain):
         raise mistake_here(
             f"{description} must have a list of values, but int and collections without a size have none",
@@ -200,11 +209,11 @@ def listed(spec: Any, description: str) -> Domain[Any]:
     return domain
 
 
-def is_same(a: object, b: object) -> bool:
-    return _bare(a) is _bare(b)
+def is_same_domain(a: object, b: object) -> bool:
+    return _unwrap_enum(a) is _unwrap_enum(b)
 
 
-def _bare(domain: object) -> object:
+def _unwrap_enum(domain: object) -> object:
     return domain.of if isinstance(domain, _EnumClass) else domain
 
 
@@ -243,8 +252,8 @@ class Range(Domain[int]):
         return f"Range({self.low}, {self.high})"
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        low = _bound(self.low, known, model, "the lower bound of a Range")
-        high = _bound(self.high, known, model, "the upper bound of a Range")
+        low = _evaluate_bound(self.low, known, model, "the lower bound of a Range")
+        high = _evaluate_bound(self.high, known, model, "the upper bound of a Range")
         if high <= low:
             raise ModelMistake(f"Range({low}, {high}) is empty", "the upper bound is not included: make it larger")
         if max(abs(low), abs(high)) >= 2**31:
@@ -254,7 +263,7 @@ class Range(Domain[int]):
 
 class _OptionalOf(Domain[Any]):
     def __init__(self, of: Any) -> None:
-        self.of = declared(of)
+        self.of = as_domain(of)
         if isinstance(self.of, _OptionalOf):
             raise mistake_here("Optional(Optional(...)) has two kinds of None", "use an Enum or a Record")
 
@@ -262,7 +271,7 @@ class _OptionalOf(Domain[Any]):
         return types.OptionalType(self.of.resolve(known, model))
 
 
-def Optional(of: Of[T]) -> Domain[T | None]:
+def Optional(of: TypeSpec[T]) -> Domain[T | None]:
     """None, or a value of the type ``of``."""
     return cast("Domain[T | None]", _OptionalOf(of))
 
@@ -277,14 +286,14 @@ class Record(Domain["Record"]):
     def __init__(self, **fields: Any) -> None:
         if not fields:
             raise mistake_here("a Record without fields", "name at least one: Record(kind=Kind)")
-        self.fields = {name: declared(spec) for name, spec in fields.items()}
+        self.fields = {name: as_domain(spec) for name, spec in fields.items()}
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         return types.RecordType(tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items()))
 
     def __call__(self, **fields: Any) -> Record:
         """Create a value, in a step or for ``initial=``. Omitted fields take the first value of their type."""
-        if (model := model_here()) is not None:
+        if (model := calling_model()) is not None:
             return cast(Record, model.read_domain(self, None)(**fields))
         for name in fields:
             if name not in self.fields:
@@ -305,7 +314,7 @@ class ClassRecord(Record):
     """The domain of a dataclass, a named tuple or ``tuple[...]``. ``defaults`` are the initial field values."""
 
     def __init__(self, cls: type, fields: Mapping[str, Any], defaults: Mapping[str, Any], /) -> None:
-        self.fields = {name: declared(spec) for name, spec in fields.items()}
+        self.fields = {name: as_domain(spec) for name, spec in fields.items()}
         self.cls, self.annotations, self.defaults = cls, tuple(fields.values()), defaults
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> data_types.ClassType:
@@ -314,7 +323,7 @@ class ClassRecord(Record):
 
 
 def _class_record(cls: type) -> ClassRecord:
-    if (feature := data_types.beyond_fields(cls)) is not None:
+    if (feature := data_types.custom_behavior(cls)) is not None:
         raise mistake_here(f"{cls.__name__} has {feature}, so it is more than its fields", f"remove {feature}")
     cached = vars(cls).get("__conclave_record__")
     if cached is _BEING_DECLARED:
@@ -343,7 +352,7 @@ class Variants(Record):
             raise mistake_here("a union of two classes with the same name", "rename one of them")
         self.fields = {"class": StringLiteral(tuple(cls.__name__ for cls in classes))}
         self.variants = [_class_record(cls) for cls in classes]
-        self.places: list[tuple[int, ...]] = []
+        self.field_indices: list[tuple[int, ...]] = []
         annotations: dict[str, Any] = {}
         for variant in self.variants:
             names = []
@@ -351,21 +360,25 @@ class Variants(Record):
                 is_shared = annotations.setdefault(name, annotation) == annotation
                 names.append(name if is_shared else f"{variant.cls.__name__}.{name}")
                 self.fields.setdefault(names[-1], domain)
-            self.places.append(tuple(map(list(self.fields).index, names)))
-        self._bare = tuple(self.fields.values())
+            self.field_indices.append(tuple(map(list(self.fields).index, names)))
+        self._unwrapped = tuple(self.fields.values())
         for k, (name, domain) in enumerate(self.fields.items()):
             # An absent node or counter must not be mistaken for node 0 or the value 0.
-            if k and not all(k in places for places in self.places) and not isinstance(domain, _Bool | _OptionalOf):
+            if (
+                k
+                and not all(k in places for places in self.field_indices)
+                and not isinstance(domain, _Bool | _OptionalOf)
+            ):
                 self.fields[name] = _OptionalOf(domain)
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         fields = tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items())
-        unwrapped = [domain.resolve(known, model) for domain in self._bare]
+        unwrapped = [domain.resolve(known, model) for domain in self._unwrapped]
         variants = tuple(
             data_types.ClassType(tuple(zip(variant.fields, (unwrapped[k] for k in places), strict=True)), variant.cls)
-            for variant, places in zip(self.variants, self.places, strict=True)
+            for variant, places in zip(self.variants, self.field_indices, strict=True)
         )
-        return data_types.UnionType(fields, variants, tuple(self.places))
+        return data_types.UnionType(fields, variants, tuple(self.field_indices))
 
 
 class Map(Domain["Map[K, V]"], Generic[K, V]):
@@ -375,9 +388,9 @@ class Map(Domain["Map[K, V]"], Generic[K, V]):
     ``Among(...)``, or a function of the model that returns one of these.
     """
 
-    def __init__(self, domain: Of[K], of: Of[V], initial: Any = None) -> None:
-        self.domain = listed(domain, "the keys of a Map")
-        self.of = declared(of)
+    def __init__(self, domain: TypeSpec[K], of: TypeSpec[V], initial: Any = None) -> None:
+        self.domain = finite_domain(domain, "the keys of a Map")
+        self.of = as_domain(of)
         self.initial = initial
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
@@ -387,9 +400,9 @@ class Map(Domain["Map[K, V]"], Generic[K, V]):
                 f"the domain of a Map is {domain}, which is not a simple type",
                 "use Bool, Range, an Enum or Optional of these; nest maps for several keys",
             )
-        if domain.size > MOST_KEYS:
+        if domain.size > MAX_KEYS:
             raise ModelMistake(
-                f"a Map over {domain.size} keys; at most {MOST_KEYS} are possible", "use a smaller domain"
+                f"a Map over {domain.size} keys; at most {MAX_KEYS} are possible", "use a smaller domain"
             )
         return types.MapType(domain, self.of.resolve(known, model))
 
@@ -419,8 +432,8 @@ class Set(Domain["Set[T]"], Generic[T]):
     It supports ``in``, ``len``, ``|``, ``&``, ``-``, ``^``, ``add`` and ``discard``.
     """
 
-    def __init__(self, of: Of[T], initial: Any = None) -> None:
-        self.of = declared(of)
+    def __init__(self, of: TypeSpec[T], initial: Any = None) -> None:
+        self.of = as_domain(of)
         self.initial = initial
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
@@ -430,12 +443,12 @@ class Set(Domain["Set[T]"], Generic[T]):
                 f"a Set of {element}, which is not a simple type",
                 "use a Set of a Range, an Enum or small records, or a Bag",
             )
-        if element.size > MOST_KEYS:
+        if element.size > MAX_KEYS:
             raise ModelMistake(
-                f"a Set over {element.size} possible elements; at most {MOST_KEYS} are possible",
+                f"a Set over {element.size} possible elements; at most {MAX_KEYS} are possible",
                 "use a Bag, which has room for a few elements of a large type",
             )
-        return data_types.WideSetType(element) if element.size > types.MOST_PACKED_BITS else types.SetType(element)
+        return data_types.WideSetType(element) if element.size > types.MAX_PACKED_BITS else types.SetType(element)
 
     if TYPE_CHECKING:
 
@@ -483,17 +496,17 @@ class Bag(Domain["Bag[T]"], Generic[T]):
     choose it with a rule parameter.
     """
 
-    def __init__(self, of: Of[T], *, most: Bound | None = None, initial: Any = None) -> None:
-        self.of = declared(of)
+    def __init__(self, of: TypeSpec[T], *, most: Bound | None = None, initial: Any = None) -> None:
+        self.of = as_domain(of)
         self.most = most
         self.initial = initial
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        given = None if self.most is None else _bound(self.most, known, model, "the size of a Bag")
-        size, capacity = room_of(model, self, "most", given)
+        given = None if self.most is None else _evaluate_bound(self.most, known, model, "the size of a Bag")
+        size, capacity = capacity_of(model, self, "most", given)
         if capacity < 1:
             raise ModelMistake(f"a Bag of at most {capacity} elements", "give it room for one at least")
-        return types.BagType(packable(self.of.resolve(known, model), in_bag=True), capacity, size)
+        return types.BagType(require_packable(self.of.resolve(known, model), in_bag=True), capacity, size)
 
     if TYPE_CHECKING:
 
@@ -514,17 +527,19 @@ class Fifo(Domain["Fifo[T]"], Generic[T]):
     ``remove`` and ``del q[1]`` delete from the middle. ``q[-1]``, ``q[:k]`` and ``del q[k:]`` work as for a list.
     """
 
-    def __init__(self, of: Of[T], *, capacity: Bound | None = None, initial: Any = None) -> None:
-        self.of = declared(of)
+    def __init__(self, of: TypeSpec[T], *, capacity: Bound | None = None, initial: Any = None) -> None:
+        self.of = as_domain(of)
         self.capacity = capacity
         self.initial = initial
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        given = None if self.capacity is None else _bound(self.capacity, known, model, "the capacity of a Fifo")
-        size, capacity = room_of(model, self, "capacity", given)
+        given = (
+            None if self.capacity is None else _evaluate_bound(self.capacity, known, model, "the capacity of a Fifo")
+        )
+        size, capacity = capacity_of(model, self, "capacity", given)
         if capacity < 1:
             raise ModelMistake(f"a Fifo of capacity {capacity}", "give it room for one element at least")
-        return types.FifoType(packable(self.of.resolve(known, model), in_bag=False), capacity, size)
+        return types.FifoType(require_packable(self.of.resolve(known, model), in_bag=False), capacity, size)
 
     if TYPE_CHECKING:
 
@@ -557,9 +572,9 @@ class Fifo(Domain["Fifo[T]"], Generic[T]):
         def __delitem__(self, index: int | slice) -> None: ...
 
 
-def packable(typ: types.Type, in_bag: bool) -> types.Type:
+def require_packable(typ: types.Type, in_bag: bool) -> types.Type:
     """Return the type if its values fit into one slot, or raise ``ModelMistake``. A bag slot can also be empty."""
-    limit = types.MOST_PACKED_BITS - in_bag
+    limit = types.MAX_PACKED_BITS - in_bag
     try:
         bits = typ.bits
     except ValueError as error:
@@ -573,14 +588,14 @@ class Variable(Domain[Any]):
     """A scalar or record variable; see ``Var``."""
 
     def __init__(self, of: Any, initial: Any) -> None:
-        self.of = declared(of)
+        self.of = as_domain(of)
         self.initial = initial
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         return self.of.resolve(known, model)
 
 
-def Var(of: Of[T], initial: Any = None) -> T:
+def Var(of: TypeSpec[T], initial: Any = None) -> T:
     """Declare a variable of any type: ``round = Var(Range(8))``, ``leader = Var(Optional(Node))``.
 
     ``initial`` is a value, ``Anything``, ``Among([...])``, or a function of the model that returns one of these. The
@@ -621,8 +636,8 @@ class Among(Initial):
 class Uniform(Domain[T]):
     """A rule parameter that is chosen uniformly at random."""
 
-    def __init__(self, of: Of[T]) -> None:
-        self.of = declared(of)
+    def __init__(self, of: TypeSpec[T]) -> None:
+        self.of = as_domain(of)
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         return self.of.resolve(known, model)

@@ -15,7 +15,7 @@ from conclave.language.types import MapType, Plain
 
 
 @dataclass(frozen=True)
-class SaidType(MapType):
+class SentSetType(MapType):
     """The set of messages of type ``domain`` that were ever sent, as a tuple.
 
     Messages are sorted by their packed form, like those of other links in step labels.
@@ -25,7 +25,7 @@ class SaidType(MapType):
     def keys(self) -> tuple[Plain, ...]:
         return tuple(sorted(self.domain.values(), key=self.domain.pack))
 
-    def with_(self, sent: Plain, message: Plain) -> Plain:
+    def with_message(self, sent: Plain, message: Plain) -> Plain:
         return tuple(key for key in self.keys if key in sent or key == message)
 
     @property

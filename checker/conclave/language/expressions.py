@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.language.source_places import mistake_here
+from conclave.language.source_positions import mistake_here
 
 
 class Expression:
@@ -25,7 +25,7 @@ class Expression:
     def __repr__(self) -> str:
         return self.text
 
-    def _not_known(self, complaint: str) -> ModelMistake:
+    def _unbound_error(self, complaint: str) -> ModelMistake:
         name = re.split(r"\W+", self.text.strip("(-"))[0]
         return mistake_here(
             f"{self.text} {complaint}: parameters are not known yet in the body of the class",
@@ -33,16 +33,16 @@ class Expression:
         )
 
     def __bool__(self) -> bool:
-        raise self._not_known("has no truth value here")
+        raise self._unbound_error("has no truth value here")
 
     def __index__(self) -> int:
-        raise self._not_known("has no value here")
+        raise self._unbound_error("has no value here")
 
     def __len__(self) -> int:
-        raise self._not_known("has no length here")
+        raise self._unbound_error("has no length here")
 
     def __iter__(self) -> Any:
-        raise self._not_known("cannot be looped over here")
+        raise self._unbound_error("cannot be looped over here")
 
     def __truediv__(self, operand: object) -> Any:
         raise mistake_here(f"{self.text} / {operand}: whole numbers only", "use //")
@@ -57,7 +57,7 @@ class Expression:
         return Expression(lambda parameters: self.compute(parameters)[index], f"{self.text}[{index}]")
 
 
-def _binary(name: str, symbol: str, function: Callable[[Any, Any], Any]) -> None:
+def _define_operator(name: str, symbol: str, function: Callable[[Any, Any], Any]) -> None:
     def forward(self: Expression, operand: object) -> Expression:
         return Expression(
             lambda parameters: function(self.compute(parameters), evaluate(operand, parameters)),
@@ -89,7 +89,7 @@ for _name, _symbol in [
     ("eq", "=="),
     ("ne", "!="),
 ]:
-    _binary(_name, _symbol, getattr(operator, _name))
+    _define_operator(_name, _symbol, getattr(operator, _name))
 
 
 def evaluate(value: Any, parameters: Mapping[str, Any], model: Any = None) -> Any:

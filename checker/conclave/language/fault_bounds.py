@@ -6,24 +6,24 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from conclave.language.additions import is_on_request
+from conclave.language.additions import is_leftover_parameter
 from conclave.language.bound_rules import Rule
+from conclave.language.bytecode import (
+    calls_base,
+    declaration_dependencies,
+    functions_of,
+    is_user_class,
+    reachable_functions,
+    uses_in,
+)
 from conclave.language.domains import Domain, Map, Range, Variable
 from conclave.language.expressions import Expression
 from conclave.language.initial_values import InitialValues
 from conclave.language.marks import is_withdrawn, mark_of
-from conclave.language.own_code import (
-    calls_base,
-    functions_of,
-    functions_reached,
-    is_authors,
-    names_declared_with,
-    uses_in,
-)
 from conclave.language.params import UNLIMITED, Parameter
 from conclave.language.rules import RuleKind, RuleMark
 
-_CALLED_OTHERWISE = {
+_IRREGULAR_NAMES = {
     "suspect_wrongly": "wrong_suspicions",
     "link_fails": "broken_links",
     "gain_tick": "drift",
@@ -31,13 +31,13 @@ _CALLED_OTHERWISE = {
 }
 
 
-def bound_of(fault: str, parameters: Mapping[str, Parameter]) -> str | None:
+def budget_parameter(fault: str, parameters: Mapping[str, Parameter]) -> str | None:
     """Return the integer parameter that is named after ``fault``, if any."""
-    names = (_CALLED_OTHERWISE.get(fault, f"{fault}s"), f"{fault}es")
+    names = (_IRREGULAR_NAMES.get(fault, f"{fault}s"), f"{fault}es")
     return next((name for name in names if name in parameters and type(parameters[name].default) is int), None)
 
 
-def counters_of(cls: Any, rules: Sequence[str], parameters: Mapping[str, Parameter]) -> dict[str, Domain[Any]]:
+def budget_variables(cls: Any, rules: Sequence[str], parameters: Mapping[str, Parameter]) -> dict[str, Domain[Any]]:
     """Declare a variable ``slips_left`` for each fault ``slip`` with a budget that the model does not count itself.
 
     A shipped model that annotates ``slips_left: int`` always gets the variable.
@@ -45,26 +45,28 @@ def counters_of(cls: Any, rules: Sequence[str], parameters: Mapping[str, Paramet
     bounds = []
     for name in rules:
         _, mark = mark_of(cls, name) or ("", None)
-        bound = bound_of(name, parameters)
+        bound = budget_parameter(name, parameters)
         is_fault = isinstance(mark, RuleMark) and mark.kind is RuleKind.FAULT
-        if bound is not None and is_fault and not counts_itself(cls, name, bound):
+        if bound is not None and is_fault and not is_self_limiting(cls, name, bound):
             bounds.append(bound)
-    annotated = {name for base in cls.__mro__ if not is_authors(base) for name in getattr(base, "__annotations__", ())}
+    annotated = {
+        name for base in cls.__mro__ if not is_user_class(base) for name in getattr(base, "__annotations__", ())
+    }
     bounds += [name for name in parameters if f"{name}_left" in annotated]
     variables: dict[str, Domain[Any]] = {}
     for bound in bounds:
         counter = f"{bound}_left"
         if not any(counter in vars(base) and not is_withdrawn(cls, base, counter) for base in cls.__mro__):
-            budget = _at_least_0(bound)
+            budget = _clamped_budget(bound)
             variables[counter] = Variable(Range(budget + 1), budget)
     return variables
 
 
-def _at_least_0(bound: str) -> Any:
+def _clamped_budget(bound: str) -> Any:
     return Expression(lambda values: max(values[bound], 0), f"max({bound}, 0)")
 
 
-def counts_itself(cls: type, fault: str, bound: str) -> bool:
+def is_self_limiting(cls: type, fault: str, bound: str) -> bool:
     """Return whether a user's fault enforces its own budget, so that no counter must be added.
 
     It does if it computes with the parameter, assigns to a user-declared counter, or reads a variable or range whose
@@ -72,42 +74,42 @@ def counts_itself(cls: type, fault: str, bound: str) -> bool:
     """
     owners = [base for base in cls.__mro__ if fault in vars(base) and not is_withdrawn(cls, base, fault)]
     function, counter = getattr(cls, fault), f"{bound}_left"
-    if not is_authors(owners[0]) or (not is_authors(owners[-1]) and calls_base(function, fault)):
+    if not is_user_class(owners[0]) or (not is_user_class(owners[-1]) and calls_base(function, fault)):
         return False
-    uses = [use for reached in functions_reached(cls, function) for use in uses_in(reached)]
-    user_classes = [base for base in cls.__mro__ if is_authors(base)]
+    uses = [use for reached in reachable_functions(cls, function) for use in uses_in(reached)]
+    user_classes = [base for base in cls.__mro__ if is_user_class(base)]
     if any(counter in vars(base) for base in user_classes):
         if any(use.name == counter and use.is_assigned for use in uses):
             return True
     elif any(use.name == counter for method in functions_of(user_classes) for use in uses_in(method)):
         return False  # The model reads the generated counter.
-    read = {use.name for use in uses if use.of_self} - {counter}
+    read = {use.name for use in uses if use.on_self} - {counter}
     members = [vars(base)[name] for base in user_classes for name in read if name in vars(base)]
     return any(use.name == bound and not use.is_switch for use in uses) or any(
-        bound in names_declared_with(_start_and_size(member)) for member in members if isinstance(member, Domain)
+        bound in declaration_dependencies(_budget_parts(member)) for member in members if isinstance(member, Domain)
     )
 
 
-def _start_and_size(declaration: Domain[Any]) -> list[Any]:
+def _budget_parts(declaration: Domain[Any]) -> list[Any]:
     """Return the parts of a declaration that can hold a budget. A variable's value range does not limit a fault."""
     if isinstance(declaration, Range):
         return [declaration]
     return [getattr(declaration, "initial", None), declaration.domain if isinstance(declaration, Map) else None]
 
 
-def bounded(rule: Rule, model: Any, initial: Mapping[str, InitialValues]) -> Rule:
+def with_budget(rule: Rule, model: Any, initial: Mapping[str, InitialValues]) -> Rule:
     """Attach the budget parameter and counter to a fault; return other rules unchanged.
 
     A variable of the model is accepted as the counter only if its initial value is the budget.
     """
-    bound = bound_of(rule.name, model.declared_parameters)
+    bound = budget_parameter(rule.name, model.declared_parameters)
     if rule.kind is not RuleKind.FAULT or rule.function is None or bound is None:
         return rule
     budget, counter = model.parameters[bound], f"{bound}_left"
-    if budget == 0 and is_on_request(type(model), bound):
+    if budget == 0 and is_leftover_parameter(type(model), bound):
         return rule
     is_counted = budget != UNLIMITED and counter in initial and initial[counter].listed == (budget,)
-    if rule.name in model.rule_names and counts_itself(type(model), rule.name, bound):
+    if rule.name in model.rule_names and is_self_limiting(type(model), rule.name, bound):
         return replace(rule, bound=bound) if is_counted and _is_declared(model, counter) else rule
     if not is_counted:
         return replace(rule, bound=bound) if budget == UNLIMITED else rule
@@ -116,4 +118,4 @@ def bounded(rule: Rule, model: Any, initial: Mapping[str, InitialValues]) -> Rul
 
 
 def _is_declared(model: Any, counter: str) -> bool:
-    return any(counter in vars(base) for base in type(model).__mro__ if is_authors(base))
+    return any(counter in vars(base) for base in type(model).__mro__ if is_user_class(base))

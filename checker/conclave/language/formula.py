@@ -19,7 +19,7 @@ OR = " or "
 """Separates alternative step names in a ``StepAtom``."""
 
 Predicate: TypeAlias = Callable[..., Any]
-Claim: TypeAlias = Union["Combined", str, bool, Predicate]
+FormulaLike: TypeAlias = Union["Combined", str, bool, Predicate]
 
 
 class Combined:
@@ -27,29 +27,29 @@ class Combined:
 
     __slots__ = ()
 
-    def __and__(self, other: Claim) -> Formula:
-        return And(formula(self), formula(other))
+    def __and__(self, other: FormulaLike) -> Formula:
+        return And(as_formula(self), as_formula(other))
 
-    def __rand__(self, other: Claim) -> Formula:
-        return And(formula(other), formula(self))
+    def __rand__(self, other: FormulaLike) -> Formula:
+        return And(as_formula(other), as_formula(self))
 
-    def __or__(self, other: Claim) -> Formula:
-        return Or(formula(self), formula(other))
+    def __or__(self, other: FormulaLike) -> Formula:
+        return Or(as_formula(self), as_formula(other))
 
-    def __ror__(self, other: Claim) -> Formula:
-        return Or(formula(other), formula(self))
+    def __ror__(self, other: FormulaLike) -> Formula:
+        return Or(as_formula(other), as_formula(self))
 
     def __invert__(self) -> Formula:
-        return self.of if isinstance(self, Not) else Not(formula(self))
+        return self.operand if isinstance(self, Not) else Not(as_formula(self))
 
     def __bool__(self) -> NoReturn:
         raise UsageError(
-            f"the formula {formula(self)} has no truth value by itself: write & for 'and', | for 'or', ~ for 'not', "
+            f"the formula {as_formula(self)} has no truth value by itself: write & for 'and', | for 'or', ~ for 'not', "
             "implies(p, q) for 'if p then q', reduce(and_, ...) for 'all'"
         )
 
 
-class Method(Combined):
+class MethodAtom(Combined):
     """A callable proxy for a model's method while formulas are built, so that ``~self.is_lit`` is a formula."""
 
     def __init__(self, model: object, function: FunctionType) -> None:
@@ -131,11 +131,11 @@ class StepAtom(Formula):
 
 @dataclass(frozen=True)
 class Unary(Formula):
-    of: Formula
+    operand: Formula
 
     @property
     def parts(self) -> tuple[Formula, ...]:
-        return (self.of,)
+        return (self.operand,)
 
 
 @dataclass(frozen=True)
@@ -150,17 +150,17 @@ class Binary(Formula):
 
 class Not(Unary):
     def __str__(self) -> str:
-        return f"~{_tight(self.of)}"
+        return f"~{_parenthesize(self.operand)}"
 
 
 class And(Binary):
     def __str__(self) -> str:
-        return f"{_tight(self.left, And)} & {_tight(self.right, And)}"
+        return f"{_parenthesize(self.left, And)} & {_parenthesize(self.right, And)}"
 
 
 class Or(Binary):
     def __str__(self) -> str:
-        return f"{_tight(self.left, Or)} | {_tight(self.right, Or)}"
+        return f"{_parenthesize(self.left, Or)} | {_parenthesize(self.right, Or)}"
 
 
 class Implies(Binary):
@@ -168,57 +168,57 @@ class Implies(Binary):
         return f"implies({self.left}, {self.right})"
 
 
-class LinearUnary(Unary):
+class LtlUnary(Unary):
     """A unary LTL operator."""
 
 
-class LinearBinary(Binary):
+class LtlBinary(Binary):
     """A binary LTL operator."""
 
 
-class Next(LinearUnary):
+class Next(LtlUnary):
     """X p"""
 
     def __str__(self) -> str:
-        return f"next_({self.of})"
+        return f"next_({self.operand})"
 
 
-class Eventually(LinearUnary):
+class Eventually(LtlUnary):
     """F p"""
 
     def __str__(self) -> str:
-        return f"eventually({self.of})"
+        return f"eventually({self.operand})"
 
 
-class Always(LinearUnary):
+class Always(LtlUnary):
     """G p"""
 
     def __str__(self) -> str:
-        return f"always({self.of})"
+        return f"always({self.operand})"
 
 
-class Until(LinearBinary):
+class Until(LtlBinary):
     """p U q"""
 
     def __str__(self) -> str:
         return f"until({self.left}, {self.right})"
 
 
-class WeakUntil(LinearBinary):
+class WeakUntil(LtlBinary):
     """p W q, that is, (p U q) or G p."""
 
     def __str__(self) -> str:
         return f"weak_until({self.left}, {self.right})"
 
 
-class Release(LinearBinary):
+class Release(LtlBinary):
     """p R q, the dual of until."""
 
     def __str__(self) -> str:
         return f"release({self.left}, {self.right})"
 
 
-class LeadsTo(LinearBinary):
+class LeadsTo(LtlBinary):
     """G (p implies F q)"""
 
     def __str__(self) -> str:
@@ -226,19 +226,19 @@ class LeadsTo(LinearBinary):
 
 
 @dataclass(frozen=True)
-class Branching(Formula):
+class CtlFormula(Formula):
     """A CTL operator: the quantifier ``path`` is E or A, and ``operator`` is X, F, G or U."""
 
     path: str
     operator: str
-    parts_: tuple[Formula, ...]
+    operands: tuple[Formula, ...]
 
     @property
     def parts(self) -> tuple[Formula, ...]:
-        return self.parts_
+        return self.operands
 
     def rebuild(self, *parts: Formula) -> Formula:
-        return Branching(self.path, self.operator, parts)
+        return CtlFormula(self.path, self.operator, parts)
 
     def __str__(self) -> str:
         return f"{self.path}{self.operator}({', '.join(map(str, self.parts))})"
@@ -248,13 +248,13 @@ TRUE = Constant(True)
 FALSE = Constant(False)
 
 
-def _tight(part: Formula, parent: type[Formula] | None = None) -> str:
+def _parenthesize(part: Formula, parent: type[Formula] | None = None) -> str:
     if isinstance(part, (And, Or)) and not (parent is not None and isinstance(part, parent)):
         return f"({part})"
     return str(part)
 
 
-def formula(source: Claim) -> Formula:
+def as_formula(source: FormulaLike) -> Formula:
     """Convert a Boolean, a predicate or a predicate's name to a formula; return a formula unchanged."""
     if isinstance(source, Formula):
         return source
@@ -318,110 +318,110 @@ def step(*names: str) -> Formula:
     return StepAtom(OR.join(names))
 
 
-def eventually(p: Claim) -> Formula:
+def eventually(p: FormulaLike) -> Formula:
     """Every fair run reaches p."""
-    return Eventually(formula(p))
+    return Eventually(as_formula(p))
 
 
-def always(p: Claim) -> Formula:
+def always(p: FormulaLike) -> Formula:
     """p holds in every state of every fair run."""
-    return Always(formula(p))
+    return Always(as_formula(p))
 
 
-def always_eventually(p: Claim) -> Formula:
+def always_eventually(p: FormulaLike) -> Formula:
     """p is true infinitely often on every fair run."""
-    return Always(Eventually(formula(p)))
+    return Always(Eventually(as_formula(p)))
 
 
-def eventually_always(p: Claim) -> Formula:
+def eventually_always(p: FormulaLike) -> Formula:
     """p is eventually true forever on every fair run."""
-    return Eventually(Always(formula(p)))
+    return Eventually(Always(as_formula(p)))
 
 
-def leads_to(p: Claim, q: Claim) -> Formula:
+def leads_to(p: FormulaLike, q: FormulaLike) -> Formula:
     """Whenever p holds, q holds then or later."""
-    return LeadsTo(formula(p), formula(q))
+    return LeadsTo(as_formula(p), as_formula(q))
 
 
-def until(p: Claim, q: Claim) -> Formula:
+def until(p: FormulaLike, q: FormulaLike) -> Formula:
     """q eventually holds, and p holds in every state before that."""
-    return Until(formula(p), formula(q))
+    return Until(as_formula(p), as_formula(q))
 
 
-def weak_until(p: Claim, q: Claim) -> Formula:
+def weak_until(p: FormulaLike, q: FormulaLike) -> Formula:
     """p holds in every state before q first holds; q need never hold."""
-    return WeakUntil(formula(p), formula(q))
+    return WeakUntil(as_formula(p), as_formula(q))
 
 
-def release(p: Claim, q: Claim) -> Formula:
+def release(p: FormulaLike, q: FormulaLike) -> Formula:
     """q holds up to and including the first state in which p holds; p need never hold."""
-    return Release(formula(p), formula(q))
+    return Release(as_formula(p), as_formula(q))
 
 
-def next_(p: Claim) -> Formula:
+def next_(p: FormulaLike) -> Formula:
     """p holds in the next state; a terminal state is its own next state."""
-    return Next(formula(p))
+    return Next(as_formula(p))
 
 
-def implies(p: Claim, q: Claim) -> Formula:
+def implies(p: FormulaLike, q: FormulaLike) -> Formula:
     """If p, then q."""
-    return Implies(formula(p), formula(q))
+    return Implies(as_formula(p), as_formula(q))
 
 
-def recoverable(p: Claim) -> Formula:
+def recoverable(p: FormulaLike) -> Formula:
     """From every reachable state, a state with p is reachable (AG EF p)."""
     return AG(EF(p))
 
 
-def EX(p: Claim) -> Formula:
+def EX(p: FormulaLike) -> Formula:
     """p holds in some next state."""
-    return Branching("E", "X", (formula(p),))
+    return CtlFormula("E", "X", (as_formula(p),))
 
 
-def EF(p: Claim) -> Formula:
+def EF(p: FormulaLike) -> Formula:
     """A state with p is reachable."""
-    return Branching("E", "F", (formula(p),))
+    return CtlFormula("E", "F", (as_formula(p),))
 
 
-def EG(p: Claim) -> Formula:
+def EG(p: FormulaLike) -> Formula:
     """p is true forever on some run."""
-    return Branching("E", "G", (formula(p),))
+    return CtlFormula("E", "G", (as_formula(p),))
 
 
-def EU(p: Claim, q: Claim) -> Formula:
+def EU(p: FormulaLike, q: FormulaLike) -> Formula:
     """On some run, p holds until q does."""
-    return Branching("E", "U", (formula(p), formula(q)))
+    return CtlFormula("E", "U", (as_formula(p), as_formula(q)))
 
 
-def AX(p: Claim) -> Formula:
+def AX(p: FormulaLike) -> Formula:
     """p holds in every next state."""
-    return Branching("A", "X", (formula(p),))
+    return CtlFormula("A", "X", (as_formula(p),))
 
 
-def AF(p: Claim) -> Formula:
+def AF(p: FormulaLike) -> Formula:
     """Every run, fair or not, reaches p."""
-    return Branching("A", "F", (formula(p),))
+    return CtlFormula("A", "F", (as_formula(p),))
 
 
-def AG(p: Claim) -> Formula:
+def AG(p: FormulaLike) -> Formula:
     """p is true in every reachable state."""
-    return Branching("A", "G", (formula(p),))
+    return CtlFormula("A", "G", (as_formula(p),))
 
 
-def AU(p: Claim, q: Claim) -> Formula:
+def AU(p: FormulaLike, q: FormulaLike) -> Formula:
     """On every run, fair or not, p holds until q does."""
-    return Branching("A", "U", (formula(p), formula(q)))
+    return CtlFormula("A", "U", (as_formula(p), as_formula(q)))
 
 
-def is_linear(formula: Formula) -> bool:
+def is_ltl(formula: Formula) -> bool:
     """Return whether the formula contains an LTL operator or a step atom."""
-    return any(isinstance(part, (LinearUnary, LinearBinary, StepAtom)) for part in formula.walk())
+    return any(isinstance(part, (LtlUnary, LtlBinary, StepAtom)) for part in formula.walk())
 
 
-def is_branching(formula: Formula) -> bool:
+def is_ctl(formula: Formula) -> bool:
     """Return whether the formula contains a CTL operator; raise ``UsageError`` if it mixes LTL and CTL."""
-    ctl_parts = [part for part in formula.walk() if isinstance(part, Branching)]
-    if ctl_parts and is_linear(formula):
+    ctl_parts = [part for part in formula.walk() if isinstance(part, CtlFormula)]
+    if ctl_parts and is_ltl(formula):
         raise UsageError(
             f"{formula} mixes linear and branching time, which has no procedure here: state the part about all "
             f"fair runs (eventually, leads_to, step) and the part about what can happen ({ctl_parts[0]}) "
@@ -430,14 +430,14 @@ def is_branching(formula: Formula) -> bool:
     return bool(ctl_parts)
 
 
-def is_about_reaching(formula: Formula) -> bool:
+def is_reachability_only(formula: Formula) -> bool:
     """Return whether all CTL operators are EF, AG or EU, which self-loops cannot affect."""
     allowed = {("E", "F"), ("A", "G"), ("E", "U")}
-    return all((part.path, part.operator) in allowed for part in formula.walk() if isinstance(part, Branching))
+    return all((part.path, part.operator) in allowed for part in formula.walk() if isinstance(part, CtlFormula))
 
 
 def is_propositional(formula: Formula) -> bool:
-    return not is_linear(formula) and not is_branching(formula)
+    return not is_ltl(formula) and not is_ctl(formula)
 
 
 def atoms_of(formula: Formula) -> dict[str, Atom]:

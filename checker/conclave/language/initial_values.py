@@ -15,9 +15,9 @@ from conclave.language.data_types import ClassType, UnionType, has_union
 from conclave.language.domains import Domain
 from conclave.language.expressions import evaluate
 from conclave.language.types import Plain, Type
-from conclave.language.values import lower
+from conclave.language.values import to_plain
 
-MOST_WAYS = 10_000
+MAX_LISTED_VALUES = 10_000
 """Maximum number of initial values that are enumerated for a union or a product of parts."""
 
 
@@ -41,7 +41,7 @@ class InitialValues:
         if self.kind is InitialKind.ANYTHING:
             return self.type.values()
         assert isinstance(self.type, types.MapType)
-        return permutations(self.type.of.values(), len(self.type.keys))
+        return permutations(self.type.element_type.values(), len(self.type.keys))
 
     @property
     def count(self) -> int:
@@ -50,10 +50,10 @@ class InitialValues:
         if self.kind is InitialKind.ANYTHING:
             return self.type.size
         assert isinstance(self.type, types.MapType)
-        return math.perm(self.type.of.size, len(self.type.keys))
+        return math.perm(self.type.element_type.size, len(self.type.keys))
 
     @property
-    def one(self) -> InitialValues:
+    def first_only(self) -> InitialValues:
         return InitialValues(InitialKind.LISTED, self.type, (next(iter(self)),))
 
     def __contains__(self, value: Plain) -> bool:
@@ -73,26 +73,29 @@ def initial_values(typ: Type, initial: Any, model: Any) -> InitialValues:
     if value is domains.Permutations:
         if not isinstance(typ, types.MapType):
             raise ModelMistake("Permutations are for a Map", "use Anything or Among([...])")
-        if typ.of.size < len(typ.keys):
+        if typ.element_type.size < len(typ.keys):
             raise ModelMistake(
-                f"Permutations give each of {len(typ.keys)} keys a value of its own; {typ.of} has only {typ.of.size}",
+                f"Permutations give each of {len(typ.keys)} keys a value of its own; "
+                f"{typ.element_type} has only {typ.element_type.size}",
                 "enlarge the type of the values",
             )
         return InitialValues(InitialKind.PERMUTATIONS, typ)
     if value is domains.Anything and has_union(typ):  # Enumerate, since not every combination of leaves is a value.
-        if typ.size > MOST_WAYS:
-            raise ModelMistake(f"{typ} has more than {MOST_WAYS} values to start with", "list some with Among([...])")
+        if typ.size > MAX_LISTED_VALUES:
+            raise ModelMistake(
+                f"{typ} has more than {MAX_LISTED_VALUES} values to start with", "list some with Among([...])"
+            )
         return InitialValues(InitialKind.LISTED, typ, tuple(typ.values()))
     if value is domains.Anything:
         return InitialValues(InitialKind.ANYTHING, typ)
     if isinstance(value, domains.Among):
         if not value.values:
             raise ModelMistake("Among([]) leaves no initial state", "list one value at least")
-        listed = dict.fromkeys(_fill(typ, choice, model) for choice in value.values)
+        listed = dict.fromkeys(_to_initial_value(typ, choice, model) for choice in value.values)
         return InitialValues(InitialKind.LISTED, typ, tuple(listed))
     if isinstance(value, domains.Initial):
         raise ModelMistake(f"{value!r} is no initial value", "use Permutations, Anything or Among([...])")
-    return InitialValues(InitialKind.LISTED, typ, (_fill(typ, value, model),))
+    return InitialValues(InitialKind.LISTED, typ, (_to_initial_value(typ, value, model),))
 
 
 def declared_values(typ: Type, decl: Domain[Any], model: Any) -> InitialValues:
@@ -105,7 +108,7 @@ def declared_values(typ: Type, decl: Domain[Any], model: Any) -> InitialValues:
         return declared_values(typ, decl.of, model)
     parts: list[InitialValues] = []
     if initial is None and isinstance(decl, domains.Map) and isinstance(typ, types.MapType):
-        parts = [declared_values(typ.of, decl.of, model)] * len(typ.keys)
+        parts = [declared_values(typ.element_type, decl.of, model)] * len(typ.keys)
     elif isinstance(decl, domains.Record) and isinstance(typ, types.RecordType) and not isinstance(typ, UnionType):
         defaults = decl.defaults if isinstance(decl, domains.ClassRecord) else {}
         parts = [
@@ -117,18 +120,18 @@ def declared_values(typ: Type, decl: Domain[Any], model: Any) -> InitialValues:
     if not parts:
         values = initial_values(typ, initial, model)
         if values.kind is not InitialKind.LISTED:
-            domains.listed(decl, "a variable that starts with any value")
+            domains.finite_domain(decl, "a variable that starts with any value")
         return values
     if all(part.kind is InitialKind.ANYTHING for part in parts):
         return InitialValues(InitialKind.ANYTHING, typ)
-    if math.prod(part.count for part in parts) > MOST_WAYS:
+    if math.prod(part.count for part in parts) > MAX_LISTED_VALUES:
         raise ModelMistake(
-            f"the parts of {typ} start in more than {MOST_WAYS} ways", "give initial= for the whole variable"
+            f"the parts of {typ} start in more than {MAX_LISTED_VALUES} ways", "give initial= for the whole variable"
         )
     return InitialValues(InitialKind.LISTED, typ, tuple(product(*parts)))
 
 
-def _fill(typ: Type, value: Any, model: Any) -> Plain:
+def _to_initial_value(typ: Type, value: Any, model: Any) -> Plain:
     """Convert to a plain value. A map accepts a mapping, a sequence with one value per key, or one value for all."""
     value = evaluate(value, model.parameters)
     if isinstance(value, domains.Initial):
@@ -139,26 +142,26 @@ def _fill(typ: Type, value: Any, model: Any) -> Plain:
     if not isinstance(typ, types.MapType):
         if isinstance(value, list | tuple) and not hasattr(value, "_fields"):
             value = [evaluate(part, model.parameters) for part in value]
-        return lower(typ, value)
+        return to_plain(typ, value)
     if isinstance(value, Mapping):
         missing = [key for key in typ.keys if key not in value]
         unknown = [key for key in value if key not in typ.keys]
         if missing or unknown:
             problem = f"no value for {typ.domain.show(missing[0])}" if missing else f"{unknown[0]!r} is no key"
             raise ModelMistake(f"{problem} of {typ}", "give a value for every key of the map, and for no other")
-        return tuple(_fill(typ.of, value[key], model) for key in typ.keys)
-    if isinstance(value, list | tuple) and _is_one_for_each(typ, value):
+        return tuple(_to_initial_value(typ.element_type, value[key], model) for key in typ.keys)
+    if isinstance(value, list | tuple) and _is_per_key(typ, value):
         if len(value) != len(typ.keys):
             raise ModelMistake(f"{len(value)} values for the {len(typ.keys)} keys of {typ}", "give one for each key")
-        return tuple(_fill(typ.of, part, model) for part in value)
-    return (_fill(typ.of, value, model),) * len(typ.keys)
+        return tuple(_to_initial_value(typ.element_type, part, model) for part in value)
+    return (_to_initial_value(typ.element_type, value, model),) * len(typ.keys)
 
 
-def _is_one_for_each(typ: types.MapType, value: list[Any] | tuple[Any, ...]) -> bool:
+def _is_per_key(typ: types.MapType, value: list[Any] | tuple[Any, ...]) -> bool:
     """Return whether a sequence lists one value per key, rather than being the value of every key."""
-    inner = typ.of
+    inner = typ.element_type
     while isinstance(inner, types.OptionalType | types.MapType):
-        inner = inner.of
+        inner = inner.element_type
     if isinstance(inner, ClassType | UnionType) and isinstance(value, tuple):
         return not hasattr(value, "_fields") and getattr(inner, "cls", None) is not tuple
     if not isinstance(inner, types.BagType | types.FifoType):

@@ -9,7 +9,7 @@ from typing import Any, TypeVar, overload
 from conclave.base.errors import ModelMistake
 from conclave.language.marks import LEMMA, MEASURE, mark_of, put_mark
 from conclave.language.model import Model
-from conclave.language.source_places import mistake_here, position_of
+from conclave.language.source_positions import mistake_here, position_of
 
 F = TypeVar("F", bound=Callable[..., bool])
 G = TypeVar("G", bound=Callable[..., int])
@@ -41,15 +41,15 @@ def lemma(function: Any = None, *more: Any, proves: str | Sequence[str] = ()) ->
 
 def lemmas_for(model: Model, property_name: str) -> list[str]:
     """Return the names of the lemmas that a proof of the property may use."""
-    return [name for name, proves in _proves(model) if not proves or property_name in proves]
+    return [name for name, proves in _lemma_targets(model) if not proves or property_name in proves]
 
 
-def is_explained(model: Model, property_name: str) -> bool:
-    return any(property_name in proves for _, proves in _proves(model))
+def has_dedicated_lemma(model: Model, property_name: str) -> bool:
+    return any(property_name in proves for _, proves in _lemma_targets(model))
 
 
-def check_what_lemmas_prove(model: Model, properties: Collection[str]) -> None:
-    for name, proves in _proves(model):
+def check_lemma_targets(model: Model, properties: Collection[str]) -> None:
+    for name, proves in _lemma_targets(model):
         for property_name in proves:
             if property_name not in properties:
                 close = difflib.get_close_matches(property_name, properties, n=1)
@@ -58,7 +58,7 @@ def check_what_lemmas_prove(model: Model, properties: Collection[str]) -> None:
                 raise ModelMistake(f"the lemma {name} proves {property_name!r}, which is no property", remedy, position)
 
 
-def _proves(model: Model) -> Iterator[tuple[str, Sequence[str]]]:
+def _lemma_targets(model: Model) -> Iterator[tuple[str, Sequence[str]]]:
     for name in model.lemma_names:
         mark = mark_of(type(model), name)
         assert mark is not None

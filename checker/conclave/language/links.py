@@ -7,9 +7,9 @@ from typing import Any
 from conclave.base.errors import UsageError
 from conclave.language.initial_values import initial_values
 from conclave.language.model import Model
-from conclave.language.names_read import is_mentioned
 from conclave.language.network import FIFO, Network
 from conclave.language.params import Param
+from conclave.language.referenced_names import is_mentioned
 
 
 class NoEffect(UsageError):
@@ -45,9 +45,9 @@ class UnreliableLinks(Model):
             parameter = self.declared_parameters.get(name)
             if parameter is None or self.parameters[name] in (harmless, parameter.default):
                 continue
-            if not takes_notice(self, name, harmless):
+            if not depends_on_parameter(self, name, harmless):
                 owner = type(self).__name__
-                remedy = f"its network is not told: write Network(..., {name}={_mix_in(type(self))}.{name})"
+                remedy = f"its network is not told: write Network(..., {name}={_mix_in_name(type(self))}.{name})"
                 raise NoEffect(
                     name,
                     f"{name}={parameter.show(self.parameters[name])} has no effect on {owner}: "
@@ -55,17 +55,19 @@ class UnreliableLinks(Model):
                 )
 
 
-def takes_notice(model: Model, name: str, alternative: Any) -> bool:
+def depends_on_parameter(model: Model, name: str, alternative: Any) -> bool:
     """Return whether a declaration or a method of the model distinguishes the parameter from ``alternative``."""
-    return is_mentioned(type(model), name) or _declared(model) != _declared(model, **{name: alternative})
+    return is_mentioned(type(model), name) or _resolved_declarations(model) != _resolved_declarations(
+        model, **{name: alternative}
+    )
 
 
-def _mix_in(cls: type) -> str:
+def _mix_in_name(cls: type) -> str:
     """Return the name of the base class through which ``cls`` refers to the link parameters."""
     return next((base.__name__ for base in cls.__mro__ if base.__name__ == "Election"), UnreliableLinks.__name__)
 
 
-def _declared(model: Model, **overrides: Any) -> list[Any]:
+def _resolved_declarations(model: Model, **overrides: Any) -> list[Any]:
     """Resolve the model's variables and networks with some parameters overridden."""
     parameters = {**model.parameters, **overrides}
     original, model.__dict__["parameters"] = model.parameters, parameters

@@ -14,7 +14,7 @@ from typing import Any, TypeVar, cast
 from weakref import WeakKeyDictionary
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.language.source_places import is_tool
+from conclave.language.source_positions import is_checker_file
 
 T = TypeVar("T")
 
@@ -35,7 +35,7 @@ def bind_loop_variables(value: T, callers: tuple[FunctionType, ...] = ()) -> T:
         for item in value.values() if isinstance(value, dict) else cast("list[Any]", value):
             if isinstance(item, FunctionType) and bind_loop_variables(item, callers) is not item:
                 raise _late_binding(item, "a loop variable", "i")
-    if not isinstance(value, FunctionType) or value in callers or is_tool(value.__code__.co_filename):
+    if not isinstance(value, FunctionType) or value in callers or is_checker_file(value.__code__.co_filename):
         return value
     function, code, callers = value, value.__code__, (*callers, value)
     loop_variables = set(_loop_variables(function))
@@ -94,7 +94,9 @@ def _loop_variables(function: FunctionType) -> Iterator[str]:
             is_running = any(_is_executing(frame, loop) for frame in owners)
             if loop in outer and _is_last_iteration(path, loop):
                 continue
-            if loop in outer and not (is_running and any(_has_made(frame, function, definition) for frame in frames)):
+            if loop in outer and not (
+                is_running and any(_created_in_this_iteration(frame, function, definition) for frame in frames)
+            ):
                 raise _late_binding(function, f"the loop variable {name}", name)
             if is_running and is_global:
                 raise _late_binding(function, f"the loop variable {name}", name)
@@ -230,7 +232,7 @@ def _is_executing(frame: FrameType, node: ast.AST) -> bool:
     return _contains(_span(node), _instruction(frame))
 
 
-def _has_made(frame: FrameType, function: FunctionType, definition: ast.AST) -> bool:
+def _created_in_this_iteration(frame: FrameType, function: FunctionType, definition: ast.AST) -> bool:
     """Return whether a function is fresh: it is an argument of the running call, or is bound to a local name."""
     if any(_is_executing(frame, decorator) for decorator in getattr(definition, "decorator_list", ())):
         return True

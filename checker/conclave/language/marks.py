@@ -9,11 +9,11 @@ from typing import Any, TypeVar
 
 from conclave.base.errors import ModelMistake
 from conclave.language.loop_variables import bind_loop_variables
-from conclave.language.source_places import mistake_here, position_of
+from conclave.language.source_positions import mistake_here, position_of
 
 F = TypeVar("F", bound=Callable[..., Any])
 
-MARK = "__conclave_rule__"
+RULE_MARK = "__conclave_rule__"
 INVARIANT = "__conclave_invariant__"
 INITIAL = "__conclave_initial__"
 LEMMA = "__conclave_lemma__"
@@ -28,8 +28,8 @@ MARKED = "__conclave_marked__"
 WITHDRAWN = "__conclave_withdrawn__"
 """Class attribute that holds the base class members that are not inherited; see ``additions``."""
 
-_WORDS = {
-    MARK: "a rule",
+_DESCRIPTIONS = {
+    RULE_MARK: "a rule",
     INVARIANT: "an invariant",
     INITIAL: "an initial condition",
     TEMPORAL: "a temporal property",
@@ -39,18 +39,20 @@ _WORDS = {
     STEP_PROPERTY: "a property of steps",
     REFINES: "a refinement",
 }
-KINDS = tuple(_WORDS)
+MARK_KINDS = tuple(_DESCRIPTIONS)
 
 
 def put_mark(function: F, kind: str, mark: object) -> F:
     """Attach a mark to a function, which can have only one."""
     if not callable(function) or not hasattr(function, "__code__"):
         raise mistake_here(f"{function!r} is not a method", "put the decorator on a method of the model")
-    old = _marked(function)
+    old = _mark_kind(function)
     if old is not None:
         name = getattr(function, "__name__", "it")
-        raise mistake_here(f"{name} is {_WORDS[old]} already", "write a method of its own, which may call this one")
-    if kind != MARK:
+        raise mistake_here(
+            f"{name} is {_DESCRIPTIONS[old]} already", "write a method of its own, which may call this one"
+        )
+    if kind != RULE_MARK:
         function = bind_loop_variables(function)
     setattr(function, kind, mark)
     return function
@@ -63,13 +65,13 @@ def mark_of(cls: type, name: str) -> tuple[str, Any] | None:
     """
     chain = [base.__dict__[name] for base in cls.__mro__ if name in base.__dict__ and not is_withdrawn(cls, base, name)]
     for k, value in enumerate(chain):
-        _refuse_wrapped(value, name)
-        kind = _marked(value)
+        _reject_wrapped(value, name)
+        kind = _mark_kind(value)
         if kind is not None:
             return kind, getattr(value, kind)
         if not isinstance(value, FunctionType):
             if hidden := chain[k + 1 :]:
-                _refuse_hiding(chain[:k], value, hidden, name)
+                _reject_shadowing(chain[:k], value, hidden, name)
             return None
     return None
 
@@ -94,38 +96,38 @@ def is_withdrawn(cls: type, base: type, name: str) -> bool:
     return (base, name) in vars(cls).get(WITHDRAWN, ())
 
 
-def what_it_is(value: object) -> str:
+def describe_mark(value: object) -> str:
     """Describe a function's mark, such as "a rule"; empty if it has none."""
-    kind = _marked(value)
-    return "" if kind is None else _WORDS[kind]
+    kind = _mark_kind(value)
+    return "" if kind is None else _DESCRIPTIONS[kind]
 
 
-def _marked(value: object) -> str | None:
+def _mark_kind(value: object) -> str | None:
     attributes = vars(value) if isinstance(value, FunctionType) else None
-    return next((kind for kind in _WORDS if kind in attributes), None) if attributes else None
+    return next((kind for kind in _DESCRIPTIONS if kind in attributes), None) if attributes else None
 
 
-def _refuse_wrapped(value: object, name: str) -> None:
+def _reject_wrapped(value: object, name: str) -> None:
     """Reject a marked method inside a property, static method or class method, where it would be ignored."""
     if not isinstance(value, (property, staticmethod, classmethod)):
         return
     function: Any = value.fget if isinstance(value, property) else value.__func__
-    kind = _marked(function)
+    kind = _mark_kind(function)
     if kind is not None:
         raise ModelMistake(
-            f"{name} is {_WORDS[kind]} and a {type(value).__name__} at once",
+            f"{name} is {_DESCRIPTIONS[kind]} and a {type(value).__name__} at once",
             f"take @{type(value).__name__} away",
             position_of(function),
         )
 
 
-def _refuse_hiding(methods: list[FunctionType], value: object, hidden: list[Any], name: str) -> None:
+def _reject_shadowing(methods: list[FunctionType], value: object, hidden: list[Any], name: str) -> None:
     """Reject a member that shadows a rule or property. Only ``name = None`` may remove one."""
     until_none = takewhile(lambda member: member is not None, hidden)
-    shadowed = next((method for method in until_none if _marked(method) is not None), None)
+    shadowed = next((method for method in until_none if _mark_kind(method) is not None), None)
     if shadowed is None or (value is None and not methods):
         return
-    description = _WORDS[_marked(shadowed) or MARK]
+    description = _DESCRIPTIONS[_mark_kind(shadowed) or RULE_MARK]
     if value is None:
         problem = f"{name} was {description} until a class set it to None, and comes back without a decorator"
         raise ModelMistake(problem, "write the decorator again, or choose another name", position_of(methods[0]))

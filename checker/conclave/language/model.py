@@ -18,7 +18,8 @@ from typing import Any, ClassVar
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.additions import added, addition_warnings
 from conclave.language.binding import bind
-from conclave.language.bound_rules import Action, Rule, RuleParameter
+from conclave.language.bound_rules import Rule, RuleAction, RuleParameter
+from conclave.language.bytecode import is_environment_class
 from conclave.language.declarations import read_declarations
 from conclave.language.initial_values import InitialKind, InitialValues
 from conclave.language.marks import MEASURE, MarkedNames
@@ -26,23 +27,22 @@ from conclave.language.model_state import State
 from conclave.language.namespace import Namespace
 from conclave.language.network_view import NetworkView
 from conclave.language.overriding import overriding_warnings
-from conclave.language.own_code import is_environment_class
-from conclave.language.rules import FAIR, fairness_of
+from conclave.language.rules import DEFAULT_FAIRNESS, parse_fairness
 from conclave.language.sizes import SIZES
-from conclave.language.source_places import position_of
-from conclave.language.spelling import nearest
+from conclave.language.source_positions import position_of
+from conclave.language.spelling import did_you_mean
 from conclave.language.values import Slot
 from conclave.language.warnings import warn
 
 __all__ = [
-    "Action",
     "InitialKind",
     "InitialValues",
     "Model",
     "Rule",
+    "RuleAction",
     "RuleParameter",
     "State",
-    "nearest",
+    "did_you_mean",
     "position_of",
 ]
 
@@ -66,7 +66,7 @@ class Model(Namespace):
 
     def __init_subclass__(cls, **keywords: Any) -> None:
         if "fair" in keywords:
-            setattr(cls, FAIR, fairness_of(keywords.pop("fair"), cls.__name__))
+            setattr(cls, DEFAULT_FAIRNESS, parse_fairness(keywords.pop("fair"), cls.__name__))
         super().__init_subclass__(**keywords)
         read_declarations(cls, Model)
 
@@ -100,7 +100,7 @@ class Model(Namespace):
         for name, links in self.networks.items():
             view = NetworkView(self, name, Slot(self._state, name))
             for sender in links.node if source is None else (source,):
-                if not links.leaves_out(sender) and not links.leaves_out(node):
+                if not links.excludes(sender) and not links.excludes(node):
                     view.drop(sender, node)
 
     def is_up(self, party: Any) -> bool:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.base.errors import UsageError
 from conclave.language.binding import BoundModel
 from conclave.language.initial_values import InitialKind, InitialValues
-from conclave.language.source_places import mistake_of
+from conclave.language.source_positions import as_mistake
 from conclave.language.types import Plain
 
 State = tuple[Plain, ...]
@@ -40,20 +40,22 @@ class ModelState(BoundModel):
     def initial_states(self, by: Collection[str] | None = None) -> Iterator[State]:
         """Yield the initial states in order. Variables that are not in ``by`` (if given) take only one value."""
         values = self.initial_values.items()
-        return filter(self.may_start, _combinations([v if by is None or name in by else v.one for name, v in values]))
+        return filter(
+            self.may_start, _combinations([v if by is None or name in by else v.first_only for name, v in values])
+        )
 
     def may_start(self, state: State) -> bool:
         """Return whether all initial conditions hold in ``state``; raise ``ModelMistake`` if one raises."""
         if not self.initial_names:
             return True
-        keep_going()
+        check_deadlines()
         saved = self._state
         self.load(state)
         try:
             return False not in [getattr(self, name)() for name in self.initial_names]  # Any of them may raise.
         except Exception as error:
             values = ", ".join(f"{name} = {typ.show(self._state[name])}" for name, typ in self.variables.items())
-            raise mistake_of(error, f"an initial condition, where {values},", None) from None
+            raise as_mistake(error, f"an initial condition, where {values},", None) from None
         finally:
             self.__dict__["_state"] = saved
 

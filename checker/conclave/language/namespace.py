@@ -10,8 +10,8 @@ from conclave.language.domains import Domain
 from conclave.language.model_state import ModelState
 from conclave.language.network_view import NetworkView
 from conclave.language.party import OneParty
-from conclave.language.spelling import nearest
-from conclave.language.values import MapView, RecordMaker, Slot, TypeView, lift, stored
+from conclave.language.spelling import did_you_mean
+from conclave.language.values import MapView, RecordMaker, Slot, TypeView, to_stored, to_view
 
 
 class Namespace(ModelState):
@@ -26,7 +26,9 @@ class Namespace(ModelState):
                 return state[name]
             if name in attributes["networks"]:
                 return self._read_variable(name)
-            return (MapView if type(value_type) is types.MapType else lift)(value_type, state[name], Slot(state, name))
+            return (MapView if type(value_type) is types.MapType else to_view)(
+                value_type, state[name], Slot(state, name)
+            )
         resolved = self._resolve(declaration)
         if isinstance(declaration, OneParty):
             return resolved.first
@@ -39,7 +41,7 @@ class Namespace(ModelState):
         if name in self.networks:
             model: Any = self  # The view calls ``Model.gets_through``.
             return NetworkView(model, name, slot)
-        return lift(self.variables[name], slot.read(), slot)
+        return to_view(self.variables[name], slot.read(), slot)
 
     if not TYPE_CHECKING:  # Hidden, so that type checkers report unknown attributes.
 
@@ -52,13 +54,13 @@ class Namespace(ModelState):
             if name in self.__dict__.get("variables", {}):
                 return self._read_variable(name)
             candidates = [*self.declared_variables, *dir(type(self))]
-            raise AttributeError(f"{type(self).__name__} has no {name}{nearest(name, candidates)}")
+            raise AttributeError(f"{type(self).__name__} has no {name}{did_you_mean(name, candidates)}")
 
     def assign(self, name: str, value: Any) -> None:
         variables = self.__dict__.get("variables", {})
         if name in variables and name not in self.networks:
-            self._state[name] = stored(variables[name], value)
+            self._state[name] = to_stored(variables[name], value)
             return
         if name in self.declared_parameters:
             raise ModelFault(f"self.{name} is a parameter and never changes")
-        raise ModelFault(f"self.{name} is not a variable{nearest(name, variables)}")
+        raise ModelFault(f"self.{name} is not a variable{did_you_mean(name, variables)}")

@@ -31,196 +31,206 @@ from conclave.language.formula import (
 
 @dataclass(frozen=True)
 class Literal:
-    of: Atom | StepAtom
+    atom: Atom | StepAtom
     positive: bool
 
 
 @dataclass(frozen=True)
-class Truth:
+class NnfConstant:
     value: bool
 
 
 @dataclass(frozen=True)
-class All:
+class NnfAnd:
     """A conjunction of at least two formulas."""
 
-    parts: frozenset[Normal]
+    parts: frozenset[Nnf]
 
 
 @dataclass(frozen=True)
-class Some:
+class NnfOr:
     """A disjunction of at least two formulas."""
 
-    parts: frozenset[Normal]
+    parts: frozenset[Nnf]
 
 
 @dataclass(frozen=True)
-class After:
-    of: Normal
+class NnfNext:
+    operand: Nnf
 
 
 @dataclass(frozen=True)
-class Till:
-    left: Normal
-    right: Normal
+class NnfUntil:
+    left: Nnf
+    right: Nnf
 
 
 @dataclass(frozen=True)
-class Freed:
-    left: Normal
-    right: Normal
+class NnfRelease:
+    left: Nnf
+    right: Nnf
 
 
-Normal: TypeAlias = "Literal | Truth | All | Some | After | Till | Freed"
+Nnf: TypeAlias = "Literal | NnfConstant | NnfAnd | NnfOr | NnfNext | NnfUntil | NnfRelease"
 
-YES = Truth(True)
-NO = Truth(False)
+NNF_TRUE = NnfConstant(True)
+NNF_FALSE = NnfConstant(False)
 
 
-def normal(formula: Formula, positive: bool = True) -> Normal:
+def to_nnf(formula: Formula, positive: bool = True) -> Nnf:
     """Return the NNF of an LTL formula, or of its negation if not ``positive``."""
     match formula:
         case Constant(value):
-            return Truth(value == positive)
+            return NnfConstant(value == positive)
         case Atom() | StepAtom():
             return Literal(formula, positive)
         case Not(operand):
-            return normal(operand, not positive)
+            return to_nnf(operand, not positive)
         case And(left, right):
-            operands = normal(left, positive), normal(right, positive)
+            operands = to_nnf(left, positive), to_nnf(right, positive)
             return conjunction(*operands) if positive else disjunction(*operands)
         case Or(left, right):
-            operands = normal(left, positive), normal(right, positive)
+            operands = to_nnf(left, positive), to_nnf(right, positive)
             return disjunction(*operands) if positive else conjunction(*operands)
         case Implies(left, right):
-            return normal(Or(~left, right), positive)
+            return to_nnf(Or(~left, right), positive)
         case Next(operand):
-            return after(normal(operand, positive))
+            return make_next(to_nnf(operand, positive))
         case Eventually(operand):
-            return till(YES, normal(operand)) if positive else freed(NO, normal(operand, False))
+            return (
+                make_until(NNF_TRUE, to_nnf(operand)) if positive else make_release(NNF_FALSE, to_nnf(operand, False))
+            )
         case Always(operand):
-            return freed(NO, normal(operand)) if positive else till(YES, normal(operand, False))
+            return (
+                make_release(NNF_FALSE, to_nnf(operand)) if positive else make_until(NNF_TRUE, to_nnf(operand, False))
+            )
         case Until(left, right):
-            operands = normal(left, positive), normal(right, positive)
-            return till(*operands) if positive else freed(*operands)
+            operands = to_nnf(left, positive), to_nnf(right, positive)
+            return make_until(*operands) if positive else make_release(*operands)
         case Release(left, right):
-            operands = normal(left, positive), normal(right, positive)
-            return freed(*operands) if positive else till(*operands)
+            operands = to_nnf(left, positive), to_nnf(right, positive)
+            return make_release(*operands) if positive else make_until(*operands)
         case WeakUntil(left, right):
-            return normal(Release(right, Or(left, right)), positive)
+            return to_nnf(Release(right, Or(left, right)), positive)
         case LeadsTo(left, right):
-            return normal(Always(Or(~left, Eventually(right))), positive)
+            return to_nnf(Always(Or(~left, Eventually(right))), positive)
     raise UsageError(f"{formula} is not a formula of linear time")
 
 
 def negated(literal: Literal) -> Literal:
-    return Literal(literal.of, not literal.positive)
+    return Literal(literal.atom, not literal.positive)
 
 
-def conjunction(*operands: Normal) -> Normal:
-    parts: set[Normal] = set()
+def conjunction(*operands: Nnf) -> Nnf:
+    parts: set[Nnf] = set()
     for part in operands:
-        parts |= part.parts if isinstance(part, All) else {part}
-    parts.discard(YES)
-    if NO in parts or any(isinstance(part, Literal) and negated(part) in parts for part in parts):
-        return NO
+        parts |= part.parts if isinstance(part, NnfAnd) else {part}
+    parts.discard(NNF_TRUE)
+    if NNF_FALSE in parts or any(isinstance(part, Literal) and negated(part) in parts for part in parts):
+        return NNF_FALSE
     # G p & G q = G (p & q)
-    forever = [part for part in parts if isinstance(part, Freed) and part.left == NO]
+    forever = [part for part in parts if isinstance(part, NnfRelease) and part.left == NNF_FALSE]
     if len(forever) > 1:
         parts.difference_update(forever)
-        return conjunction(*parts, freed(NO, conjunction(*(part.right for part in forever))))
+        return conjunction(*parts, make_release(NNF_FALSE, conjunction(*(part.right for part in forever))))
     # F G p & F G q = F (G p & G q)
     persistent = [
         part
         for part in parts
-        if isinstance(part, Till) and part.left == YES and isinstance(part.right, Freed) and part.right.left == NO
+        if isinstance(part, NnfUntil)
+        and part.left == NNF_TRUE
+        and isinstance(part.right, NnfRelease)
+        and part.right.left == NNF_FALSE
     ]
     if len(persistent) > 1:
         parts.difference_update(persistent)
-        return conjunction(*parts, till(YES, conjunction(*(part.right for part in persistent))))
-    parts = {part for part in parts if not (isinstance(part, Some) and part.parts & parts)}
+        return conjunction(*parts, make_until(NNF_TRUE, conjunction(*(part.right for part in persistent))))
+    parts = {part for part in parts if not (isinstance(part, NnfOr) and part.parts & parts)}
     if len(parts) < 2:
-        return parts.pop() if parts else YES
-    return All(frozenset(parts))
+        return parts.pop() if parts else NNF_TRUE
+    return NnfAnd(frozenset(parts))
 
 
-def disjunction(*operands: Normal) -> Normal:
-    parts: set[Normal] = set()
+def disjunction(*operands: Nnf) -> Nnf:
+    parts: set[Nnf] = set()
     for part in operands:
-        parts |= part.parts if isinstance(part, Some) else {part}
-    parts.discard(NO)
-    if YES in parts or any(isinstance(part, Literal) and negated(part) in parts for part in parts):
-        return YES
+        parts |= part.parts if isinstance(part, NnfOr) else {part}
+    parts.discard(NNF_FALSE)
+    if NNF_TRUE in parts or any(isinstance(part, Literal) and negated(part) in parts for part in parts):
+        return NNF_TRUE
     # F p | F q = F (p | q)
-    eventual = [part for part in parts if isinstance(part, Till) and part.left == YES]
+    eventual = [part for part in parts if isinstance(part, NnfUntil) and part.left == NNF_TRUE]
     if len(eventual) > 1:
         parts.difference_update(eventual)
-        return disjunction(*parts, till(YES, disjunction(*(part.right for part in eventual))))
+        return disjunction(*parts, make_until(NNF_TRUE, disjunction(*(part.right for part in eventual))))
     # G F p | G F q = G (F p | F q)
     recurring = [
         part
         for part in parts
-        if isinstance(part, Freed) and part.left == NO and isinstance(part.right, Till) and part.right.left == YES
+        if isinstance(part, NnfRelease)
+        and part.left == NNF_FALSE
+        and isinstance(part.right, NnfUntil)
+        and part.right.left == NNF_TRUE
     ]
     if len(recurring) > 1:
         parts.difference_update(recurring)
-        return disjunction(*parts, freed(NO, disjunction(*(part.right for part in recurring))))
-    parts = {part for part in parts if not (isinstance(part, All) and part.parts & parts)}
+        return disjunction(*parts, make_release(NNF_FALSE, disjunction(*(part.right for part in recurring))))
+    parts = {part for part in parts if not (isinstance(part, NnfAnd) and part.parts & parts)}
     if len(parts) < 2:
-        return parts.pop() if parts else NO
-    return Some(frozenset(parts))
+        return parts.pop() if parts else NNF_FALSE
+    return NnfOr(frozenset(parts))
 
 
-def after(operand: Normal) -> Normal:
-    return operand if isinstance(operand, Truth) or is_tail(operand) else After(operand)
+def make_next(operand: Nnf) -> Nnf:
+    return operand if isinstance(operand, NnfConstant) or is_prefix_independent(operand) else NnfNext(operand)
 
 
-def is_tail(formula: Normal) -> bool:
+def is_prefix_independent(formula: Nnf) -> bool:
     """Return whether the formula has the same value at every position of a run, as G F p and F G p do."""
     match formula:
-        case Freed(left, Till(inner, _)) if left == NO and inner == YES:
+        case NnfRelease(left, NnfUntil(inner, _)) if left == NNF_FALSE and inner == NNF_TRUE:
             return True
-        case Till(left, Freed(inner, _)) if left == YES and inner == NO:
+        case NnfUntil(left, NnfRelease(inner, _)) if left == NNF_TRUE and inner == NNF_FALSE:
             return True
-        case All(parts) | Some(parts):
-            return all(is_tail(part) for part in parts)
+        case NnfAnd(parts) | NnfOr(parts):
+            return all(is_prefix_independent(part) for part in parts)
     return False
 
 
-def till(left: Normal, right: Normal) -> Normal:
-    if isinstance(right, Truth) or left in (NO, right):
+def make_until(left: Nnf, right: Nnf) -> Nnf:
+    if isinstance(right, NnfConstant) or left in (NNF_FALSE, right):
         return right
-    if left == YES and is_tail(right):
+    if left == NNF_TRUE and is_prefix_independent(right):
         return right
-    if isinstance(right, Till) and left in (YES, right.left):
-        return right if left == right.left else till(YES, right.right)
-    return Till(left, right)
+    if isinstance(right, NnfUntil) and left in (NNF_TRUE, right.left):
+        return right if left == right.left else make_until(NNF_TRUE, right.right)
+    return NnfUntil(left, right)
 
 
-def freed(left: Normal, right: Normal) -> Normal:
-    if isinstance(right, Truth) or left in (YES, right):
+def make_release(left: Nnf, right: Nnf) -> Nnf:
+    if isinstance(right, NnfConstant) or left in (NNF_TRUE, right):
         return right
-    if left == NO and is_tail(right):
+    if left == NNF_FALSE and is_prefix_independent(right):
         return right
-    if isinstance(right, Freed) and left in (NO, right.left):
-        return right if left == right.left else freed(NO, right.right)
-    return Freed(left, right)
+    if isinstance(right, NnfRelease) and left in (NNF_FALSE, right.left):
+        return right if left == right.left else make_release(NNF_FALSE, right.right)
+    return NnfRelease(left, right)
 
 
-def in_order(parts: frozenset[Normal]) -> list[Normal]:
+def sorted_operands(parts: frozenset[Nnf]) -> list[Nnf]:
     """Sort the operands of ``NnfAnd`` or ``NnfOr`` in the same order in every process, as certificates require."""
-    return sorted(parts, key=_text)
+    return sorted(parts, key=_sort_key)
 
 
-def _text(formula: Normal) -> str:
+def _sort_key(formula: Nnf) -> str:
     if isinstance(formula, Literal):
-        return f"{formula.of} {formula.positive}"
-    if isinstance(formula, All | Some):
-        operands = sorted(map(_text, formula.parts))
+        return f"{formula.atom} {formula.positive}"
+    if isinstance(formula, NnfAnd | NnfOr):
+        operands = sorted(map(_sort_key, formula.parts))
     else:
-        operands = [] if isinstance(formula, Truth) else [*map(_text, vars(formula).values())]
+        operands = [] if isinstance(formula, NnfConstant) else [*map(_sort_key, vars(formula).values())]
     return f"{_TAGS[type(formula)]}({', '.join(operands)})"
 
 
-_TAGS = {Truth: "Truth", All: "All", Some: "Some", After: "After", Till: "Till", Freed: "Freed"}
+_TAGS = {NnfConstant: "Truth", NnfAnd: "All", NnfOr: "Some", NnfNext: "After", NnfUntil: "Till", NnfRelease: "Freed"}
 """Stored certificates depend on the order of these strings, so they must not follow the names of the classes."""

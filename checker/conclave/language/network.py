@@ -14,13 +14,22 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 from conclave.base.errors import ModelMistake
 from conclave.language import types
 from conclave.language.counters import counters_in
-from conclave.language.domains import Bound, Domain, Of, Optional, Range, declared, listed, packable
-from conclave.language.ever_sent import SaidType
+from conclave.language.domains import (
+    Bound,
+    Domain,
+    Optional,
+    Range,
+    TypeSpec,
+    as_domain,
+    finite_domain,
+    require_packable,
+)
+from conclave.language.ever_sent import SentSetType
 from conclave.language.expressions import Expression, evaluate
-from conclave.language.names_read import is_mentioned, names_in
 from conclave.language.params import UNLIMITED
-from conclave.language.party import together
-from conclave.language.sizes import Size, declarations, room_of
+from conclave.language.party import merge_endpoint_types
+from conclave.language.referenced_names import is_mentioned, names_in
+from conclave.language.sizes import Size, all_declarations, capacity_of
 
 K = TypeVar("K")
 T = TypeVar("T")
@@ -39,11 +48,11 @@ ANY = Order.ANY
 """Messages of one link can be reordered."""
 
 
-class _Unsaid(int):
+class _DefaultInt(int):
     """A default value that is distinguishable from the same number passed explicitly."""
 
 
-_TO_BE_FOUND = _Unsaid(1)
+_OPEN_CAPACITY = _DefaultInt(1)
 """The capacity that the first search tries if the model gives none."""
 
 NO_FAULTS = {"order": FIFO, "losses": 0, "duplicates": 0}
@@ -52,7 +61,7 @@ NO_FAULTS = {"order": FIFO, "losses": 0, "duplicates": 0}
 SHARES_FAULTS = "__shares_faults__"
 """Marks a class whose fault parameters apply to networks without fault arguments."""
 
-MOST_SAID = 1000
+MAX_MONOTONIC_MESSAGES = 1000
 """Maximum number of distinct messages on a monotonic link, since each is a separate step."""
 
 
@@ -76,19 +85,19 @@ class Links:
         """Whether the capacity is inferred, in which case a full link never prevents duplication."""
         return self.bound is not None and self.bound.is_open
 
-    def has(self, source: types.Plain, target: types.Plain) -> bool:
+    def has_link(self, source: types.Plain, target: types.Plain) -> bool:
         return not self.groups or any(source in a and target in b for a, b in permutations(self.groups, 2))
 
-    def leaves_out(self, party: types.Plain) -> bool:
+    def excludes(self, party: types.Plain) -> bool:
         """Return whether a process is outside this network. Non-integers give False, so that they fail later."""
         is_number = isinstance(self.node, types.IntType) and isinstance(party, int) and not isinstance(party, bool)
         return is_number and party not in self.node
 
-    def no_link(self, name: str) -> str:
+    def missing_link_message(self, name: str) -> str:
         return f"there is no such link: {name} only has links between {' and '.join(map(str, self.groups))}"
 
     @property
-    def forgets_nothing(self) -> bool:
+    def is_monotonic(self) -> bool:
         """Whether a sent message can arrive at any later time, any number of times, or never.
 
         This excludes messages with unbounded counters: small values would stay forever and prevent normalization.
@@ -97,8 +106,8 @@ class Links:
 
     @cached_property
     def link(self) -> types.Type:
-        if self.forgets_nothing:
-            return SaidType(self.carries, types.BoolType())
+        if self.is_monotonic:
+            return SentSetType(self.carries, types.BoolType())
         if self.order is FIFO:
             return types.FifoType(self.carries, self.capacity, self.bound)
         return types.BagType(self.carries, self.capacity, self.bound)
@@ -128,18 +137,18 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
 
     def __init__(
         self,
-        node: Of[K],
-        *others: Of[K],
-        carries: Of[T] | None,
+        node: TypeSpec[K],
+        *others: TypeSpec[K],
+        carries: TypeSpec[T] | None,
         order: Order = FIFO,
-        capacity: Bound | None = _TO_BE_FOUND,
+        capacity: Bound | None = _OPEN_CAPACITY,
         losses: Bound = 0,
         duplicates: Bound = 0,
     ) -> None:
-        self.ends = tuple(listed(end, "the nodes of a Network") for end in (node, *others))
-        self.carries = declared(Optional(Range(1)) if carries is None else carries)
+        self.ends = tuple(finite_domain(end, "the nodes of a Network") for end in (node, *others))
+        self.carries = as_domain(Optional(Range(1)) if carries is None else carries)
         self.order = order
-        self.capacity = None if capacity is _TO_BE_FOUND else capacity
+        self.capacity = None if capacity is _OPEN_CAPACITY else capacity
         self.losses = losses
         self.duplicates = duplicates
         self.initial = None
@@ -147,17 +156,17 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
     def links(self, known: Mapping[str, Any], model: Any) -> Links:
         """Resolve the network for the given parameters; raise ``ModelMistake`` for invalid arguments."""
         ends = tuple(end.resolve(known, model) for end in self.ends)
-        node = together(ends) if len(ends) > 1 else ends[0]
+        node = merge_endpoint_types(ends) if len(ends) > 1 else ends[0]
         if not node.is_scalar:
             raise ModelMistake(f"the nodes of a Network are {node}", "use a Range or an Enum")
         order = self._fault("order", known, model)
         if not isinstance(order, Order):
             raise ModelMistake(f"order={order!r}", "write order=FIFO or order=ANY")
-        carries = packable(self.carries.resolve(known, model), in_bag=order is ANY)
+        carries = require_packable(self.carries.resolve(known, model), in_bag=order is ANY)
         numbers = []
         for name in ("capacity", "losses", "duplicates"):
             if name == "capacity":
-                number = _TO_BE_FOUND if self.capacity is None else evaluate(self.capacity, known, model)
+                number = _OPEN_CAPACITY if self.capacity is None else evaluate(self.capacity, known, model)
             else:
                 number = self._fault(name, known, model)
             minimum = 1 if name == "capacity" else UNLIMITED
@@ -168,15 +177,15 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
             numbers.append(number)
         capacity, losses, duplicates = numbers
         links = Links(node, carries, order, capacity, losses, duplicates, ends if len(ends) > 1 else ())
-        if not links.forgets_nothing:
-            size, current_capacity = room_of(
-                model, self, "capacity", None if self.capacity is None else links.capacity, int(_TO_BE_FOUND)
+        if not links.is_monotonic:
+            size, current_capacity = capacity_of(
+                model, self, "capacity", None if self.capacity is None else links.capacity, int(_OPEN_CAPACITY)
             )
             links = replace(links, capacity=current_capacity, bound=size)
-        if links.forgets_nothing and carries.size > MOST_SAID:
+        if links.is_monotonic and carries.size > MAX_MONOTONIC_MESSAGES:
             raise ModelMistake(
                 f"{carries.size} different messages on a network that loses, duplicates and reorders without bound; "
-                f"at most {MOST_SAID} are possible",
+                f"at most {MAX_MONOTONIC_MESSAGES} are possible",
                 "carry less in each message, or give duplicates= a number",
             )
         return links
@@ -213,7 +222,7 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
 
 def _is_shared(model: type, name: str) -> bool:
     """Return whether a parameter applies to all networks: none has fault arguments, and nothing else reads it."""
-    domains = [d for _, d in declarations(model)]
+    domains = [d for _, d in all_declarations(model)]
     if not hasattr(model, SHARES_FAULTS) or any(isinstance(d, Network) and d.names_faults for d in domains):
         return False
     return not is_mentioned(model, name) and not any(_reads(arg, name) for d in domains for arg in vars(d).values())

@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.network import Order
 from conclave.language.sizes import Overflow
-from conclave.language.values import CollectionView, Slot, lift, lower
+from conclave.language.values import CollectionView, Slot, to_plain, to_view
 
 if TYPE_CHECKING:
     from conclave.language.model import Model
 
 
-def nobody_knows(network: str, operation: str) -> tuple[str, str]:
+def monotonic_query_error(network: str, operation: str) -> tuple[str, str]:
     """Return the problem and the remedy for a query about the contents of a monotonic link."""
     return (
         f"self.{network}.{operation}: {network} loses, duplicates and reorders messages without bound, "
@@ -33,19 +33,19 @@ class NetworkView:
 
     def queue(self, source: Any, target: Any) -> CollectionView:
         """Return a mutable view of the link from ``source`` to ``target``."""
-        link: CollectionView = lift(self._links.type, self._slot.read(), self._slot)[source][target]
+        link: CollectionView = to_view(self._links.type, self._slot.read(), self._slot)[source][target]
         return link
 
     def send(self, source: Any, target: Any, message: Any) -> None:
         """Put ``message`` in transit, or drop it if ``target`` is down or unreachable."""
-        plain = lower(self._links.carries, message)
+        plain = to_plain(self._links.carries, message)
         queue: Any = self.queue(source, target)
-        if not self._links.has(source, target):
-            raise ModelFault(self._links.no_link(self._name))
+        if not self._links.has_link(source, target):
+            raise ModelFault(self._links.missing_link_message(self._name))
         arrives = self._model.gets_through(source, target)
         self._model._sent.append((self._name, source, target, plain, not arrives))
-        if arrives and self._links.forgets_nothing:
-            queue.place().write(queue.type.with_(queue.plain, plain))
+        if arrives and self._links.is_monotonic:
+            queue.place().write(queue.type.with_message(queue.plain, plain))
         elif arrives:
             if len(queue) >= self._links.capacity:
                 assert self._links.bound is not None
@@ -56,20 +56,20 @@ class NetworkView:
                     len(queue) + 1,
                 )
             put = queue.append if self._links.order is Order.FIFO else queue.add
-            put(lift(self._links.carries, plain))
+            put(to_view(self._links.carries, plain))
 
     def between(self, source: Any, target: Any) -> Any:
-        self._demand_known("between")
+        self._reject_monotonic("between")
         queue = self.queue(source, target)
-        return lift(queue.type, queue.plain)
+        return to_view(queue.type, queue.plain)
 
     def count(self, source: Any, target: Any) -> int:
-        self._demand_known("count")
+        self._reject_monotonic("count")
         return len(self.queue(source, target).plain)
 
-    def _demand_known(self, operation: str) -> None:
-        if self._links.forgets_nothing:
-            raise ModelMistake(*nobody_knows(self._name, operation))
+    def _reject_monotonic(self, operation: str) -> None:
+        if self._links.is_monotonic:
+            raise ModelMistake(*monotonic_query_error(self._name, operation))
 
     def drop(self, source: Any, target: Any) -> None:
         self.queue(source, target).place().write(())

@@ -10,20 +10,20 @@ from types import FunctionType
 from typing import Any, TypeVar, cast
 
 from conclave.base.errors import Position
+from conclave.language.bytecode import calls_base, functions_of, is_environment_class, is_user_class, returns_nothing
 from conclave.language.domains import Domain
-from conclave.language.marks import MARK, is_withdrawn, mark_of, what_it_is
-from conclave.language.names_read import names_in
-from conclave.language.own_code import calls_base, functions_of, is_authors, is_environment_class, returns_nothing
+from conclave.language.marks import RULE_MARK, describe_mark, is_withdrawn, mark_of
 from conclave.language.params import Parameter
-from conclave.language.source_places import place_of_class, position_of
+from conclave.language.referenced_names import names_in
+from conclave.language.source_positions import class_position, position_of
 from conclave.language.warnings import ModelWarning
 
 T = TypeVar("T")
 
-KIND = "overriding"
+OVERRIDE_WARNING = "overriding"
 _REMOVED = "__conclave_removed__"
 
-_ASKED = frozenset(
+_CALLED_EXTERNALLY = frozenset(
     (
         *("is_alive", "never_returns", "is_paused", "is_hung", "reaches", "forget_party", "wake_party"),
         *("is_leader", "leader_of", "term_of", "is_rightful", "announces", "can_elect", "majority_is_up"),
@@ -52,7 +52,7 @@ class _Removal:
         setattr(owner, _REMOVED, (*vars(owner).get(_REMOVED, ()), name))
 
 
-def is_marked(owner: type, name: str) -> bool:
+def is_explicit_override(owner: type, name: str) -> bool:
     value = vars(owner)[name]
     function = value.fget if isinstance(value, property) else value
     return name in vars(owner).get(_REMOVED, ()) or getattr(function, "__override__", False) is True
@@ -65,45 +65,47 @@ class Replacement:
     environment: type
 
     @property
-    def is_meant(self) -> bool:
-        return is_marked(self.owner, self.name) or not is_authors(self.owner)
+    def is_intentional(self) -> bool:
+        return is_explicit_override(self.owner, self.name) or not is_user_class(self.owner)
 
     @property
     def position(self) -> Position | None:
-        return place_of_member(self.owner, self.name)
+        return member_position(self.owner, self.name)
 
 
-def lost_steps(cls: type) -> list[Replacement]:
+def suppressed_steps(cls: type) -> list[Replacement]:
     """Return the environment steps that a model replaces or removes without calling them."""
-    return [replacement for replacement in _lost(cls) if _is_step(replacement.environment, replacement.name)]
+    return [
+        replacement for replacement in _suppressed_methods(cls) if _is_step(replacement.environment, replacement.name)
+    ]
 
 
 def overriding_warnings(cls: type) -> Iterator[ModelWarning]:
     """Warn about each override of the environment that may be accidental."""
     warned = set()
-    for replacement in _lost(cls):
-        if not replacement.is_meant:
+    for replacement in _suppressed_methods(cls):
+        if not replacement.is_intentional:
             warned.add(replacement.name)
-            yield _of_loss(replacement)
-    for name, owners, environment in _shared_names(cls):
-        description = what_it_is(vars(owners[0])[name])
+            yield _suppression_warning(replacement)
+    for name, owners, environment in _overridden_methods(cls):
+        description = describe_mark(vars(owners[0])[name])
         replacement = Replacement(name, owners[0], environment)
         if (
             description
             and name not in warned
-            and not replacement.is_meant
+            and not replacement.is_intentional
             and not _is_step(environment, name)
             and _is_called(cls, name)
         ):
             yield ModelWarning(
-                KIND,
+                OVERRIDE_WARNING,
                 f"{name} is {description} here, but the environment also calls it as {environment.__name__}.{name}",
                 "rename it, or mark it with @override if that is meant",
                 replacement.position,
             )
 
 
-def _of_loss(replacement: Replacement) -> ModelWarning:
+def _suppression_warning(replacement: Replacement) -> ModelWarning:
     name, inherited = replacement.name, f"{replacement.environment.__name__}.{replacement.name}"
     description = f"the step {inherited} of the environment"
     if not _is_step(replacement.environment, name):
@@ -114,10 +116,10 @@ def _of_loss(replacement: Replacement) -> ModelWarning:
     else:
         problem = f"{name} replaces {description}, and never calls it"
         remedy = f"rename it, call super().{name}(...) in it, or mark it with @override if that is meant"
-    return ModelWarning(KIND, problem, remedy, replacement.position)
+    return ModelWarning(OVERRIDE_WARNING, problem, remedy, replacement.position)
 
 
-def _shared_names(cls: type) -> Iterator[tuple[str, list[type], type]]:
+def _overridden_methods(cls: type) -> Iterator[tuple[str, list[type], type]]:
     """Yield the name, the overriding classes and the defining class of each overridden environment method."""
     model_classes = [base for base in cls.__mro__[:-1] if not is_environment_class(base)]
     defined = {name for base in model_classes for name in vars(base) if not name.startswith("__")}
@@ -130,9 +132,9 @@ def _shared_names(cls: type) -> Iterator[tuple[str, list[type], type]]:
                     yield name, owners, environment
 
 
-def _lost(cls: type) -> Iterator[Replacement]:
+def _suppressed_methods(cls: type) -> Iterator[Replacement]:
     """Yield the environment's steps, and their helpers with side effects, that the model never calls."""
-    for name, owners, environment in _shared_names(cls):
+    for name, owners, environment in _overridden_methods(cls):
         original = vars(environment)[name]
         does_work = bool(original.__code__.co_names) and returns_nothing(original) and _is_called(cls, name)
         if not (_is_step(environment, name) or does_work):
@@ -148,19 +150,19 @@ def _lost(cls: type) -> Iterator[Replacement]:
 
 def _is_step(environment: type, name: str) -> bool:
     mark = mark_of(environment, name)
-    return mark is not None and mark[0] == MARK
+    return mark is not None and mark[0] == RULE_MARK
 
 
 def _is_called(cls: type, name: str) -> bool:
     """Return whether the environment, an engine or an election property calls the method."""
     functions = functions_of(filter(is_environment_class, cls.__mro__))
-    return name in _ASKED or any(name in names_in(function.__code__) for function in functions)
+    return name in _CALLED_EXTERNALLY or any(name in names_in(function.__code__) for function in functions)
 
 
-def place_of_member(owner: type, name: str) -> Position | None:
+def member_position(owner: type, name: str) -> Position | None:
     """Return the source position of a class member, or a nearby one if it cannot be found."""
-    exact = _place(vars(owner)[name])
-    nearby = exact or place_of_class(owner) or next(filter(None, map(_place, vars(owner).values())), None)
+    exact = _recorded_position(vars(owner)[name])
+    nearby = exact or class_position(owner) or next(filter(None, map(_recorded_position, vars(owner).values())), None)
     if exact is not None or nearby is None:
         return exact
     for k, line in enumerate(linecache.getlines(nearby.file)[nearby.line - 1 :]):
@@ -169,7 +171,7 @@ def place_of_member(owner: type, name: str) -> Position | None:
     return nearby
 
 
-def _place(value: object) -> Position | None:
+def _recorded_position(value: object) -> Position | None:
     if isinstance(value, FunctionType):
         return position_of(value)
     return value.position if isinstance(value, Domain | Parameter) else None

@@ -12,7 +12,7 @@ from typing import Any, TypeVar, overload
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.language import types
 from conclave.language.expressions import Expression
-from conclave.language.source_places import here, mistake_here, name_here
+from conclave.language.source_positions import current_position, local_name_of, mistake_here
 
 T = TypeVar("T")
 
@@ -20,7 +20,7 @@ UNLIMITED = -1
 """The budget of a fault that can occur any number of times."""
 
 
-MOST = 1 << 31
+INT_LIMIT = 1 << 31
 """Exclusive bound on the magnitude of numeric parameters, as for all integer types."""
 
 
@@ -35,16 +35,16 @@ class Parameter(Expression):
         most: int | None,
         unlimited: bool,
     ) -> None:
-        super().__init__(self._known, "")
+        super().__init__(self._lookup, "")
         self.name = ""
-        self.position = here()
+        self.position = current_position()
         self.default = default
         self.doc = doc
         self.least = least
         self.most = most
         self.unlimited = unlimited
 
-    def _known(self, values: Mapping[str, Any]) -> Any:
+    def _lookup(self, values: Mapping[str, Any]) -> Any:
         if self.name not in values:
             raise ModelMistake(
                 f"the parameter {self.name or 'that Param(...) makes here'} does not belong to this model",
@@ -60,7 +60,7 @@ class Parameter(Expression):
     @property
     def text(self) -> str:
         """The parameter's name, which is available even while the class body is still executing."""
-        return self.name or name_here(self) or "the parameter"
+        return self.name or local_name_of(self) or "the parameter"
 
     def __get__(self, model: Any, owner: type) -> Any:
         return self if model is None else model.parameters[self.name]
@@ -79,17 +79,17 @@ class Parameter(Expression):
         else:
             fits = isinstance(value, type(default)) and not isinstance(value, bool)
         if not fits:
-            raise UsageError(f"parameter {self.name} takes {self.takes()}, not {value!r}")
+            raise UsageError(f"parameter {self.name} takes {self.describe_values()}, not {value!r}")
         if isinstance(default, int) and not isinstance(default, bool):
             if self.unlimited and value == UNLIMITED:
                 return value
             if (self.least is not None and value < self.least) or (self.most is not None and value > self.most):
-                raise UsageError(f"parameter {self.name} takes {self.takes()}, not {value}")
-            if abs(value) >= MOST:
-                raise UsageError(f"parameter {self.name} takes {self.takes()}, below 2^31, not {value}")
+                raise UsageError(f"parameter {self.name} takes {self.describe_values()}, not {value}")
+            if abs(value) >= INT_LIMIT:
+                raise UsageError(f"parameter {self.name} takes {self.describe_values()}, below 2^31, not {value}")
         return value
 
-    def takes(self) -> str:
+    def describe_values(self) -> str:
         if isinstance(self.default, bool):
             return "true or false"
         if isinstance(self.default, Enum):
@@ -127,7 +127,7 @@ class Parameter(Expression):
                 raise ValueError  # -1 could be meant otherwise, so require "unlimited".
             return number
         except (KeyError, ValueError):
-            raise UsageError(f"parameter {self.name} takes {self.takes()}, not {text!r}") from None
+            raise UsageError(f"parameter {self.name} takes {self.describe_values()}, not {text!r}") from None
 
     def show(self, value: Any) -> str:
         """Format ``value`` as it is written on the command line."""
@@ -154,28 +154,28 @@ def exact_number(value: Any) -> Fraction | None:
         return None
 
 
-class Ratio(Parameter):
+class FractionParameter(Parameter):
     """A non-integer parameter, such as a probability. Its value is an exact fraction."""
 
     def accept(self, value: Any) -> Fraction:
         number = exact_number(value)
         is_below = number is not None and self.least is not None and number < self.least
         if number is None or is_below or (self.most is not None and number > self.most):
-            raise UsageError(f"parameter {self.name} takes {self.takes()}, not {value!r}")
+            raise UsageError(f"parameter {self.name} takes {self.describe_values()}, not {value!r}")
         return number
 
-    def takes(self) -> str:
-        return super().takes().replace("whole ", "") + ", written as 0.001, 1e-6 or 1/1000"
+    def describe_values(self) -> str:
+        return super().describe_values().replace("whole ", "") + ", written as 0.001, 1e-6 or 1/1000"
 
     def parse(self, text: str) -> Fraction:
         return self.accept(text)
 
     def show(self, value: Any) -> str:
-        short = repr(float(value)).removesuffix(".0") if abs(value) < MOST else ""
+        short = repr(float(value)).removesuffix(".0") if abs(value) < INT_LIMIT else ""
         return short if exact_number(short) == value else str(value)
 
 
-class Setting(Parameter):
+class PerNodeParameter(Parameter):
     """A parameter with a value for each element of a domain, written ``6,3``. A single value applies to all."""
 
     def __init__(self, domain: Any, *given: Any) -> None:
@@ -184,22 +184,28 @@ class Setting(Parameter):
 
     def accept(self, value: Any) -> Any:
         if isinstance(value, list | tuple):
-            return tuple(super(Setting, self).accept(item) for item in value)
+            return tuple(super(PerNodeParameter, self).accept(item) for item in value)
         return super().accept(value)
 
-    def takes(self) -> str:
-        return f"{super().takes()}, or one for each node, separated by commas"
+    def describe_values(self) -> str:
+        return f"{super().describe_values()}, or one for each node, separated by commas"
 
     def parse(self, text: str) -> Any:
         parts = text.split(",")
-        return super().parse(text) if len(parts) == 1 else tuple(super(Setting, self).parse(part) for part in parts)
+        return (
+            super().parse(text)
+            if len(parts) == 1
+            else tuple(super(PerNodeParameter, self).parse(part) for part in parts)
+        )
 
     def show(self, value: Any) -> str:
         if not isinstance(value, tuple):
             return super().show(value)
-        return ",".join(super(Setting, self).show(item) for item in (value if len(set(value)) > 1 else value[:1]))
+        return ",".join(
+            super(PerNodeParameter, self).show(item) for item in (value if len(set(value)) > 1 else value[:1])
+        )
 
-    def for_each(self, model: Any) -> Any:
+    def expand(self, model: Any) -> Any:
         """Return one value per element of the resolved domain; raise ``UsageError`` if their number is wrong."""
         value, domain = model.parameters[self.name], self.domain.resolve(model.parameters, model)
         if not isinstance(domain, types.IntType) or domain.least != 0:
@@ -250,17 +256,17 @@ def Param(
     if is_ratio:
         if per is not None or unlimited:
             raise mistake_here(f"Param({default!r}) is no whole number", "leave per= and unlimited= out")
-        parameter: Parameter = Ratio(exact_number(default), doc, least, most, False)
+        parameter: Parameter = FractionParameter(exact_number(default), doc, least, most, False)
     elif per is None:
         parameter = Parameter(default, doc, least, most, unlimited)
     else:
         if isinstance(default, tuple) or not hasattr(per, "resolve"):
             raise mistake_here(f"Param({default!r}, per={per!r})", "give the value of one node: Param(4, per=Node)")
-        parameter = Setting(per, default, doc, least, most, unlimited)
+        parameter = PerNodeParameter(per, default, doc, least, most, unlimited)
     try:
         parameter.accept(default)
     except UsageError:
         raise mistake_here(
-            f"the default {default} is not {parameter.takes()}", "give a default within least= and most="
+            f"the default {default} is not {parameter.describe_values()}", "give a default within least= and most="
         ) from None
     return parameter

@@ -14,7 +14,7 @@ from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, rule, when
 
 _WEIGHTS = tuple(2**i for i in range(32))
-MOST_LINKED = 6
+MAX_TOPOLOGY_NODES = 6
 """Maximum number of nodes for ``links=any``, which then has 2 ** 15 topologies."""
 
 
@@ -25,12 +25,12 @@ class Topology(Enum):
     ANY = 1
 
 
-def _broken_for_good(m: Any) -> Among | None:
+def _initial_topologies(m: Any) -> Among | None:
     """Return every set of missing undirected links, each as a lower triangular matrix."""
     if m.links is Topology.ALL:
         return None
-    if m.n > MOST_LINKED:
-        raise UsageError(f"links=any is for {MOST_LINKED} nodes at most, not for {m.n}")
+    if m.n > MAX_TOPOLOGY_NODES:
+        raise UsageError(f"links=any is for {MAX_TOPOLOGY_NODES} nodes at most, not for {m.n}")
     rows = [[(*row, *[False] * (m.n - i)) for row in product((False, True), repeat=i)] for i in range(m.n)]
     return Among(product(*rows))
 
@@ -58,7 +58,7 @@ class Partitions(Crashes):
 
     broken = Map(Crashes.Node, Map(Crashes.Node, Bool))  # broken[i][j]: nothing gets from i to j
     cut_for_good = Map(Crashes.Node, Map(Crashes.Node, Bool))  # like broken, but permanent
-    broken_for_good = Map(Crashes.Node, Map(Crashes.Node, Bool), initial=_broken_for_good)
+    broken_for_good = Map(Crashes.Node, Map(Crashes.Node, Bool), initial=_initial_topologies)
     partitions_left = Var(Range(lambda m: max(m.partitions, 0) + 1), initial=lambda m: max(m.partitions, 0))
     broken_links_left = Var(Range(lambda m: max(m.broken_links, 0) + 1), initial=lambda m: max(m.broken_links, 0))
 

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Self, overload
 
 from conclave.base.errors import ModelMistake
-from conclave.language.domains import Bound, Domain, declared
+from conclave.language.domains import Bound, Domain, as_domain
 from conclave.language.expressions import evaluate
 from conclave.language.params import UNLIMITED
-from conclave.language.source_places import mistake_here
+from conclave.language.source_positions import mistake_here
 from conclave.language.types import IntType, Plain, Type
 
 
@@ -38,9 +38,9 @@ class Parties(Domain[int]):
         self.actor = actor
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> PartyType:
-        start = _nodes(known, model)
+        start = _first_party_number(known, model)
         for party in model.declared_parties.values():
-            count = number_of(party, "count", model)
+            count = party_argument(party, "count", model)
             if party is self:
                 names = (self.title,) if isinstance(self, OneParty) else [f"{self.title} {k}" for k in range(count)]
                 return PartyType(start, start + count - 1, tuple(names))
@@ -93,13 +93,13 @@ def Party(
     return Parties(name, count, crashes, restarts, actor)
 
 
-def _nodes(known: Mapping[str, Any], model: Any) -> int:
+def _first_party_number(known: Mapping[str, Any], model: Any) -> int:
     node = getattr(type(model), "Node", None)
-    node_type = None if node is None else declared(node).resolve(known, model)
+    node_type = None if node is None else as_domain(node).resolve(known, model)
     return node_type.most + 1 if isinstance(node_type, IntType) else 0
 
 
-def number_of(party: Parties, name: str, model: Any) -> int:
+def party_argument(party: Parties, name: str, model: Any) -> int:
     """Evaluate a party's ``count``, ``crashes`` or ``restarts``; raise ``ModelMistake`` if it is invalid."""
     number = evaluate(getattr(party, name), model.parameters, model)
     minimum = 1 if name == "count" else UNLIMITED
@@ -112,12 +112,12 @@ def number_of(party: Parties, name: str, model: Any) -> int:
     return number
 
 
-def everybody(model: Any) -> IntType | None:
+def all_parties_type(model: Any) -> IntType | None:
     party_types = [party.resolve(model.parameters, model) for party in model.declared_parties.values()]
-    return together(party_types) if party_types else None
+    return merge_endpoint_types(party_types) if party_types else None
 
 
-def together(ends: Sequence[Type]) -> PartyType:
+def merge_endpoint_types(ends: Sequence[Type]) -> PartyType:
     """Return one type that covers several disjoint types of network endpoints."""
     names: dict[int, str] = {}
     for end in ends:

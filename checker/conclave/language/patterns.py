@@ -11,9 +11,20 @@ from dataclasses import dataclass, replace
 from itertools import islice, product
 
 from conclave.language.formula import Atom, StepAtom
-from conclave.language.negation_normal_form import NO, YES, All, Freed, Literal, Normal, Some, Till, Truth, in_order
+from conclave.language.negation_normal_form import (
+    NNF_FALSE,
+    NNF_TRUE,
+    Literal,
+    Nnf,
+    NnfAnd,
+    NnfConstant,
+    NnfOr,
+    NnfRelease,
+    NnfUntil,
+    sorted_operands,
+)
 
-MOST_CASES = 64
+MAX_CASES = 64
 """The maximum number of patterns for one formula."""
 
 
@@ -29,65 +40,67 @@ class Pattern:
     finite_steps: names of steps that are taken only finitely often.
     """
 
-    first: tuple[Normal, ...] = ()
-    trigger: tuple[Normal, ...] = ()
-    within: tuple[Normal, ...] = ()
-    lasting: tuple[Normal, ...] = ()
-    recurring: tuple[Normal, ...] = ()
-    ceasing: tuple[str, ...] = ()
+    first: tuple[Nnf, ...] = ()
+    trigger: tuple[Nnf, ...] = ()
+    invariant: tuple[Nnf, ...] = ()
+    persistent: tuple[Nnf, ...] = ()
+    recurring: tuple[Nnf, ...] = ()
+    finite_steps: tuple[str, ...] = ()
 
 
-def patterns_of(formula: Normal) -> list[Pattern] | None:
+def patterns_of(formula: Nnf) -> list[Pattern] | None:
     """Return patterns that cover all runs that satisfy a formula; None if that takes more than ``MAX_CASES``."""
-    cases = list(islice(_cases(formula), MOST_CASES + 1))
-    return None if len(cases) > MOST_CASES else [_pattern(conjuncts) for conjuncts in cases]
+    cases = list(islice(_cases(formula), MAX_CASES + 1))
+    return None if len(cases) > MAX_CASES else [_pattern(conjuncts) for conjuncts in cases]
 
 
-def _cases(formula: Normal) -> Iterator[list[Normal]]:
+def _cases(formula: Nnf) -> Iterator[list[Nnf]]:
     """Split a formula into a disjunction of conjunctions, as far as that exposes temporal operators."""
-    if isinstance(formula, All):
-        for chosen in product(*(islice(_cases(part), MOST_CASES + 1) for part in in_order(formula.parts))):
+    if isinstance(formula, NnfAnd):
+        for chosen in product(*(islice(_cases(part), MAX_CASES + 1) for part in sorted_operands(formula.parts))):
             yield [part for case in chosen for part in case]
-    elif isinstance(formula, Some) and not _is_of_state(formula):
-        for part in in_order(formula.parts):
+    elif isinstance(formula, NnfOr) and not _is_state_formula(formula):
+        for part in sorted_operands(formula.parts):
             yield from _cases(part)
-    elif isinstance(formula, Till) and isinstance(formula.right, Some) and not _is_of_state(formula.right):
-        for part in in_order(formula.right.parts):
-            yield [Till(YES, part)]
-    elif formula != NO:
+    elif isinstance(formula, NnfUntil) and isinstance(formula.right, NnfOr) and not _is_state_formula(formula.right):
+        for part in sorted_operands(formula.right.parts):
+            yield [NnfUntil(NNF_TRUE, part)]
+    elif formula != NNF_FALSE:
         yield [formula]
 
 
-def _pattern(conjuncts: list[Normal]) -> Pattern:
-    pattern = _with_always(Pattern(first=tuple(filter(_is_of_state, conjuncts))), conjuncts, from_trigger=True)
+def _pattern(conjuncts: list[Nnf]) -> Pattern:
+    pattern = _with_always(Pattern(first=tuple(filter(_is_state_formula, conjuncts))), conjuncts, from_trigger=True)
     for conjunct in conjuncts:
-        if isinstance(conjunct, Till):  # Its left operand is dropped.
+        if isinstance(conjunct, NnfUntil):  # Its left operand is dropped.
             later = _conjuncts(conjunct.right)
-            trigger = () if pattern.trigger else tuple(filter(_is_of_state, later))
+            trigger = () if pattern.trigger else tuple(filter(_is_state_formula, later))
             pattern = _with_always(replace(pattern, trigger=pattern.trigger or trigger), later, bool(trigger))
     return pattern
 
 
-def _with_always(pattern: Pattern, conjuncts: list[Normal], from_trigger: bool) -> Pattern:
+def _with_always(pattern: Pattern, conjuncts: list[Nnf], from_trigger: bool) -> Pattern:
     """Add the conjuncts of the form "always p", which apply from the trigger on, or else from some state on."""
-    bodies = [conjunct.right for conjunct in conjuncts if isinstance(conjunct, Freed) and conjunct.left == NO]
+    bodies = [
+        conjunct.right for conjunct in conjuncts if isinstance(conjunct, NnfRelease) and conjunct.left == NNF_FALSE
+    ]
     for part in (part for body in bodies for part in _conjuncts(body)):
-        if _is_of_state(part) and from_trigger:
-            pattern = replace(pattern, within=(*pattern.within, part))
-        elif _is_of_state(part):
-            pattern = replace(pattern, lasting=(*pattern.lasting, part))
-        elif isinstance(part, Literal) and isinstance(part.of, StepAtom) and not part.positive:
-            pattern = replace(pattern, ceasing=(*pattern.ceasing, part.of.name))
-        elif isinstance(part, Till) and _is_of_state(part.right):
+        if _is_state_formula(part) and from_trigger:
+            pattern = replace(pattern, invariant=(*pattern.invariant, part))
+        elif _is_state_formula(part):
+            pattern = replace(pattern, persistent=(*pattern.persistent, part))
+        elif isinstance(part, Literal) and isinstance(part.atom, StepAtom) and not part.positive:
+            pattern = replace(pattern, finite_steps=(*pattern.finite_steps, part.atom.name))
+        elif isinstance(part, NnfUntil) and _is_state_formula(part.right):
             pattern = replace(pattern, recurring=(*pattern.recurring, part.right))
     return pattern
 
 
-def _conjuncts(formula: Normal) -> list[Normal]:
-    return in_order(formula.parts) if isinstance(formula, All) else [formula]
+def _conjuncts(formula: Nnf) -> list[Nnf]:
+    return sorted_operands(formula.parts) if isinstance(formula, NnfAnd) else [formula]
 
 
-def _is_of_state(formula: Normal) -> bool:
-    if isinstance(formula, All | Some):
-        return all(map(_is_of_state, formula.parts))
-    return isinstance(formula, Truth) or (isinstance(formula, Literal) and isinstance(formula.of, Atom))
+def _is_state_formula(formula: Nnf) -> bool:
+    if isinstance(formula, NnfAnd | NnfOr):
+        return all(map(_is_state_formula, formula.parts))
+    return isinstance(formula, NnfConstant) or (isinstance(formula, Literal) and isinstance(formula.atom, Atom))

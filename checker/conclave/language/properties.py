@@ -16,8 +16,8 @@ from enum import Enum
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import ConclaveError, ModelMistake
-from conclave.language.formula import Formula, Method, formula, is_branching
-from conclave.language.formula_depth import not_too_deep
+from conclave.language.formula import Formula, MethodAtom, as_formula, is_ctl
+from conclave.language.formula_depth import check_depth
 from conclave.language.marks import TEMPORAL, mark_of, put_mark
 from conclave.language.model import Model, Rule, position_of
 from conclave.language.rules import RuleKind
@@ -37,12 +37,14 @@ class Scope(Enum):
 SCOPE = "__conclave_scope__"
 
 
-def is_asked_beside(rule: Rule, scope: Scope) -> bool:
+def is_checked_if_enabled(rule: Rule, scope: Scope) -> bool:
     """Return whether a property of this scope is checked in states in which ``rule`` is enabled.
 
     Optional deliveries on monotonic networks do not count as enabled steps.
     """
-    return scope is Scope.ALWAYS or rule.may_never_come or (scope is Scope.QUIESCENT and rule.kind is RuleKind.FAULT)
+    return (
+        scope is Scope.ALWAYS or rule.is_delivery_optional or (scope is Scope.QUIESCENT and rule.kind is RuleKind.FAULT)
+    )
 
 
 def in_every_state(function: F) -> F:
@@ -63,29 +65,29 @@ def when_stuck(function: F) -> F:
     return function
 
 
-TOLD_BY = "__conclave_told_by__"
-LACKING = "__conclave_lacking__"
+DESCRIBER = "__conclave_told_by__"
+VACUITY = "__conclave_lacking__"
 
 
 def told_by(teller: Callable[[Any], str]) -> Callable[[F], F]:
     """Give a state property a function of the model that describes a violating state."""
 
     def mark(function: F) -> F:
-        setattr(function, TOLD_BY, teller)
+        setattr(function, DESCRIBER, teller)
         return function
 
     return mark
 
 
 @dataclass(frozen=True)
-class Lacking:
+class Vacuity:
     """Explains why a property cannot be violated in some models.
 
     missing: describes the feature that such a model lacks.
     is_left_out: whether the property is then not checked, rather than reported as vacuous.
     """
 
-    what: str
+    missing: str
     is_left_out: bool = False
 
 
@@ -93,7 +95,7 @@ def empty_where(what: str, is_left_out: bool = False) -> Callable[[F], F]:
     """Declare what a model lacks if no state could violate this state property; see ``Vacuity``."""
 
     def mark(function: F) -> F:
-        setattr(function, LACKING, Lacking(what, is_left_out))
+        setattr(function, VACUITY, Vacuity(what, is_left_out))
         return function
 
     return mark
@@ -120,12 +122,12 @@ class Property:
 
     @property
     def told_by(self) -> Callable[[Any], str] | None:
-        describer: Callable[[Any], str] | None = getattr(self.function, TOLD_BY, None)
+        describer: Callable[[Any], str] | None = getattr(self.function, DESCRIBER, None)
         return describer
 
     @property
-    def lacking(self) -> Lacking | None:
-        lacking: Lacking | None = getattr(self.function, LACKING, None)
+    def lacking(self) -> Vacuity | None:
+        lacking: Vacuity | None = getattr(self.function, VACUITY, None)
         return lacking
 
     @property
@@ -151,7 +153,7 @@ class LeftOut:
 
 def forgets_nothing(model: Model) -> bool:
     """Return whether some network loses, duplicates and reorders messages without bound."""
-    return any(links.forgets_nothing for links in model.networks.values())
+    return any(links.is_monotonic for links in model.networks.values())
 
 
 def left_out(reason: str) -> LeftOut:
@@ -160,7 +162,7 @@ def left_out(reason: str) -> LeftOut:
 
 
 @dataclass(frozen=True)
-class Telling:
+class ReportHints:
     """The arguments of ``temporal`` that control how a property is reported."""
 
     otherwise: str = ""
@@ -200,7 +202,7 @@ def temporal(*bare: Any, **telling: Any) -> Any:
         raise ModelMistake("@temporal is put on a function", "write @temporal, or @temporal(otherwise='...')")
 
     def decorate(function: G) -> G:
-        return put_mark(function, TEMPORAL, Telling(**telling))
+        return put_mark(function, TEMPORAL, ReportHints(**telling))
 
     return decorate(bare[0]) if bare else decorate
 
@@ -209,7 +211,7 @@ def temporal(*bare: Any, **telling: Any) -> Any:
 class TemporalProperty:
     name: str
     function: Callable[[Any], Any]
-    telling: Telling = Telling()
+    hints: ReportHints = ReportHints()
 
     @property
     def doc(self) -> str:
@@ -217,24 +219,24 @@ class TemporalProperty:
 
     def formula(self, model: Model) -> Formula | LeftOut:
         """Return the formula for a bound model, or why it is not checked; raise ``ModelMistake`` if it is invalid."""
-        result = self._made(self.function, model)
-        if isinstance(result, Formula) and is_branching(result) and forgets_nothing(model):
+        result = self._build(self.function, model)
+        if isinstance(result, Formula) and is_ctl(result) and forgets_nothing(model):
             return left_out("what is reachable depends on which messages are permanently lost, which is unknown")
         return result
 
     def witness(self, model: Model) -> Formula | None:
         """Return the formula that must hold somewhere for the property not to be vacuous, if there is one."""
-        if self.telling.witness is None:
+        if self.hints.witness is None:
             return None
-        result = self._made(self.telling.witness, model)
+        result = self._build(self.hints.witness, model)
         return None if isinstance(result, LeftOut) else result
 
-    def _made(self, function: Callable[[Any], Any], model: Model) -> Formula | LeftOut:
+    def _build(self, function: Callable[[Any], Any], model: Model) -> Formula | LeftOut:
         position = position_of(function)
         try:
             with redirect_stdout(sys.stderr), model.in_no_state(), _methods_in_formulas(model):
                 result = function(model)
-            return result if isinstance(result, LeftOut) else not_too_deep(formula(result))
+            return result if isinstance(result, LeftOut) else check_depth(as_formula(result))
         except ModelMistake:
             raise
         except ConclaveError as error:
@@ -252,7 +254,7 @@ def _methods_in_formulas(model: Model) -> Iterator[None]:
     """Within the block, make the model's methods formula operands, so that ``and`` cannot treat one as true."""
     names = [name for name in dir(type(model)) if not hasattr(Model, name)]
     functions = {name: function for name in names if inspect.isfunction(function := getattr(type(model), name))}
-    model.__dict__.update({name: Method(model, function) for name, function in functions.items()})
+    model.__dict__.update({name: MethodAtom(model, function) for name, function in functions.items()})
     try:
         yield
     finally:
@@ -261,14 +263,14 @@ def _methods_in_formulas(model: Model) -> Iterator[None]:
 
 
 def invariants_of(model: Model) -> list[Property]:
-    return _in_every_state(model, model.invariant_names)
+    return _as_invariants(model, model.invariant_names)
 
 
 def lemmas_of(model: Model) -> list[Property]:
-    return _in_every_state(model, model.lemma_names)
+    return _as_invariants(model, model.lemma_names)
 
 
-def _in_every_state(model: Model, names: Sequence[str]) -> list[Property]:
+def _as_invariants(model: Model, names: Sequence[str]) -> list[Property]:
     return [Property(name.replace("_", " "), Scope.ALWAYS, getattr(type(model), name)) for name in names]
 
 

@@ -8,10 +8,10 @@ from enum import Enum
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import Disabled
-from conclave.language.beyond import go_beyond
-from conclave.language.domains import Domain, declared, listed
-from conclave.language.marks import INITIAL, INVARIANT, MARK, put_mark
-from conclave.language.source_places import mistake_here
+from conclave.language.domains import Domain, as_domain, finite_domain
+from conclave.language.marks import INITIAL, INVARIANT, RULE_MARK, put_mark
+from conclave.language.source_positions import mistake_here
+from conclave.language.step_limits import exceed_bound
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -22,7 +22,7 @@ class Fairness(Enum):
     STRONG = "strong"
 
 
-class Per(Enum):
+class FairnessGroup(Enum):
     """Which steps share a fairness constraint. A group is enabled, or taken, if one of its steps is."""
 
     STEP = ""  # each choice of arguments and message separately
@@ -61,27 +61,27 @@ class RuleMark:
     at: Domain[Any] | None = None
     timing: Timing = Timing.LATE
     may_hang: bool = False
-    per: Per = Per.STEP
+    per: FairnessGroup = FairnessGroup.STEP
 
 
-def _declared(parameters: dict[str, Any]) -> dict[str, Domain[Any]]:
-    return {name: listed(spec, f"the parameter {name} of a rule") for name, spec in parameters.items()}
+def _parameter_domains(parameters: dict[str, Any]) -> dict[str, Domain[Any]]:
+    return {name: finite_domain(spec, f"the parameter {name} of a rule") for name, spec in parameters.items()}
 
 
-_FAIR: dict[str | None, tuple[Fairness, Per]] = {None: (Fairness.NONE, Per.STEP)} | {
+_FAIRNESS_BY_NAME: dict[str | None, tuple[Fairness, FairnessGroup]] = {None: (Fairness.NONE, FairnessGroup.STEP)} | {
     f"{kind.value} per {per.value}" if per.value else kind.value: (kind, per)
     for kind in (Fairness.WEAK, Fairness.STRONG)
-    for per in Per
+    for per in FairnessGroup
 }
 
-FAIR = "__fair__"
+DEFAULT_FAIRNESS = "__fair__"
 """Class attribute that holds the default fairness set by ``class Mine(Model, fair=...)``."""
 
 
-def fairness_of(fair: object, name: str) -> tuple[Fairness, Per]:
+def parse_fairness(fair: object, name: str) -> tuple[Fairness, FairnessGroup]:
     """Parse the ``fair=`` argument of a rule or class; raise ``ModelMistake`` if it is invalid."""
-    if (fair is None or isinstance(fair, str)) and fair in _FAIR:
-        return _FAIR[fair]
+    if (fair is None or isinstance(fair, str)) and fair in _FAIRNESS_BY_NAME:
+        return _FAIRNESS_BY_NAME[fair]
     groups = 'for a group of steps, "weak per rule", "weak per node" or "weak per rule and node"'
     raise mistake_here(f"fair={fair!r} on {name}", f'write fair="weak", fair="strong" or fair=None; {groups}')
 
@@ -133,12 +133,12 @@ def rule(
     def decorate(function: F) -> F:
         return put_mark(
             function,
-            MARK,
+            RULE_MARK,
             RuleMark(
                 RuleKind.RULE,
-                fairness_of(fair, function.__name__)[0],
-                _declared(parameters),
-                per=fairness_of(fair, function.__name__)[1],
+                parse_fairness(fair, function.__name__)[0],
+                _parameter_domains(parameters),
+                per=parse_fairness(fair, function.__name__)[1],
                 by=by,
                 timing=_timing(prompt, fair, function.__name__),
                 may_hang=may_hang,
@@ -160,8 +160,8 @@ def fault(*bare: Any, **parameters: Any) -> Any:
     def decorate(function: F) -> F:
         return put_mark(
             function,
-            MARK,
-            RuleMark(RuleKind.FAULT, Fairness.NONE, _declared(parameters)),
+            RULE_MARK,
+            RuleMark(RuleKind.FAULT, Fairness.NONE, _parameter_domains(parameters)),
         )
 
     return decorate(bare[0]) if bare else decorate
@@ -197,14 +197,14 @@ def receive(
     def decorate(function: F) -> F:
         return put_mark(
             function,
-            MARK,
+            RULE_MARK,
             RuleMark(
                 RuleKind.RECEIVE,
-                fairness_of(fair, function.__name__)[0],
-                _declared(parameters),
+                parse_fairness(fair, function.__name__)[0],
+                _parameter_domains(parameters),
                 network,
-                per=fairness_of(fair, function.__name__)[1],
-                at=None if at is None else declared(at),
+                per=parse_fairness(fair, function.__name__)[1],
+                at=None if at is None else as_domain(at),
                 timing=_timing(prompt, fair, function.__name__),
                 may_hang=may_hang,
             ),
@@ -230,7 +230,7 @@ def within(condition: bool) -> None:
     is neither quiescent nor terminal, unless only faults are cut off. Errors before the call count; later ones do not.
     """
     if not condition:
-        go_beyond()
+        exceed_bound()
 
 
 def invariant(function: F) -> F:

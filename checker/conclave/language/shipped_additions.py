@@ -18,7 +18,7 @@ from functools import cache
 from types import CodeType, FunctionType
 from typing import Any
 
-from conclave.language.names_read import names_in
+from conclave.language.referenced_names import names_in
 
 GAINED: dict[str, dict[str, int | None]] = {
     "conclave.models.bully": {"cut_links": 0},

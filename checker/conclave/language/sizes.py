@@ -1,7 +1,7 @@
 """Open sizes: capacities of queues, bags and links that a model omits, and the range of ``int``.
 
 A bound model has only finite types, so it gives each open size a value. A step that needs more raises ``Overflow``, and
-``checking/sizing.py`` repeats the search with a larger value. Nothing else may depend on an open size.
+``checking/sizes/sizing.py`` repeats the search with a larger value. Nothing else may depend on an open size.
 """
 
 from __future__ import annotations
@@ -18,16 +18,16 @@ M = TypeVar("M")
 SIZES = "__sizes__"
 """Key of the enlarged sizes in ``model.parameters``. They are stored there so that copies of a model have them."""
 
-INT = "int"
+INT_SIZE = "int"
 """Name of the size that counts the non-negative values of ``int``. All uses share it, so their types are equal."""
-NEGATIVE = "-int"
+NEGATIVE_INT_SIZE = "-int"
 """Name of the size that counts the negative values of ``int``."""
 
-FIRST = 4
+INITIAL_SIZE = 4
 """The size of ``int``, and the capacity of queues and bags, in the first search."""
-ENDLESS = 1 << 62
+INFINITE_SIZE = 1 << 62
 """``Overflow.needed`` if no finite size is enough; the error message gives the reason."""
-ROOMY = 256
+INTERPRETER_CAPACITY = 256
 """Capacity of queues, bags and links in a model that is only interpreted."""
 
 
@@ -46,7 +46,7 @@ class Size:
     @property
     def is_in_state(self) -> bool:
         """Whether a state shows how much of the size is used: true for collections and ``int`` only."""
-        return bool(self.keyword) or self.name in (INT, NEGATIVE)
+        return bool(self.keyword) or self.name in (INT_SIZE, NEGATIVE_INT_SIZE)
 
 
 class Overflow(ModelFault):
@@ -64,26 +64,28 @@ class Overflow(ModelFault):
         return Overflow(self.problem, self.size, self.needed, position)
 
 
-def size_of(model: Any, name: str, default: int, keyword: str = "") -> int:
+def open_size(model: Any, name: str, default: int, keyword: str = "") -> int:
     """Register an open size and return its value in ``model``: ``default``, unless it was enlarged."""
-    value: int = enlarged(model).get(name, default)
+    value: int = size_overrides(model).get(name, default)
     vars(model).setdefault("__open__", {})[Size(name, True, keyword)] = value
     return value
 
 
-def room_of(model: Any, declaration: Any, keyword: str, given: int | None, default: int = FIRST) -> tuple[Size, int]:
+def capacity_of(
+    model: Any, declaration: Any, keyword: str, given: int | None, default: int = INITIAL_SIZE
+) -> tuple[Size, int]:
     """Return the size of a queue, bag or network, and its value. ``given`` is the declared capacity, if any."""
-    name = next((path for path, d in declarations(type(model)) if d is declaration), type(declaration).__name__)
-    if given is not None and name not in enlarged(model):
+    name = next((path for path, d in all_declarations(type(model)) if d is declaration), type(declaration).__name__)
+    if given is not None and name not in size_overrides(model):
         return Size(name, False, keyword), given
-    return Size(name, True, keyword), size_of(model, name, default, keyword)
+    return Size(name, True, keyword), open_size(model, name, default, keyword)
 
 
 def open_sizes(model: Any) -> dict[Size, int]:
     return dict(vars(model).get("__open__", {}))
 
 
-def enlarged(model: Any) -> Mapping[str, int]:
+def size_overrides(model: Any) -> Mapping[str, int]:
     sizes: Mapping[str, int] = model.parameters.get(SIZES, {})
     return sizes
 
@@ -91,43 +93,47 @@ def enlarged(model: Any) -> Mapping[str, int]:
 def resized(model: M, sizes: Mapping[str, int]) -> M:
     """Return the same configuration with other sizes; raise ``ModelMistake`` if its types get too large."""
     bound: Any = model
-    copy = type(model)(**{**bound.parameters, SIZES: {**enlarged(model), **sizes}})
+    copy = type(model)(**{**bound.parameters, SIZES: {**size_overrides(model), **sizes}})
     vars(copy)["__given__"] = bound.__given__
     return copy
 
 
-def roomy(model: M) -> M:
+def with_large_sizes(model: M) -> M:
     """Return the same configuration with sizes far beyond what single runs need. It must not be compiled."""
     sizes = open_sizes(model)
     for bits in (20, 14, 10, 8, 6, 4) if sizes else ():  # Several numbers may have to fit into one message.
-        larger = {size.name: max(value, ROOMY) for size, value in sizes.items() if size.keyword}
-        larger |= {size.name: max(value, 1 << bits) for size, value in sizes.items() if size.name in (INT, NEGATIVE)}
+        larger = {size.name: max(value, INTERPRETER_CAPACITY) for size, value in sizes.items() if size.keyword}
+        larger |= {
+            size.name: max(value, 1 << bits)
+            for size, value in sizes.items()
+            if size.name in (INT_SIZE, NEGATIVE_INT_SIZE)
+        }
         with suppress(ModelMistake):
             return resized(model, larger)
     return model
 
 
-def sizes_in_words(model: Any) -> list[str]:
+def describe_sizes(model: Any) -> list[str]:
     """Format the open sizes as declarations: "net capacity=4", "int as Range(0, 16)"."""
     sizes = open_sizes(model)
     return [
-        f"int as Range({-sizes[Size(NEGATIVE)]}, {value})"
-        if size.name == INT
+        f"int as Range({-sizes[Size(NEGATIVE_INT_SIZE)]}, {value})"
+        if size.name == INT_SIZE
         else f"{size.name} {size.keyword}={value}"
         if size.keyword
         else f"{size.name}={value}"
         for size, value in sizes.items()
-        if size.name != NEGATIVE
+        if size.name != NEGATIVE_INT_SIZE
     ]
 
 
-def declarations(model: Any) -> Iterator[tuple[str, Any]]:
+def all_declarations(model: Any) -> Iterator[tuple[str, Any]]:
     """Yield the path and the declaration of each variable of a class, and of everything nested in it."""
     for name, declaration in getattr(model, "declared_variables", {}).items():
-        yield from parts_of(declaration, name)
+        yield from nested_declarations(declaration, name)
 
 
-def parts_of(declaration: Any, path: str = "") -> Iterator[tuple[str, Any]]:
+def nested_declarations(declaration: Any, path: str = "") -> Iterator[tuple[str, Any]]:
     """Yield a declaration and those nested in it, with paths that distinguish nested collections."""
     yield path, declaration
     inner_path = f"{path}[]" if hasattr(declaration, "capacity") or hasattr(declaration, "most") else path
@@ -135,4 +141,4 @@ def parts_of(declaration: Any, path: str = "") -> Iterator[tuple[str, Any]]:
         keyed = value if isinstance(value, dict) else dict(enumerate(value)) if isinstance(value, tuple | list) else {}
         for key, part in (keyed or {0: value}).items():
             if hasattr(type(part), "resolve"):
-                yield from parts_of(part, f"{inner_path}.{key}" if isinstance(key, str) else inner_path)
+                yield from nested_declarations(part, f"{inner_path}.{key}" if isinstance(key, str) else inner_path)

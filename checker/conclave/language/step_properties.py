@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 
 from conclave.language.marks import REFINES, STEP_PROPERTY, mark_of, marked_names, put_mark
 from conclave.language.model import Model
-from conclave.language.source_places import mistake_here
+from conclave.language.source_positions import mistake_here
 
 F = TypeVar("F", bound=Callable[..., Any])
 

@@ -18,9 +18,9 @@ class Argument:
         return f"{self.name}={self.type.show(self.value)}"
 
     @property
-    def is_told(self) -> bool:
+    def is_shown(self) -> bool:
         """Whether reports show the argument. An actor's path number is hidden, since its choices are shown instead."""
-        return not isinstance(self.type, NumberedType) or self.type.is_told
+        return not isinstance(self.type, NumberedType) or self.type.is_shown
 
 
 @dataclass(frozen=True)

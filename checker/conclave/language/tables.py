@@ -13,13 +13,13 @@ from typing import Any
 
 from conclave.language.types import IntType, Plain
 
-BITS = 52
+WORD_BITS = 52
 """Width of keys and words, limited by the JavaScript numbers that pages compute with."""
 
-NOT_ASKED = -1
+NO_KEY = -1
 """The key of a step that is disabled before its lookup."""
 
-PYTHON = threading.RLock()
+ROW_LOCK = threading.RLock()
 """Held while a row is computed, so the functions need not be thread-safe."""
 
 
@@ -37,18 +37,18 @@ class Table:
     ) -> None:
         self.function, self.widths, self.failure, self.is_total = function, widths, failure, is_total
         self.rows: dict[int, Sequence[int] | BaseException] = {}
-        self.places: list[tuple[Column, int]] = []
+        self.field_offsets: list[tuple[Column, int]] = []
         """For each field, its column and its bit offset in that column."""
         column, offset = Column(self), 1
         for width in widths:
-            if offset + width > BITS:
+            if offset + width > WORD_BITS:
                 column, offset = Column(self), 1
-            self.places.append((column, offset))
+            self.field_offsets.append((column, offset))
             offset += width
 
     def row(self, key: int) -> Sequence[int] | BaseException:
         """Return the function's result for ``key``, or the exception that it raised."""
-        with PYTHON:
+        with ROW_LOCK:
             if key not in self.rows:
                 try:
                     row = self.function(key)
@@ -69,11 +69,13 @@ class Column:
 
     def word(self, key: int) -> int:
         table = self.table
-        if not 0 <= key < 1 << BITS or isinstance(row := table.row(key), BaseException):
+        if not 0 <= key < 1 << WORD_BITS or isinstance(row := table.row(key), BaseException):
             return 0
-        return 1 + sum(value << bit for value, (column, bit) in zip(row, table.places, strict=True) if column is self)
+        return 1 + sum(
+            value << bit for value, (column, bit) in zip(row, table.field_offsets, strict=True) if column is self
+        )
 
-    def known(self) -> dict[int, int]:
+    def computed_words(self) -> dict[int, int]:
         return {key: self.word(key) for key in sorted(self.table.rows)}
 
 
@@ -99,9 +101,9 @@ class NumberedType(IntType):
     is_shown: whether reports show the value as a step argument.
     """
 
-    words: Callable[[int], str] = field(compare=False)
+    describe: Callable[[int], str] = field(compare=False)
     changes: Callable[[int, int], list[tuple[str, str, str]]] | None = field(default=None, compare=False)
-    is_told: bool = field(default=True, compare=False)
+    is_shown: bool = field(default=True, compare=False)
 
     def show(self, value: Plain) -> str:
-        return self.words(value)
+        return self.describe(value)

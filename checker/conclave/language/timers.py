@@ -10,10 +10,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
 
 from conclave.base.errors import ModelMistake
-from conclave.language.domains import Bound, Domain, Map, Of, Var, is_same
+from conclave.language.domains import Bound, Domain, Map, TypeSpec, Var, is_same_domain
 from conclave.language.expressions import evaluate
 from conclave.language.rules import when
-from conclave.language.source_places import mistake_here
+from conclave.language.source_positions import mistake_here
 from conclave.language.types import IntType, MapType, OptionalType, Plain, RecordType, Type
 
 if TYPE_CHECKING:
@@ -38,7 +38,7 @@ class Ticks(Domain[int]):
 @overload
 def Timer(*, most: Bound, initial: Any = None) -> int: ...
 @overload
-def Timer(of: Of[K], /, *, most: Bound, initial: Any = None) -> Map[K, int]: ...
+def Timer(of: TypeSpec[K], /, *, most: Bound, initial: Any = None) -> Map[K, int]: ...
 def Timer(*of: Any, most: Any = None, initial: Any = None) -> Any:
     """Declare a timer, or one for each element of ``of``. It holds up to ``most`` remaining ticks; 0 means expired.
 
@@ -53,7 +53,7 @@ def Timer(*of: Any, most: Any = None, initial: Any = None) -> Any:
 
 
 @dataclass(frozen=True)
-class RunningDown:
+class TimerLeaf:
     """The leaf of a variable that holds a timer. ``clock`` is the node whose clock it follows; None is real time."""
 
     variable: str
@@ -61,7 +61,7 @@ class RunningDown:
     clock: Plain
 
 
-def timers_of(cls: type, declarations: Mapping[str, Domain[Any]], variables: Mapping[str, Type]) -> list[RunningDown]:
+def timers_of(cls: type, declarations: Mapping[str, Domain[Any]], variables: Mapping[str, Type]) -> list[TimerLeaf]:
     """Return all timers of a model; raise ``ModelMistake`` for one inside a type in which it cannot run."""
     nodes = [vars(base)["Node"] for base in cls.__mro__ if "Node" in vars(base)]
     timers = []
@@ -74,15 +74,17 @@ def timers_of(cls: type, declarations: Mapping[str, Domain[Any]], variables: Map
         except ValueError as error:
             raise ModelMistake(f"{name}: {error}", "use a Range there", declaration.position) from None
         clocks = [None]
-        if isinstance(typ, MapType) and any(is_same(getattr(declaration, "domain", None), node) for node in nodes):
+        if isinstance(typ, MapType) and any(
+            is_same_domain(getattr(declaration, "domain", None), node) for node in nodes
+        ):
             clocks = list(typ.keys)
         width = len(leaves) // len(clocks)
-        timers += [RunningDown(name, k, clocks[k // width]) for k, is_timer in enumerate(leaves) if is_timer]
+        timers += [TimerLeaf(name, k, clocks[k // width]) for k, is_timer in enumerate(leaves) if is_timer]
     return timers
 
 
 def _has_timer(typ: Type) -> bool:
-    parts = typ.types if isinstance(typ, RecordType) else [getattr(typ, "of", None)]
+    parts = typ.types if isinstance(typ, RecordType) else [getattr(typ, "element_type", None)]
     return (isinstance(typ, IntType) and typ.is_timer) or any(isinstance(p, Type) and _has_timer(p) for p in parts)
 
 
@@ -92,10 +94,10 @@ def _timer_leaves(typ: Type) -> Iterator[bool]:
         for part in typ.types:
             yield from _timer_leaves(part)
     elif isinstance(typ, MapType):
-        yield from list(_timer_leaves(typ.of)) * len(typ.keys)
+        yield from list(_timer_leaves(typ.element_type)) * len(typ.keys)
     elif isinstance(typ, OptionalType) and not typ.is_scalar:
         yield False
-        yield from _timer_leaves(typ.of)
+        yield from _timer_leaves(typ.element_type)
     elif isinstance(typ, IntType):
         yield typ.is_timer
     elif _has_timer(typ):
@@ -109,20 +111,20 @@ def _timer_leaves(typ: Type) -> Iterator[bool]:
 
 def runs(model: Model, *clock: Plain) -> bool:
     """Return whether any timer is running, optionally only on the given clock."""
-    return any(_left(model, timer) > 0 for timer in model._timers if not clock or timer.clock == clock[0])
+    return any(_remaining(model, timer) > 0 for timer in model._timers if not clock or timer.clock == clock[0])
 
 
 def count_down(model: Model, *clock: Plain) -> None:
     """Decrement every running timer, optionally only those on the given clock."""
     for timer in model._timers:
-        if (not clock or timer.clock == clock[0]) and _left(model, timer) > 0:
+        if (not clock or timer.clock == clock[0]) and _remaining(model, timer) > 0:
             typ, state = model.variables[timer.variable], model._state
             leaves = list(typ.split(state[timer.variable]))
             leaves[timer.leaf] -= 1
             state[timer.variable] = typ.join(leaves)
 
 
-def _left(model: Model, timer: RunningDown) -> int:
+def _remaining(model: Model, timer: TimerLeaf) -> int:
     return int(model.variables[timer.variable].split(model._state[timer.variable])[timer.leaf])
 
 

@@ -15,12 +15,12 @@ from itertools import islice, product
 from typing import Any
 
 from conclave.base.errors import ModelFault
-from conclave.language.sizes import INT, NEGATIVE, Overflow, Size
+from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Overflow, Size
 
 Plain = Any
 """A plain immutable value of some type."""
 
-MOST_PACKED_BITS = 62
+MAX_PACKED_BITS = 62
 """Maximum width of a message, a bag slot or a set mask."""
 
 
@@ -119,7 +119,7 @@ class Type:
     def holds_queue(self) -> bool:
         return any(isinstance(leaf, FifoLeaf) for leaf in self.leaves)
 
-    def gathered(self, numbers: Sequence[Any], build: Callable[[FifoLeaf, Any, list[Any]], Any]) -> Sequence[Any]:
+    def unflatten(self, numbers: Sequence[Any], build: Callable[[FifoLeaf, Any, list[Any]], Any]) -> Sequence[Any]:
         """Regroup the fields of the packed form into leaves. ``build`` makes a queue from its length and slots."""
         if not self.holds_queue:
             return numbers
@@ -129,7 +129,7 @@ class Type:
             for leaf in self.leaves
         ]
 
-    def spread_out(self, leaves: Sequence[Any], expand: Callable[[FifoLeaf, Any], Sequence[Any]]) -> Sequence[Any]:
+    def flatten(self, leaves: Sequence[Any], expand: Callable[[FifoLeaf, Any], Sequence[Any]]) -> Sequence[Any]:
         """The inverse of ``unflatten``. ``expand`` returns a queue's length and slots, with 0 in empty slots."""
         if not self.holds_queue:
             return leaves
@@ -140,14 +140,14 @@ class Type:
     def bits(self) -> int:
         """Width of the packed form. Raises ``ValueError`` if it exceeds one packed word."""
         bits = sum(leaf.bits for leaf in self.scalar_leaves)
-        if bits > MOST_PACKED_BITS:
-            raise ValueError(f"{self} takes {bits} bits a value; at most {MOST_PACKED_BITS} fit here")
+        if bits > MAX_PACKED_BITS:
+            raise ValueError(f"{self} takes {bits} bits a value; at most {MAX_PACKED_BITS} fit here")
         return bits
 
     def pack(self, value: Plain) -> int:
         """Encode ``value`` as an unsigned integer of ``bits`` bits, with the first leaf in the lowest bits."""
         packed = shift = 0
-        numbers = self.spread_out(
+        numbers = self.flatten(
             self.split(value), lambda leaf, queue: [len(queue), *queue, *[0] * (leaf.capacity - len(queue))]
         )
         for leaf, number in zip(self.scalar_leaves, numbers, strict=True):
@@ -160,7 +160,7 @@ class Type:
         for leaf in self.scalar_leaves:
             leaves.append((packed & ((1 << leaf.bits) - 1)) + leaf.low)
             packed >>= leaf.bits
-        return self.join(self.gathered(leaves, lambda _, length, slots: slots[:length]))
+        return self.join(self.unflatten(leaves, lambda _, length, slots: slots[:length]))
 
     @property
     def is_scalar(self) -> bool:
@@ -246,7 +246,7 @@ class IntType(ScalarType):
     def overflow(self, number: int) -> ModelFault:
         if not self.is_open:
             return super().overflow(number)
-        size, needed = (Size(NEGATIVE), -number) if number < 0 else (Size(INT), number + 1)
+        size, needed = (Size(NEGATIVE_INT_SIZE), -number) if number < 0 else (Size(INT_SIZE), number + 1)
         return Overflow(f"{number} is outside the room that int has here", size, needed)
 
     @property
@@ -281,10 +281,10 @@ class CounterType(ScalarType):
     spread: int
     kind: int = 0
 
-    def is_like(self, other: object) -> bool:
+    def is_comparable_to(self, other: object) -> bool:
         return isinstance(other, CounterType) and (self.name, self.kind) == (other.name, other.kind)
 
-    def up_to(self, spread: int) -> CounterType:
+    def with_spread(self, spread: int) -> CounterType:
         return CounterType(self.name, spread, self.kind)
 
     @property
@@ -308,19 +308,19 @@ class CounterType(ScalarType):
 class EnumType(ScalarType):
     """The members of an enum class, in definition order."""
 
-    of: type[Enum]
+    element_type: type[Enum]
 
     @cached_property
     def members(self) -> tuple[Enum, ...]:
         """All members except aliases."""
-        return tuple(self.of)
+        return tuple(self.element_type)
 
     @property
     def size(self) -> int:
         return len(self.members)
 
     def contains(self, value: Plain) -> bool:
-        return isinstance(value, self.of)
+        return isinstance(value, self.element_type)
 
     def index(self, value: Plain) -> int:
         return self.members.index(value)
@@ -332,69 +332,69 @@ class EnumType(ScalarType):
         return str(value.name)
 
     def __str__(self) -> str:
-        return self.of.__name__
+        return self.element_type.__name__
 
 
 @dataclass(frozen=True)
 class OptionalType(Type):
     """None, or a value of another type. None comes first. An optional scalar is itself a scalar."""
 
-    of: Type
+    element_type: Type
 
     @property
     def is_scalar(self) -> bool:
-        return self.of.is_scalar
+        return self.element_type.is_scalar
 
     @property
     def is_numbered(self) -> bool:
-        return self.of.is_numbered
+        return self.element_type.is_numbered
 
     @property
     def size(self) -> int:
-        return 1 + self.of.size
+        return 1 + self.element_type.size
 
     @property
     def first(self) -> Plain:
         return None
 
     def contains(self, value: Plain) -> bool:
-        return value is None or self.of.contains(value)
+        return value is None or self.element_type.contains(value)
 
     def values(self) -> Iterator[Plain]:
         yield None
-        yield from self.of.values()
+        yield from self.element_type.values()
 
     @property
     def width(self) -> int:
-        return 1 if self.is_scalar else 1 + self.of.width
+        return 1 if self.is_scalar else 1 + self.element_type.width
 
     @cached_property
     def leaves(self) -> tuple[Leaf, ...]:
         if self.is_scalar:
-            return (ScalarLeaf(0, self.of.size),)
-        return (ScalarLeaf(0, 1), *self.of.leaves)
+            return (ScalarLeaf(0, self.element_type.size),)
+        return (ScalarLeaf(0, 1), *self.element_type.leaves)
 
     def split(self, value: Plain) -> tuple[Any, ...]:
         if self.is_scalar:
             return (self.index(value),)
-        return (int(value is not None), *self.of.split(self.of.first if value is None else value))
+        return (int(value is not None), *self.element_type.split(self.element_type.first if value is None else value))
 
     def join(self, leaves: Sequence[Any]) -> Plain:
         if self.is_scalar:
             return self.at(int(leaves[0]))
-        return self.of.join(leaves[1:]) if leaves[0] else None
+        return self.element_type.join(leaves[1:]) if leaves[0] else None
 
     def index(self, value: Plain) -> int:
-        return 0 if value is None else 1 + self.of.index(value)
+        return 0 if value is None else 1 + self.element_type.index(value)
 
     def at(self, index: int) -> Plain:
-        return None if index == 0 else self.of.at(index - 1)
+        return None if index == 0 else self.element_type.at(index - 1)
 
     def show(self, value: Plain) -> str:
-        return "none" if value is None else self.of.show(value)
+        return "none" if value is None else self.element_type.show(value)
 
     def __str__(self) -> str:
-        return f"Optional({self.of})"
+        return f"Optional({self.element_type})"
 
 
 @dataclass(frozen=True)
@@ -484,72 +484,74 @@ class MapType(Type):
     """A total function from a scalar domain to values."""
 
     domain: Type
-    of: Type
+    element_type: Type
 
     @cached_property
     def keys(self) -> tuple[Plain, ...]:
         return tuple(self.domain.values())
 
     @cached_property
-    def places(self) -> dict[int, int]:
+    def int_key_indices(self) -> dict[int, int]:
         """The index in ``keys`` of each integer key."""
         return {key: k for k, key in enumerate(self.keys) if type(key) is int}
 
     @cached_property
     def size(self) -> int:
-        return int(self.of.size ** len(self.keys))
+        return int(self.element_type.size ** len(self.keys))
 
     @property
     def first(self) -> Plain:
-        return (self.of.first,) * len(self.keys)
+        return (self.element_type.first,) * len(self.keys)
 
     def contains(self, value: Plain) -> bool:
         return (
-            isinstance(value, tuple) and len(value) == len(self.keys) and all(self.of.contains(part) for part in value)
+            isinstance(value, tuple)
+            and len(value) == len(self.keys)
+            and all(self.element_type.contains(part) for part in value)
         )
 
     def values(self) -> Iterator[Plain]:
-        return _combinations((self.of,) * len(self.keys))
+        return _combinations((self.element_type,) * len(self.keys))
 
     @property
     def width(self) -> int:
-        return self.domain.size * self.of.width
+        return self.domain.size * self.element_type.width
 
     @cached_property
     def leaves(self) -> tuple[Leaf, ...]:
-        return self.of.leaves * len(self.keys)
+        return self.element_type.leaves * len(self.keys)
 
     def split(self, value: Plain) -> tuple[Any, ...]:
-        return tuple(leaf for part in value for leaf in self.of.split(part))
+        return tuple(leaf for part in value for leaf in self.element_type.split(part))
 
     def join(self, leaves: Sequence[Any]) -> Plain:
-        width = len(self.of.leaves)
-        return tuple(self.of.join(leaves[k * width : (k + 1) * width]) for k in range(len(self.keys)))
+        width = len(self.element_type.leaves)
+        return tuple(self.element_type.join(leaves[k * width : (k + 1) * width]) for k in range(len(self.keys)))
 
     def show(self, value: Plain) -> str:
         pairs = zip(self.keys, value, strict=True)
-        return "[" + ", ".join(f"{self.domain.show(key)}: {self.of.show(part)}" for key, part in pairs) + "]"
+        return "[" + ", ".join(f"{self.domain.show(key)}: {self.element_type.show(part)}" for key, part in pairs) + "]"
 
     def __str__(self) -> str:
-        return f"Map({self.domain}, {self.of})"
+        return f"Map({self.domain}, {self.element_type})"
 
 
 @dataclass(frozen=True)
 class SetType(Type):
     """A set of values of a numbered type, stored as a bit mask in one leaf."""
 
-    of: Type
+    element_type: Type
 
     @property
     def size(self) -> int:
-        return int(2**self.of.size)
+        return int(2**self.element_type.size)
 
     @property
     def first(self) -> Plain:
         return frozenset()
 
     def contains(self, value: Plain) -> bool:
-        return isinstance(value, frozenset) and all(self.of.contains(element) for element in value)
+        return isinstance(value, frozenset) and all(self.element_type.contains(element) for element in value)
 
     def values(self) -> Iterator[Plain]:
         return (self.join((mask,)) for mask in range(self.size))
@@ -559,17 +561,17 @@ class SetType(Type):
         return (ScalarLeaf(0, self.size - 1),)
 
     def split(self, value: Plain) -> tuple[Any, ...]:
-        return (sum(1 << self.of.index(element) for element in value),)
+        return (sum(1 << self.element_type.index(element) for element in value),)
 
     def join(self, leaves: Sequence[Any]) -> Plain:
         mask = int(leaves[0])
-        return frozenset(self.of.at(k) for k in range(self.of.size) if mask >> k & 1)
+        return frozenset(self.element_type.at(k) for k in range(self.element_type.size) if mask >> k & 1)
 
     def show(self, value: Plain) -> str:
-        return "{" + ", ".join(self.of.show(e) for e in sorted(value, key=self.of.index)) + "}"
+        return "{" + ", ".join(self.element_type.show(e) for e in sorted(value, key=self.element_type.index)) + "}"
 
     def __str__(self) -> str:
-        return f"Set({self.of})"
+        return f"Set({self.element_type})"
 
 
 @dataclass(frozen=True)
@@ -580,19 +582,19 @@ class BagType(Type):
     empty, otherwise 1 + the packed element.
     """
 
-    of: Type
+    element_type: Type
     most: int
     bound: Size | None = field(default=None, compare=False, repr=False)
     """The size of the model that ``most`` stands for."""
 
     def overflow(self, number: int) -> ModelFault:
-        return _full(f"a bag of at most {self.most} elements is full", self.bound, number)
+        return _full_error(f"a bag of at most {self.most} elements is full", self.bound, number)
 
     @cached_property
     def size(self) -> int:
         total = term = 1
         for k in range(1, self.most + 1):
-            term = term * (self.of.size + k - 1) // k
+            term = term * (self.element_type.size + k - 1) // k
             total += term
         return total
 
@@ -602,18 +604,18 @@ class BagType(Type):
 
     def canonical(self, elements: Sequence[Plain]) -> Plain:
         """Return the bag of ``elements`` in canonical order."""
-        return tuple(sorted(elements, key=self.of.pack, reverse=True))
+        return tuple(sorted(elements, key=self.element_type.pack, reverse=True))
 
     def contains(self, value: Plain) -> bool:
         return (
             isinstance(value, tuple)
             and len(value) <= self.most
-            and all(self.of.contains(element) for element in value)
+            and all(self.element_type.contains(element) for element in value)
             and self.canonical(value) == value
         )
 
     def values(self) -> Iterator[Plain]:
-        elements = sorted(self.of.values(), key=self.of.pack, reverse=True)
+        elements = sorted(self.element_type.values(), key=self.element_type.pack, reverse=True)
 
         def extensions(bag: tuple[Plain, ...], start: int) -> Iterator[Plain]:
             yield bag
@@ -629,37 +631,37 @@ class BagType(Type):
 
     @cached_property
     def leaves(self) -> tuple[Leaf, ...]:
-        return (ScalarLeaf(0, 1 << self.of.bits),) * self.most
+        return (ScalarLeaf(0, 1 << self.element_type.bits),) * self.most
 
     def split(self, value: Plain) -> tuple[Any, ...]:
-        slots = [1 + self.of.pack(element) for element in value]
+        slots = [1 + self.element_type.pack(element) for element in value]
         return tuple(slots + [0] * (self.most - len(slots)))
 
     def join(self, leaves: Sequence[Any]) -> Plain:
-        return tuple(self.of.unpack(int(slot) - 1) for slot in leaves if slot)
+        return tuple(self.element_type.unpack(int(slot) - 1) for slot in leaves if slot)
 
     def show(self, value: Plain) -> str:
-        return "{" + ", ".join(self.of.show(element) for element in value) + "}"
+        return "{" + ", ".join(self.element_type.show(element) for element in value) + "}"
 
     def __str__(self) -> str:
-        return f"Bag({self.of}, most={self.most})"
+        return f"Bag({self.element_type}, most={self.most})"
 
 
 @dataclass(frozen=True)
 class FifoType(Type):
     """A queue of at most ``capacity`` elements, from head to tail."""
 
-    of: Type
+    element_type: Type
     capacity: int
     bound: Size | None = field(default=None, compare=False, repr=False)
     """The size of the model that ``capacity`` stands for."""
 
     def overflow(self, number: int) -> ModelFault:
-        return _full(f"a queue of capacity {self.capacity} is full", self.bound, number)
+        return _full_error(f"a queue of capacity {self.capacity} is full", self.bound, number)
 
     @cached_property
     def size(self) -> int:
-        return sum(self.of.size**k for k in range(self.capacity + 1))
+        return sum(self.element_type.size**k for k in range(self.capacity + 1))
 
     @property
     def first(self) -> Plain:
@@ -669,31 +671,31 @@ class FifoType(Type):
         return (
             isinstance(value, tuple)
             and len(value) <= self.capacity
-            and all(self.of.contains(element) for element in value)
+            and all(self.element_type.contains(element) for element in value)
         )
 
     def values(self) -> Iterator[Plain]:
         for length in range(self.capacity + 1):
-            yield from _combinations((self.of,) * length)
+            yield from _combinations((self.element_type,) * length)
 
     @cached_property
     def leaves(self) -> tuple[Leaf, ...]:
-        return (FifoLeaf(self.of.bits, self.capacity),)
+        return (FifoLeaf(self.element_type.bits, self.capacity),)
 
     def split(self, value: Plain) -> tuple[Any, ...]:
-        return (tuple(self.of.pack(element) for element in value),)
+        return (tuple(self.element_type.pack(element) for element in value),)
 
     def join(self, leaves: Sequence[Any]) -> Plain:
-        return tuple(self.of.unpack(packed) for packed in leaves[0])
+        return tuple(self.element_type.unpack(packed) for packed in leaves[0])
 
     def show(self, value: Plain) -> str:
-        return "<" + ", ".join(self.of.show(element) for element in value) + ">"
+        return "<" + ", ".join(self.element_type.show(element) for element in value) + ">"
 
     def __str__(self) -> str:
-        return f"Fifo({self.of}, capacity={self.capacity})"
+        return f"Fifo({self.element_type}, capacity={self.capacity})"
 
 
-def _full(problem: str, size: Size | None, needed: int) -> ModelFault:
+def _full_error(problem: str, size: Size | None, needed: int) -> ModelFault:
     return ModelFault(problem) if size is None else Overflow(problem, size, needed)
 
 

@@ -14,9 +14,9 @@ from typing import Any, ClassVar
 
 from conclave.base.errors import ModelFault
 from conclave.language import types
-from conclave.language.beyond import go_beyond, leave_range
 from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType
-from conclave.language.ever_sent import SaidType
+from conclave.language.ever_sent import SentSetType
+from conclave.language.step_limits import exceed_bound, exceed_range
 from conclave.language.types import Plain, Type
 
 _LIVE = object()
@@ -65,29 +65,29 @@ class PartSlot(Slot):
         self.whole.write((*parts[: self.k], plain, *parts[self.k + 1 :]))
 
 
-def lift(typ: Type, plain: Plain, slot: Slot | None = None) -> Any:
+def to_view(typ: Type, plain: Plain, slot: Slot | None = None) -> Any:
     """Wrap a plain value in the object that rules work with. A ``slot`` makes it writable."""
     view = _VIEWS.get(type(typ))
     if view is not None:
         return view(typ, plain, slot)
     if plain is not None and isinstance(typ, types.OptionalType):
-        return lift(typ.of, plain, slot)
+        return to_view(typ.element_type, plain, slot)
     return plain
 
 
-def own(typ: Type, plain: Plain) -> Any:
+def local_view(typ: Type, plain: Plain) -> Any:
     """Return a mutable view of a value that is not part of the state."""
-    return live(lift(typ, plain, Slot({"": plain}, "")))
+    return make_live(to_view(typ, plain, Slot({"": plain}, "")))
 
 
-def live(value: Any) -> Any:
+def make_live(value: Any) -> Any:
     """Make a view with a slot track that slot's contents, and return it. Other values are returned unchanged."""
     if isinstance(value, View) and value._slot is not None:
         object.__setattr__(value, "_held", _LIVE)
     return value
 
 
-def lower(typ: Type, value: Any, is_compared: bool = False) -> Plain:
+def to_plain(typ: Type, value: Any, is_compared: bool = False) -> Plain:
     """Convert a view or Python object to a plain value of ``typ``; raise ``ModelFault`` if it is not one.
 
     A counter above the spread is kept, and puts the step beyond the horizon unless ``is_compared``.
@@ -95,14 +95,14 @@ def lower(typ: Type, value: Any, is_compared: bool = False) -> Plain:
     if isinstance(value, View) and value._type == typ:
         return value._plain
     if isinstance(typ, types.OptionalType):
-        return None if value is None else lower(typ.of, value, is_compared)
+        return None if value is None else to_plain(typ.element_type, value, is_compared)
     if isinstance(value, View):
         value = value._loose()
     if isinstance(typ, types.ScalarType):
-        value = value if type(value) is int else _exact(typ, value)
+        value = value if type(value) is int else _strip_subclass(typ, value)
         if isinstance(typ, types.CounterType) and isinstance(value, int) and value > typ.spread:
             if not is_compared:
-                go_beyond()
+                exceed_bound()
             return value
         if not typ.contains(value):
             raise typ.overflow(value) if type(value) is int else ModelFault(f"{show(value)} is outside {typ}")
@@ -110,50 +110,50 @@ def lower(typ: Type, value: Any, is_compared: bool = False) -> Plain:
     if isinstance(typ, UnionType):
         for k, variant in enumerate(typ.variants):
             if value.__class__ is variant.cls:
-                return typ.of_variant(k, lower(variant, value, is_compared))
+                return typ.inject(k, to_plain(variant, value, is_compared))
     elif isinstance(typ, ClassType):
         if issubclass(typ.cls, tuple) and isinstance(value, tuple | list) and len(value) == len(typ.names):
             parts = tuple.__iter__(value) if isinstance(value, tuple) else value
-            return _record(typ, dict(zip(typ.names, parts, strict=True)), is_compared)
+            return _to_plain_record(typ, dict(zip(typ.names, parts, strict=True)), is_compared)
         if value.__class__ is typ.cls and typ.cls is not tuple:
-            return _record(typ, {name: getattr(value, name) for name in typ.names}, is_compared)
+            return _to_plain_record(typ, {name: getattr(value, name) for name in typ.names}, is_compared)
     elif isinstance(typ, types.RecordType) and isinstance(value, RecordLiteral):
-        return _record(typ, vars(value)["fields"], is_compared)
+        return _to_plain_record(typ, vars(value)["fields"], is_compared)
     if isinstance(typ, types.SetType) and (isinstance(value, set | frozenset) or value in ((), [])):
-        return frozenset(lower(typ.of, element, is_compared) for element in value)
+        return frozenset(to_plain(typ.element_type, element, is_compared) for element in value)
     if isinstance(typ, types.BagType) and isinstance(value, list | tuple):
         if len(value) > typ.most:
             raise typ.overflow(len(value))
-        return typ.canonical([lower(typ.of, element, is_compared) for element in value])
+        return typ.canonical([to_plain(typ.element_type, element, is_compared) for element in value])
     if isinstance(typ, types.FifoType) and isinstance(value, list | tuple):
         if len(value) > typ.capacity:
             raise typ.overflow(len(value))
-        return tuple(lower(typ.of, element, is_compared) for element in value)
+        return tuple(to_plain(typ.element_type, element, is_compared) for element in value)
     if isinstance(typ, types.MapType):
         if isinstance(value, Mapping) and set(value) == set(typ.keys):
             value = [value[key] for key in typ.keys]
         if isinstance(value, list | tuple) and len(value) == len(typ.keys):
-            return tuple(lower(typ.of, element, is_compared) for element in value)
+            return tuple(to_plain(typ.element_type, element, is_compared) for element in value)
     raise ModelFault(f"{show(value)} is no value of {typ}")
 
 
-def _exact(typ: Type, value: Any) -> Any:
+def _strip_subclass(typ: Type, value: Any) -> Any:
     """Convert an instance of a subclass of ``int`` or ``str``, so that its special methods stay out of the state."""
     if isinstance(typ, types.IntType) and isinstance(value, int) and not isinstance(value, bool):
         return int.__int__(value)
     return str.__str__(value) if isinstance(typ, LiteralType) and isinstance(value, str) else value
 
 
-def stored(typ: Type, value: Any) -> Plain:
+def to_stored(typ: Type, value: Any) -> Plain:
     """Like ``to_plain``, for a value that is assigned to the state.
 
     A number out of range is kept for the rest of the step, since a later guard may disable the step.
     """
-    value = value if type(value) is int else _exact(typ, value)
+    value = value if type(value) is int else _strip_subclass(typ, value)
     if isinstance(typ, types.IntType) and type(value) is int and not typ.contains(value):
-        leave_range(typ.overflow(value))
+        exceed_range(typ.overflow(value))
         return value
-    return lower(typ, value)
+    return to_plain(typ, value)
 
 
 def show(value: Any) -> str:
@@ -163,11 +163,13 @@ def show(value: Any) -> str:
     return str(name) if isinstance(name, str) else repr(value)
 
 
-def _record(typ: types.RecordType, fields: Mapping[str, Any], is_compared: bool = False) -> Plain:
+def _to_plain_record(typ: types.RecordType, fields: Mapping[str, Any], is_compared: bool = False) -> Plain:
     for name in fields:
         if name not in typ.names:
             raise ModelFault(f"a record has no field {name}; its fields are {', '.join(typ.names)}")
-    return tuple(lower(part, fields[name], is_compared) if name in fields else part.first for name, part in typ.fields)
+    return tuple(
+        to_plain(part, fields[name], is_compared) if name in fields else part.first for name, part in typ.fields
+    )
 
 
 class View:
@@ -202,21 +204,21 @@ class View:
         plain = (self._held if self._held is not _LIVE else self._plain)[k]
         if isinstance(typ, types.ScalarType):
             return plain
-        return lift(typ, plain, None if self._slot is None else PartSlot(self._slot, k))
+        return to_view(typ, plain, None if self._slot is None else PartSlot(self._slot, k))
 
     def _put(self, k: int, typ: Type, value: Any) -> None:
-        plain = stored(typ, value)
+        plain = to_stored(typ, value)
         PartSlot(self._target(), k).write(plain)
 
     def __copy__(self) -> Any:
-        return own(self._type, self._plain)
+        return local_view(self._type, self._plain)
 
     def __deepcopy__(self, memo: dict[int, Any]) -> Any:
         return self.__copy__()
 
     def __eq__(self, other: object) -> bool:
         try:
-            return bool(self._plain == lower(self._type, other, is_compared=True))
+            return bool(self._plain == to_plain(self._type, other, is_compared=True))
         except ModelFault:
             return False
 
@@ -279,7 +281,7 @@ class RecordView(View):
     __slots__ = ()
 
     def _loose(self) -> Any:
-        return RecordLiteral({name: lift(part, self._plain[k]) for k, (name, part) in enumerate(self._type.fields)})
+        return RecordLiteral({name: to_view(part, self._plain[k]) for k, (name, part) in enumerate(self._type.fields)})
 
     def _place(self, name: str) -> int:
         if name not in self._type.names:
@@ -312,7 +314,7 @@ class InstanceView(RecordView):
         return self._type.cls
 
     def _loose(self) -> Any:
-        return _made(self._type, self._plain)
+        return _construct(self._type, self._plain)
 
     def _other(self, name: str) -> Any:
         attribute = next((vars(base)[name] for base in self._type.cls.__mro__ if name in vars(base)), _LIVE)
@@ -321,47 +323,47 @@ class InstanceView(RecordView):
         return attribute.__get__(self, self._type.cls) if hasattr(attribute, "__get__") else attribute
 
 
-def _made(typ: ClassType, plain: Plain) -> Any:
-    parts = (lift(part, value) for part, value in zip(typ.types, plain, strict=True))
+def _construct(typ: ClassType, plain: Plain) -> Any:
+    parts = (to_view(part, value) for part, value in zip(typ.types, plain, strict=True))
     if issubclass(typ.cls, tuple):
         return tuple.__new__(typ.cls, parts)  # Its own __new__ already ran when the value was created.
     return typ.cls(**dict(zip(typ.names, parts, strict=True)))
 
 
 def _instance(typ: ClassType, plain: Plain, slot: Slot | None) -> Any:
-    return _made(typ, plain) if typ.is_frozen else InstanceView(typ, plain, slot)
+    return _construct(typ, plain) if typ.is_frozen else InstanceView(typ, plain, slot)
 
 
 def _variant(typ: UnionType, plain: Plain, slot: Slot | None) -> Any:
-    return _made(*typ.variant(plain))
+    return _construct(*typ.variant(plain))
 
 
 class TypeView:
     """A compound type as rules see it: an iterable of all its values."""
 
     def __init__(self, element_type: Type) -> None:
-        self.of = element_type
+        self.element_type = element_type
 
     def __iter__(self) -> Iterator[Any]:
-        return (lift(self.of, plain) for plain in self.of.values())
+        return (to_view(self.element_type, plain) for plain in self.element_type.values())
 
     def __reversed__(self) -> Iterator[Any]:
         return iter(list(self)[::-1])
 
     def __len__(self) -> int:
-        return self.of.size
+        return self.element_type.size
 
     def __repr__(self) -> str:
-        return str(self.of)
+        return str(self.element_type)
 
 
 class RecordMaker(TypeView):
     """A record type as rules see it. Calling it creates a value; omitted fields take their first value."""
 
-    of: types.RecordType
+    element_type: types.RecordType
 
     def __call__(self, /, **fields: Any) -> Any:
-        return own(self.of, _record(self.of, fields))
+        return local_view(self.element_type, _to_plain_record(self.element_type, fields))
 
 
 class MapView(CollectionView):
@@ -371,20 +373,22 @@ class MapView(CollectionView):
 
     def _place(self, key: Any) -> int:
         domain = self._type.domain
-        key = _exact(domain, key)
+        key = _strip_subclass(domain, key)
         if not domain.contains(key):
             raise ModelFault(f"{show(key)} is outside {domain}, the domain of the map")
         return int(domain.index(key))
 
     def __getitem__(self, key: Any) -> Any:
         map_type = self._type
-        k = map_type.places.get(key) if type(key) is int else None
-        if k is not None and self._held is not _LIVE and isinstance(map_type.of, types.ScalarType):  # fast path
+        k = map_type.int_key_indices.get(key) if type(key) is int else None
+        if (
+            k is not None and self._held is not _LIVE and isinstance(map_type.element_type, types.ScalarType)
+        ):  # fast path
             return self._held[k]
-        return self._part(self._place(key) if k is None else k, map_type.of)
+        return self._part(self._place(key) if k is None else k, map_type.element_type)
 
     def __setitem__(self, key: Any, value: Any) -> None:
-        self._put(self._place(key), self._type.of, value)
+        self._put(self._place(key), self._type.element_type, value)
 
     def __iter__(self) -> Iterator[Any]:
         yield from self._type.keys
@@ -422,16 +426,16 @@ class _Entries:
     """The values or items of a map, read lazily during iteration."""
 
     def __init__(self, view: MapView, entry: Callable[[Any], Any]) -> None:
-        self._of, self._entry = view, entry
+        self._view, self._entry = view, entry
 
     def __iter__(self) -> Iterator[Any]:
-        return map(self._entry, self._of)
+        return map(self._entry, self._view)
 
     def __reversed__(self) -> Iterator[Any]:
         return iter(list(self)[::-1])
 
     def __len__(self) -> int:
-        return len(self._of)
+        return len(self._view)
 
 
 class SetView(CollectionView):
@@ -444,10 +448,10 @@ class SetView(CollectionView):
 
     def _element(self, element: Any) -> Plain:
         """Return the plain form of ``element``, or a sentinel that is in no set if it has the wrong type."""
-        if self._type.of.is_scalar and not isinstance(element, View | RecordLiteral):
-            return element if self._type.of.contains(element) else _LIVE
+        if self._type.element_type.is_scalar and not isinstance(element, View | RecordLiteral):
+            return element if self._type.element_type.contains(element) else _LIVE
         try:
-            return lower(self._type.of, element)
+            return to_plain(self._type.element_type, element)
         except ModelFault:
             return _LIVE
 
@@ -463,24 +467,26 @@ class SetView(CollectionView):
         return frozenset(self)
 
     def __iter__(self) -> Iterator[Any]:
-        return (lift(self._type.of, plain) for plain in sorted(self._plain, key=self._type.of.index))
+        return (
+            to_view(self._type.element_type, plain) for plain in sorted(self._plain, key=self._type.element_type.index)
+        )
 
     def __or__(self, other: Any) -> Any:
-        return own(self._type, self._plain | lower(self._type, other))
+        return local_view(self._type, self._plain | to_plain(self._type, other))
 
     def __and__(self, other: Any) -> Any:
-        return own(self._type, self._plain & self._elements(other))
+        return local_view(self._type, self._plain & self._elements(other))
 
     def __sub__(self, other: Any) -> Any:
-        return own(self._type, self._plain - self._elements(other))
+        return local_view(self._type, self._plain - self._elements(other))
 
     def __xor__(self, other: Any) -> Any:
-        return own(self._type, self._plain ^ lower(self._type, other))
+        return local_view(self._type, self._plain ^ to_plain(self._type, other))
 
     __ror__, __rand__, __rxor__ = __or__, __and__, __xor__
 
     def __rsub__(self, other: Any) -> Any:
-        return own(self._type, lower(self._type, other) - self._plain)
+        return local_view(self._type, to_plain(self._type, other) - self._plain)
 
     def _in_place(self, result: SetView) -> SetView:
         if self._held is not _LIVE:
@@ -571,7 +577,7 @@ class SetView(CollectionView):
 
     def add(self, element: Any) -> None:
         """Add ``element``. A value outside the element type is a model error."""
-        plain = lower(self._type.of, element)
+        plain = to_plain(self._type.element_type, element)
         slot = self._target()
         slot.write(slot.read() | {plain})
 
@@ -590,22 +596,22 @@ class SetView(CollectionView):
         slot = self._target()
         if not slot.read():
             raise ModelFault("pop from an empty set")
-        first = min(slot.read(), key=self._type.of.index)
+        first = min(slot.read(), key=self._type.element_type.index)
         slot.write(slot.read() - {first})
-        return lift(self._type.of, first)
+        return to_view(self._type.element_type, first)
 
     def clear(self) -> None:
         self._target().write(frozenset())
 
 
-class _Elements(CollectionView):
+class _SequenceView(CollectionView):
     """Common base of bags and queues."""
 
     __slots__ = ()
     _word: ClassVar[str]
 
     def __iter__(self) -> Iterator[Any]:
-        return (lift(self._type.of, element) for element in self._plain)
+        return (to_view(self._type.element_type, element) for element in self._plain)
 
     def _loose(self) -> Any:
         return list(self)
@@ -619,17 +625,17 @@ class _Elements(CollectionView):
     def count(self, element: Any) -> int:
         element = int(element) if isinstance(element, float) and element.is_integer() else element
         try:
-            return int(self._plain.count(lower(self._type.of, element, is_compared=True)))
+            return int(self._plain.count(to_plain(self._type.element_type, element, is_compared=True)))
         except ModelFault:
             return 0
 
     def remove(self, element: Any) -> None:
         """Remove the first occurrence of ``element``. Its absence is a model error."""
-        plain = lower(self._type.of, element)
+        plain = to_plain(self._type.element_type, element)
         slot = self._target()
         current = slot.read()
         if plain not in current:
-            raise ModelFault(f"{self._type.of.show(plain)} is not in the {self._word}")
+            raise ModelFault(f"{self._type.element_type.show(plain)} is not in the {self._word}")
         k = current.index(plain)
         slot.write(current[:k] + current[k + 1 :])
 
@@ -637,13 +643,13 @@ class _Elements(CollectionView):
         self._target().write(())
 
 
-class BagView(_Elements):
+class BagView(_SequenceView):
     __slots__ = ()
     _word = "bag"
 
     def add(self, element: Any) -> None:
         """Add ``element``. A full bag is a model error."""
-        plain = lower(self._type.of, element)
+        plain = to_plain(self._type.element_type, element)
         slot = self._target()
         current = slot.read()
         if len(current) >= self._type.most:
@@ -651,7 +657,7 @@ class BagView(_Elements):
         slot.write(self._type.canonical((*current, plain)))
 
 
-class FifoView(_Elements):
+class FifoView(_SequenceView):
     """A queue from head to tail, with the operations of a list."""
 
     __slots__ = ()
@@ -659,7 +665,7 @@ class FifoView(_Elements):
 
     def append(self, element: Any) -> None:
         """Add ``element`` at the tail. A full queue is a model error."""
-        plain = lower(self._type.of, element)
+        plain = to_plain(self._type.element_type, element)
         slot = self._target()
         current = slot.read()
         if len(current) >= self._type.capacity:
@@ -673,14 +679,14 @@ class FifoView(_Elements):
         if not current:
             raise ModelFault("an empty queue has no head")
         slot.write(current[1:])
-        return lift(self._type.of, current[0])
+        return to_view(self._type.element_type, current[0])
 
     def _as_list(self, operation: Callable[..., Any], *arguments: Any, **keywords: Any) -> Any:
         """Apply a list operation to the queue, and write the result back."""
         slot = self._target()
-        elements = [lift(self._type.of, element) for element in slot.read()]
+        elements = [to_view(self._type.element_type, element) for element in slot.read()]
         result = operation(elements, *arguments, **keywords)
-        slot.write(lower(self._type, elements))
+        slot.write(to_plain(self._type, elements))
         return result
 
     def appendleft(self, element: Any, /) -> None:
@@ -710,8 +716,8 @@ class FifoView(_Elements):
 
     def __getitem__(self, index: int | slice) -> Any:
         if isinstance(index, slice):
-            return own(self._type, self._plain[index])
-        return lift(self._type.of, self._plain[_place(self._plain, index)])
+            return local_view(self._type, self._plain[index])
+        return to_view(self._type.element_type, self._plain[_checked_index(self._plain, index)])
 
     def __setitem__(self, index: int | slice, value: Any) -> None:
         self._as_list(list.__setitem__, index, list(value) if isinstance(index, slice) else value)
@@ -719,7 +725,7 @@ class FifoView(_Elements):
     def __delitem__(self, index: int | slice) -> None:
         slot = self._target()
         rest = list(slot.read())
-        del rest[index if isinstance(index, slice) else _place(rest, index)]
+        del rest[index if isinstance(index, slice) else _checked_index(rest, index)]
         slot.write(tuple(rest))
 
     def __copy__(self) -> Any:
@@ -734,7 +740,7 @@ class FifoView(_Elements):
     def __iadd__(self, other: Iterable[Any]) -> Any:
         if self._slot is None:
             return self + other
-        live(self).extend(other)
+        make_live(self).extend(other)
         return self
 
     def __lt__(self, other: Iterable[Any]) -> bool:
@@ -753,7 +759,7 @@ class FifoView(_Elements):
 Sequence.register(FifoView)  # so that sequence patterns match it
 
 
-def _place(elements: Sequence[Plain], index: int) -> int:
+def _checked_index(elements: Sequence[Plain], index: int) -> int:
     if not -len(elements) <= index < len(elements):
         raise ModelFault(f"a queue of {len(elements)} elements has no element {index}")
     return index
@@ -768,5 +774,5 @@ _VIEWS: dict[type, Any] = {
     WideSetType: SetView,
     types.BagType: BagView,
     types.FifoType: FifoView,
-    SaidType: BagView,
+    SentSetType: BagView,
 }

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from conclave.base.errors import ConclaveWarning, Position
 
-_KEPT = "__conclave_warnings__"
+_WARNINGS = "__conclave_warnings__"
 """Attribute that holds a model's warnings. No model can declare this name."""
 
 EMPTY_MODEL = "empty model"
@@ -37,30 +37,30 @@ class ModelWarning:
         return f"{self.position}: {self.words}" if self.position else self.words
 
 
-def begin_warnings(model: object) -> None:
+def init_warnings(model: object) -> None:
     """Give a new model its collection of warnings, which its shallow copies share."""
-    vars(model)[_KEPT] = {}
+    vars(model)[_WARNINGS] = {}
 
 
 def warn(model: object, warning: ModelWarning) -> None:
     """Attach a warning to a bound model, ignoring duplicates."""
-    vars(model).setdefault(_KEPT, {})[warning] = None
+    vars(model).setdefault(_WARNINGS, {})[warning] = None
 
 
 def warnings_of(*models: object) -> tuple[ModelWarning, ...]:
-    return distinct(warning for model in models for warning in vars(model).get(_KEPT, ()))
+    return sorted_warnings(warning for model in models for warning in vars(model).get(_WARNINGS, ()))
 
 
-def distinct(model_warnings: Iterable[ModelWarning]) -> tuple[ModelWarning, ...]:
-    return tuple(sorted(dict.fromkeys(model_warnings), key=_place))
+def sorted_warnings(model_warnings: Iterable[ModelWarning]) -> tuple[ModelWarning, ...]:
+    return tuple(sorted(dict.fromkeys(model_warnings), key=_file_and_line))
 
 
-def issue(model_warnings: Iterable[ModelWarning]) -> None:
+def emit_warnings(model_warnings: Iterable[ModelWarning]) -> None:
     """Pass warnings to Python's ``warnings`` module, so that scripts, notebooks and pytest show them."""
     for warning in model_warnings:
-        file, line = _place(warning)
+        file, line = _file_and_line(warning)
         warnings.warn_explicit(warning.words, ConclaveWarning, file or "<model>", line)
 
 
-def _place(warning: ModelWarning) -> tuple[str, int]:
+def _file_and_line(warning: ModelWarning) -> tuple[str, int]:
     return (warning.position.file, warning.position.line) if warning.position else ("", 0)

@@ -12,9 +12,9 @@ from conclave.base.errors import ModelMistake
 from conclave.language.domains import Range, Uniform
 from conclave.language.expressions import evaluate
 from conclave.language.params import exact_number
-from conclave.language.source_places import mistake_here
+from conclave.language.source_positions import mistake_here
 from conclave.language.types import Plain, Type
-from conclave.language.values import lower
+from conclave.language.values import to_plain
 
 T = TypeVar("T")
 
@@ -46,15 +46,17 @@ class Weighted(Uniform[T]):
         rest = [value for value, weight in self.weights if isinstance(weight, EllipsisType)]
         if len(rest) > 1:
             raise ModelMistake("more than one probability of Weighted is ...", "give all but one", self.position)
-        explicit = {value: self._given(value, weight, model) for value, weight in self.weights if value not in rest}
+        explicit = {
+            value: self._evaluate_weight(value, weight, model) for value, weight in self.weights if value not in rest
+        }
         total = sum(explicit.values(), Fraction(0))
         if total > 1 or (total < 1 and not rest):
             remedy = "they must add up to 1; write ... for one of them, which stands for what the others leave"
             raise ModelMistake(f"the probabilities of Weighted add up to {total}", remedy, self.position)
-        support = {lower(of, value): p for value, p in (explicit | dict.fromkeys(rest, 1 - total)).items() if p}
+        support = {to_plain(of, value): p for value, p in (explicit | dict.fromkeys(rest, 1 - total)).items() if p}
         return tuple(sorted(support.items(), key=lambda pair: of.index(pair[0])))
 
-    def _given(self, value: T, weight: Any, model: Any) -> Fraction:
+    def _evaluate_weight(self, value: T, weight: Any, model: Any) -> Fraction:
         try:
             result = evaluate(weight, model.parameters, model)
         except (ArithmeticError, TypeError, ValueError, AttributeError) as error:

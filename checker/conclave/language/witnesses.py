@@ -24,12 +24,12 @@ def witnesses_of(model: Model) -> list[Property]:
     """Return, for each ``@reachable`` method, the invariant whose counterexample is a witness."""
     cls = type(model)
     return [
-        Property(name.replace("_", " "), Scope.ALWAYS, _never(getattr(cls, name)), is_witness=True)
+        Property(name.replace("_", " "), Scope.ALWAYS, _negate(getattr(cls, name)), is_witness=True)
         for name in marked_names(cls, REACHABLE)
     ]
 
 
-def _never(goal: Callable[[Any], bool]) -> Callable[[Any], bool]:
+def _negate(goal: Callable[[Any], bool]) -> Callable[[Any], bool]:
     if NEGATION in vars(goal):
         return vars(goal)[NEGATION]  # type: ignore[no-any-return]
 

@@ -9,28 +9,28 @@ from functools import cached_property
 import numpy as np
 
 from conclave.base.errors import UsageError
-from conclave.language.formula import TRUE, Always, Claim, Formula, formula, is_branching, is_propositional
-from conclave.liveness.assumptions import lasso_with, violation_of, with_few_atoms
-from conclave.liveness.automaton import automaton_of
-from conclave.liveness.branching import Satisfaction
-from conclave.liveness.emptiness import EMPTY, Arena, FairComponents, fair_components
-from conclave.liveness.fairness import Fairness
-from conclave.liveness.graph import BoolArray, Graph, GraphArrays, Int32Array, Int64Array
-from conclave.liveness.lasso import Lasso, Path, random_lasso
-from conclave.liveness.lasso_check import check_lasso, check_run, observe
-from conclave.liveness.product import product
-from conclave.liveness.runs import Stages, shortened, shortest_lasso
-from conclave.liveness.shapes import FormulaShape, conjuncts, shape_of
-from conclave.liveness.shortest_paths import PathTree, search
-from conclave.liveness.vacuity import empty_antecedent
-from conclave.liveness.valuation import Valuation
+from conclave.language.formula import TRUE, Always, Formula, FormulaLike, as_formula, is_ctl, is_propositional
+from conclave.liveness.ctl import CtlChecker
+from conclave.liveness.graph.csr import BoolArray, Graph, GraphArrays, Int32Array, Int64Array
+from conclave.liveness.graph.fairness import FairnessGroups
+from conclave.liveness.graph.lasso import Lasso, Path, random_lasso
+from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
+from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.ltl.buchi import to_buchi
+from conclave.liveness.ltl.emptiness import EMPTY, Arena, FairSccs, find_fair_sccs
+from conclave.liveness.ltl.lasso_check import check_lasso, check_run, observe
+from conclave.liveness.ltl.product import build_product
+from conclave.liveness.ltl.shapes import FormulaShape, conjuncts, shape_of
+from conclave.liveness.ltl.short_lassos import PathStages, shorten_lasso, shortest_lasso
+from conclave.liveness.ltl.streett import abstract_state_formulas, find_streett_lasso, split_negation
+from conclave.liveness.vacuity import find_vacuity
 
-WORTH_A_GUESS = 5_000
+MIN_TRANSITIONS_TO_SAMPLE = 5_000
 """From this size on, one random run is tried before the exhaustive search."""
 
 
 @dataclass(frozen=True)
-class Result:
+class TemporalResult:
     """The outcome of checking a temporal formula.
 
     lasso: a fair run that violates an LTL formula.
@@ -46,14 +46,14 @@ class Result:
 
 def check(
     graph: GraphArrays,
-    claim: Claim,
+    claim: FormulaLike,
     atoms: Mapping[str, BoolArray] | None = None,
     steps: Mapping[str, BoolArray] | None = None,
-    fairness: Fairness | None = None,
+    fairness: FairnessGroups | None = None,
     finds_vacuity: bool = True,
-    room: int | None = None,
-    read: Callable[[Formula], Formula] = lambda claim: claim,
-) -> Result:
+    free_memory: int | None = None,
+    rewrite: Callable[[Formula], Formula] = lambda claim: claim,
+) -> TemporalResult:
     """Decide an LTL formula on all fair runs, or a CTL formula in all initial states.
 
     atoms: for each state predicate, a bool per state.
@@ -65,73 +65,73 @@ def check(
     Raise ``UsageError`` for unknown names, arrays of the wrong length, and formulas that are too large or mix LTL with
     CTL. Raise ``MemoryError`` if the product does not fit.
     """
-    csr = Graph.of(graph)
-    checker = Problem(csr, Valuation(atoms or {}, steps or {}), fairness or _no_fairness(csr), room)
-    original = formula(claim)
-    uses_ctl, rewritten = is_branching(original), read(original)
-    checker.valuation.fits(csr, rewritten)
-    checker.fairness.fits(csr)
+    csr = Graph.wrap(graph)
+    checker = TemporalChecker(csr, Valuation(atoms or {}, steps or {}), fairness or _no_fairness(csr), free_memory)
+    original = as_formula(claim)
+    uses_ctl, rewritten = is_ctl(original), rewrite(original)
+    checker.valuation.validate(csr, rewritten)
+    checker.fairness.validate(csr)
     lasso = path = None
     if uses_ctl:
-        path = checker.branching.counterexample(rewritten)
+        path = checker.ctl.counterexample(rewritten)
     else:
         lasso = checker.counterexample(rewritten)
     holds = lasso is None and path is None
     vacuous = None
     if holds and finds_vacuity:
-        vacuous = empty_antecedent(original, lambda part: checker.holds(read(part)))
-    return Result(holds, lasso, path, vacuous)
+        vacuous = find_vacuity(original, lambda part: checker.holds(rewrite(part)))
+    return TemporalResult(holds, lasso, path, vacuous)
 
 
-def _no_fairness(graph: Graph) -> Fairness:
-    return Fairness.none(int(graph.labels.max()) + 1 if graph.transitions else 0)
+def _no_fairness(graph: Graph) -> FairnessGroups:
+    return FairnessGroups.none(int(graph.labels.max()) + 1 if graph.transitions else 0)
 
 
 @dataclass
-class Problem:
+class TemporalChecker:
     """Decides formulas on one graph, with a fixed valuation and fairness constraints."""
 
     graph: Graph
     valuation: Valuation
-    fairness: Fairness
-    room: int | None = None
+    fairness: FairnessGroups
+    free_memory: int | None = None
 
     @property
-    def branching(self) -> Satisfaction:
-        return Satisfaction(self.graph, self.valuation)
+    def ctl(self) -> CtlChecker:
+        return CtlChecker(self.graph, self.valuation)
 
     @cached_property
-    def reached(self) -> PathTree:
+    def reachable(self) -> PathTree:
         """The breadth-first tree from the initial states."""
         graph = self.graph
-        return search(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), graph.initial)
+        return breadth_first(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), graph.initial)
 
-    def holds(self, claim: Formula) -> bool:
-        if is_branching(claim):
-            return bool(self.branching.states(claim)[self.graph.initial].all())
-        if isinstance(claim, Always) and is_propositional(claim.of):
+    def holds(self, formula: Formula) -> bool:
+        if is_ctl(formula):
+            return bool(self.ctl.states(formula)[self.graph.initial].all())
+        if isinstance(formula, Always) and is_propositional(formula.operand):
             # Every finite run has a fair extension, so reachability decides an invariant.
-            return not (~self.where(claim.of) & (self.reached.depth >= 0)).any()
-        return not self.is_refuted_by_chance(claim) and self.counterexample(claim) is None
+            return not (~self.states_satisfying(formula.operand) & (self.reachable.depth >= 0)).any()
+        return not self.is_refuted_by_sample(formula) and self.counterexample(formula) is None
 
-    def is_refuted_by_chance(self, claim: Formula) -> bool:
+    def is_refuted_by_sample(self, formula: Formula) -> bool:
         """Return whether one random lasso is a counterexample. This refutes most formulas that are expected to fail."""
-        lasso = random_lasso(self.graph) if self.graph.transitions >= WORTH_A_GUESS else None
+        lasso = random_lasso(self.graph) if self.graph.transitions >= MIN_TRANSITIONS_TO_SAMPLE else None
         if lasso is None:
             return False
-        observed = observe(self.graph, lasso, claim, self.valuation, self.fairness)
-        return not check_lasso(observed, claim, self.fairness.kinds)
+        observed = observe(self.graph, lasso, formula, self.valuation, self.fairness)
+        return not check_lasso(observed, formula, self.fairness.kinds)
 
-    def counterexample(self, claim: Formula) -> Lasso | None:
+    def counterexample(self, formula: Formula) -> Lasso | None:
         """Return a validated fair run that violates an LTL formula, or None."""
-        for part in conjuncts(claim):
+        for part in conjuncts(formula):
             shape = shape_of(part)
-            lasso = self.by_shape(shape) if shape else self.by_automaton(part)
+            lasso = self.search_shape(shape) if shape else self.search_product(part)
             if lasso is not None:
-                return self.confirmed(lasso, claim)
+                return self.validate_and_shorten(lasso, formula)
         return None
 
-    def confirmed(self, lasso: Lasso, formula: Formula) -> Lasso:
+    def validate_and_shorten(self, lasso: Lasso, formula: Formula) -> Lasso:
         """Check a counterexample independently of the search that found it, then shorten it."""
 
         def find_errors(run: Lasso) -> list[str]:
@@ -141,70 +141,70 @@ class Problem:
         errors = find_errors(lasso)
         if errors:
             raise AssertionError(f"a wrong counterexample to {formula}: {'; '.join(errors)}")
-        return shortened(lasso, lambda run: not find_errors(run))
+        return shorten_lasso(lasso, lambda run: not find_errors(run))
 
-    def by_automaton(self, formula: Formula) -> Lasso | None:
+    def search_product(self, formula: Formula) -> Lasso | None:
         """Search for a counterexample in the product with the Büchi automaton of the negated formula."""
-        abstracted, valuation = with_few_atoms(formula, self.valuation, self.graph.states)
-        pairs, rest = violation_of(abstracted)
+        abstracted, valuation = abstract_state_formulas(formula, self.valuation, self.graph.states)
+        pairs, rest = split_negation(abstracted)
         try:
-            automaton = automaton_of(rest)
+            automaton = to_buchi(rest)
         except UsageError:
             raise UsageError(f"{formula} needs too large an automaton: split it into parts") from None
         if not automaton.states:
             return None
-        arena, roots = product(self.graph, automaton, valuation, self.fairness, self.room)
+        arena, roots = build_product(self.graph, automaton, valuation, self.fairness, self.free_memory)
         if pairs:
-            return lasso_with(pairs, arena, roots, valuation, self.room)
-        region = np.zeros(arena.nodes, np.int32)
-        fair = self.components(arena, region, roots)
+            return find_streett_lasso(pairs, arena, roots, valuation, self.free_memory)
+        region = np.zeros(arena.vertices, np.int32)
+        fair = self.fair_sccs(arena, region, roots)
         if not fair.count:
             return None
-        tree = fair.tree or search(arena.offsets, arena.targets, region, roots)
-        return shortest_lasso(arena, fair, Stages([tree]))
+        tree = fair.tree or breadth_first(arena.offsets, arena.targets, region, roots)
+        return shortest_lasso(arena, fair, PathStages([tree]))
 
-    def where(self, formula: Formula) -> BoolArray:
+    def states_satisfying(self, formula: Formula) -> BoolArray:
         return self.valuation.states(formula, self.graph.states)
 
-    def by_shape(self, shape: FormulaShape) -> Lasso | None:
+    def search_shape(self, shape: FormulaShape) -> Lasso | None:
         """Search for a counterexample on the state graph itself, without an automaton."""
-        violation = self.fair_part(shape)
+        violation = self.find_violating_sccs(shape)
         return None if violation is None else shortest_lasso(*violation)
 
-    def fair_part(self, shape: FormulaShape) -> tuple[Arena, FairComponents, Stages] | None:
+    def find_violating_sccs(self, shape: FormulaShape) -> tuple[Arena, FairSccs, PathStages] | None:
         """Return the fair SCCs in which runs of ``shape`` can stay and the paths to them, or None."""
         graph = self.graph
         region = np.zeros(graph.states, np.int32)
         if shape.hold != TRUE:
-            region[~self.where(shape.hold)] = -1
+            region[~self.states_satisfying(shape.hold)] = -1
         acceptance, required = EMPTY, (1 << len(shape.recur)) - 1
         for k, recurring in enumerate(shape.recur):
-            bits = self.where(recurring).astype(np.int32) << k
+            bits = self.states_satisfying(recurring).astype(np.int32) << k
             acceptance = acceptance | bits if k else bits
-        arena = Arena.of_states(graph, self.fairness, node_acceptance=acceptance, required=required)
+        arena = Arena.from_graph(graph, self.fairness, vertex_acceptance=acceptance, required=required)
         if shape.trigger is None:
             roots = graph.initial
             if shape.first != TRUE:
-                roots = roots[self.where(shape.first)[roots]]
-            fair = self.components(arena, region, roots)
+                roots = roots[self.states_satisfying(shape.first)[roots]]
+            fair = self.fair_sccs(arena, region, roots)
             if not fair.count:
                 return None
-            tree = fair.tree or search(graph.offsets, graph.targets, region, roots)
-            return arena, fair, Stages([tree])
-        roots = np.flatnonzero(self.where(shape.trigger))
-        if not roots.size or not self.components(arena, region, roots).count:
+            tree = fair.tree or breadth_first(graph.offsets, graph.targets, region, roots)
+            return arena, fair, PathStages([tree])
+        roots = np.flatnonzero(self.states_satisfying(shape.trigger))
+        if not roots.size or not self.fair_sccs(arena, region, roots).count:
             return None
         # Reachability of the triggers is computed last, since most formulas hold without it.
-        to_trigger = self.reached
+        to_trigger = self.reachable
         roots = roots[to_trigger.depth[roots] >= 0]
-        if roots.size and shape.is_over_at_trigger:
+        if roots.size and shape.is_safety:
             roots = roots[to_trigger.depth[roots] == to_trigger.depth[roots].min()]
-        fair = self.components(arena, region, roots)
+        fair = self.fair_sccs(arena, region, roots)
         if not fair.count:
             return None
-        from_trigger = search(graph.offsets, graph.targets, region, roots, to_trigger.depth[roots])
-        return arena, fair, Stages([to_trigger, from_trigger])
+        from_trigger = breadth_first(graph.offsets, graph.targets, region, roots, to_trigger.depth[roots])
+        return arena, fair, PathStages([to_trigger, from_trigger])
 
-    def components(self, arena: Arena, region: Int32Array, roots: Int64Array) -> FairComponents:
+    def fair_sccs(self, arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
         """Return the fair SCCs that are reachable from ``roots``. Symmetry reduction overrides this."""
-        return fair_components(arena, region, roots)
+        return find_fair_sccs(arena, region, roots)

@@ -13,14 +13,14 @@ from conclave.language.formula import Atom, Formula
 from conclave.language.model import Model
 
 
-def resolved(model: Model, formula: Formula) -> Formula:
+def resolve_atoms(model: Model, formula: Formula) -> Formula:
     """Attach a function to each atom. A name refers to the model's method; ``UsageError`` if there is none."""
     if isinstance(formula, Atom):
-        return replace(formula, predicate=_function(model, formula))
-    return formula.rebuild(*(resolved(model, part) for part in formula.parts)) if formula.parts else formula
+        return replace(formula, predicate=_find_predicate(model, formula))
+    return formula.rebuild(*(resolve_atoms(model, part) for part in formula.parts)) if formula.parts else formula
 
 
-def _function(model: Model, atom: Atom) -> Callable[..., Any]:
+def _find_predicate(model: Model, atom: Atom) -> Callable[..., Any]:
     if atom.predicate is not None:
         return getattr(atom.predicate, "__func__", atom.predicate)
     name = atom.name.replace(" ", "_")

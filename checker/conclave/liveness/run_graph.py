@@ -14,48 +14,48 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import GaveUp
 from conclave.compiler.expr import Expr, Terms
-from conclave.compiler.system import Beyond, Predicate
-from conclave.language.counters import kinds_of
-from conclave.language.formula import Atom, Eventually, Formula, is_about_reaching, is_branching
+from conclave.compiler.system import CutOffStep, Predicate
+from conclave.language.counters import counter_types
+from conclave.language.formula import Atom, Eventually, Formula, is_ctl, is_reachability_only
 from conclave.language.model import State
 from conclave.language.rules import Fairness as Owed
 from conclave.language.steps import Step
 from conclave.language.types import CounterType, FifoLeaf
-from conclave.liveness.components import strong_components
-from conclave.liveness.decide import Problem, Result, check
-from conclave.liveness.fairness import Fairness
-from conclave.liveness.graph import STUTTER, BoolArray, Graph, GraphArrays
-from conclave.liveness.horizon import OUTSIDE, WAY_OUT, up_to_horizon
-from conclave.liveness.kernel_calls import call
-from conclave.liveness.kernels_runs import peel
-from conclave.liveness.labels import Labels, heads_replaced
-from conclave.liveness.lasso import Lasso, Steps
-from conclave.liveness.moments import some_moment
-from conclave.liveness.stuttering import Resting, resting, restless
-from conclave.liveness.valuation import Valuation
-from conclave.liveness.way_out import StepsBeyond, WayOut, steps_beyond
+from conclave.liveness.decide import TemporalChecker, TemporalResult, check
+from conclave.liveness.graph.csr import STUTTER, BoolArray, Graph, GraphArrays
+from conclave.liveness.graph.fairness import FairnessGroups
+from conclave.liveness.graph.kernel_calls import call
+from conclave.liveness.graph.kernels_csr import trim_sources
+from conclave.liveness.graph.labels import Labels, queues_with_unstable_head
+from conclave.liveness.graph.lasso import Lasso, Steps
+from conclave.liveness.graph.positions import holds_somewhere
+from conclave.liveness.graph.scc import find_sccs
+from conclave.liveness.graph.stuttering import StutteringGraph, with_stuttering, without_stuttering
+from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
+from conclave.liveness.horizon.sink import CutTransitions, SinkGraph, find_cut_transitions
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.progress import Progress
 from conclave.search.exploration import Exploration
 
 if TYPE_CHECKING:
-    from conclave.runs.more_room import MoreRoom
+    from conclave.runs.widened_model import WidenedModel
 
-BITS = 62
+PREDICATES_PER_PASS = 62
 
-_NEAR = 20_000
+_CYCLE_PROBE_STATES = 20_000
 """Number of states, from the start, in which to look for a cycle before searching the whole graph."""
 
-PER_STATE, PER_TRANSITION = 96, 8
+BYTES_PER_STATE, BYTES_PER_TRANSITION = 96, 8
 """Memory for the graph, including the SCC search on it."""
 
 
 @dataclass(frozen=True)
-class Values:
+class AtomValues:
     """The value of a predicate in each state, and the first state in which it has a model error (or -1)."""
 
     holds: BoolArray
-    fault: int
+    error_state: int
 
 
 class RunGraph:
@@ -70,104 +70,108 @@ class RunGraph:
 
         search, request = exploration.search.all_in_memory, exploration.request
         memory = request.memory
-        self.room = room_beside(search.states, search.transitions, search.memory, memory)
+        self.free_memory = memory_after_graph(search.states, search.transitions, search.memory, memory)
         """Bytes left for products and other temporary graphs."""
         self.exploration = exploration
         raw = build_graph(search, request.threads, _reporter(exploration))
-        self._beyond = self._steps_beyond()
-        self._all_runs_end = bool(exploration.model.counting) and _is_acyclic(raw, self._first_horizon)
+        self._beyond = self._find_cut_steps()
+        self._is_acyclic = bool(exploration.model.counting) and _is_acyclic(raw, self._first_horizon)
         """Computed only for models with counters, where it saves the analysis of growth and of FIFO heads."""
-        ignores_messages = self._all_runs_end and not self._beyond.places
-        messages = None if ignores_messages else _messages(exploration, raw.offsets)
-        self.labels = Labels(exploration.system, raw.labels, messages, self._beyond.places)
-        self.graph = Graph.of(replace(raw, labels=self.labels.of_transitions))
-        self._values: dict[Atom, Values] = {}
-        self._named: dict[str, BoolArray] = {}
-        self._with_way_out: dict[str, Resting] = {}
+        ignores_messages = self._is_acyclic and not self._beyond.steps
+        messages = None if ignores_messages else _delivered_messages(exploration, raw.offsets)
+        self.labels = Labels(exploration.system, raw.labels, messages, self._beyond.steps)
+        self.graph = Graph.wrap(replace(raw, labels=self.labels.of_transitions))
+        self._values: dict[Atom, AtomValues] = {}
+        self._step_masks: dict[str, BoolArray] = {}
+        self._sink_variants: dict[str, StutteringGraph] = {}
 
     @cached_property
-    def fairness(self) -> Fairness:
+    def fairness(self) -> FairnessGroups:
         return self.labels.fairness()
 
     @cached_property
-    def more_room(self) -> MoreRoom:
+    def widened_model(self) -> WidenedModel:
         """The model with wider bounds, in which runs continue beyond the horizon."""
-        from conclave.runs.more_room import MoreRoom
+        from conclave.runs.widened_model import WidenedModel
 
-        return MoreRoom(self.exploration.model)
+        return WidenedModel(self.exploration.model)
 
     @cached_property
-    def raising(self) -> dict[CounterType, BoolArray]:
+    def raises_minimum(self) -> dict[CounterType, BoolArray]:
         """For each type of unbounded counter, the mask of the transitions that raise its minimum."""
         from conclave.search.memory.state_graph import weigh
 
-        exploration, kinds = self.exploration, kinds_of(self.exploration.model)
-        if not kinds or self._all_runs_end:
+        exploration, kinds = self.exploration, counter_types(self.exploration.model)
+        if not kinds or self._is_acyclic:
             return {}
         search, max_mask = exploration.search.all_in_memory, (1 << len(kinds)) - 1
         masks = weigh(search, exploration.native.raising, self.graph.offsets, max_mask, exploration.request.threads)
         return {kind: np.asarray(masks >> k & 1, np.bool_) for k, kind in enumerate(kinds)}
 
-    def growing(self) -> Iterator[tuple[Fairness, list[BoolArray]]]:
+    def growth_cases(self) -> Iterator[tuple[FairnessGroups, list[BoolArray]]]:
         """For each set of counter types that may grow forever, yield its fairness and its ``raises_minimum`` masks."""
-        for count in range(1, len(self.raising) + 1):
-            for kinds in combinations(self.raising, count):
-                yield self.labels.fairness(kinds), [self.raising[kind] for kind in kinds]
+        for count in range(1, len(self.raises_minimum) + 1):
+            for kinds in combinations(self.raises_minimum, count):
+                yield self.labels.fairness(kinds), [self.raises_minimum[kind] for kind in kinds]
 
     @cached_property
-    def linear(self) -> Resting:
+    def ltl_graph(self) -> StutteringGraph:
         """The graph with stuttering edges for LTL."""
-        return resting(self.graph, self.fairness, copies=True)
+        return with_stuttering(self.graph, self.fairness, copies=True)
 
     @cached_property
-    def branching(self) -> Resting:
+    def ctl_graph(self) -> StutteringGraph:
         """The graph with stuttering edges for CTL."""
-        return resting(self.graph, self.fairness, copies=False)
+        return with_stuttering(self.graph, self.fairness, copies=False)
 
     @cached_property
-    def plain(self) -> Resting:
+    def reachability_graph(self) -> StutteringGraph:
         """The graph without stuttering edges, for pure reachability formulas."""
-        return restless(self.graph, self.fairness)
+        return without_stuttering(self.graph, self.fairness)
 
     @cached_property
-    def way_out(self) -> WayOut | None:
+    def sink(self) -> SinkGraph | None:
         """The graph with a sink state for the steps that a bound cuts off; None if there are none."""
         if not self._beyond.states.size:
             return None
-        return WayOut.of(self.graph, self.labels.horizon(), self._beyond, self.labels.steps)
+        return SinkGraph.build(self.graph, self.labels.horizon(), self._beyond, self.labels.steps)
 
-    def resting(self, formula: Formula) -> Resting:
+    def graph_for(self, formula: Formula) -> StutteringGraph:
         """Return the variant of the graph on which ``formula`` is decided."""
-        is_ltl = not is_branching(formula)
-        is_plain = not is_ltl and is_about_reaching(formula)
-        if self.way_out is None:
-            return self.linear if is_ltl else self.plain if is_plain else self.branching
+        is_ltl = not is_ctl(formula)
+        is_plain = not is_ltl and is_reachability_only(formula)
+        if self.sink is None:
+            return self.ltl_graph if is_ltl else self.reachability_graph if is_plain else self.ctl_graph
         kind = "linear" if is_ltl else "plain" if is_plain else "branching"
-        if kind not in self._with_way_out:
-            graph = self.way_out.graph
-            variant = restless(graph, self.fairness) if is_plain else resting(graph, self.fairness, copies=is_ltl)
-            self._with_way_out[kind] = variant
-        return self._with_way_out[kind]
+        if kind not in self._sink_variants:
+            graph = self.sink.graph
+            variant = (
+                without_stuttering(graph, self.fairness)
+                if is_plain
+                else with_stuttering(graph, self.fairness, copies=is_ltl)
+            )
+            self._sink_variants[kind] = variant
+        return self._sink_variants[kind]
 
-    def on_graph(self, formula: Formula, valuation: Valuation) -> Valuation:
+    def extend_valuation(self, formula: Formula, valuation: Valuation) -> Valuation:
         """Extend ``valuation`` to the additional states and labels of ``graph_for(formula)``."""
-        variant, sink, atoms, steps = self.resting(formula), self.way_out, valuation.atoms, valuation.steps
+        variant, sink, atoms, steps = self.graph_for(formula), self.sink, valuation.atoms, valuation.steps
         if sink is not None:
-            atoms = {name: sink.of_states(values) for name, values in atoms.items()}
-            atoms[OUTSIDE.name] = np.arange(sink.graph.states) == sink.graph.states - 1
-            steps = {**steps, WAY_OUT.name: np.arange(self.labels.count) >= self.labels.steps}
+            atoms = {name: sink.extend_states(values) for name, values in atoms.items()}
+            atoms[IN_SINK.name] = np.arange(sink.graph.states) == sink.graph.states - 1
+            steps = {**steps, TO_SINK.name: np.arange(self.labels.count) >= self.labels.steps}
         return Valuation(
-            {name: variant.extended(values) for name, values in atoms.items()},
-            {name: variant.with_label(values) for name, values in steps.items()},
+            {name: variant.extend_states(values) for name, values in atoms.items()},
+            {name: variant.extend_labels(values) for name, values in steps.items()},
         )
 
-    def named(self, text: str) -> BoolArray:
+    def step_mask(self, text: str) -> BoolArray:
         """Return the mask of the labels that a step name matches. Raise ``UsageError`` for an unknown name."""
-        if text not in self._named:
-            self._named[text] = self.labels.named(text)
-        return self._named[text]
+        if text not in self._step_masks:
+            self._step_masks[text] = self.labels.matching(text)
+        return self._step_masks[text]
 
-    def values(self, atom: Atom) -> Values:
+    def values(self, atom: Atom) -> AtomValues:
         """Return the values of an atom that was passed to ``evaluate``."""
         return self._values[atom]
 
@@ -178,25 +182,25 @@ class RunGraph:
         predicates: list[Predicate] = []
         for atom in missing:
             compiled = self.exploration.system.compile_predicate(atom.name, atom.predicate, atom.arguments)
-            predicates.append(replace(compiled, checks=(), fault=never))
-            predicates.append(Predicate(atom.name, compiled.fault, (), never))
-        for start in range(0, len(predicates), BITS):
-            masks = self._masks(predicates[start : start + BITS])
+            predicates.append(replace(compiled, checks=(), error=never))
+            predicates.append(Predicate(atom.name, compiled.error, (), never))
+        for start in range(0, len(predicates), PREDICATES_PER_PASS):
+            masks = self._masks(predicates[start : start + PREDICATES_PER_PASS])
             any_state = int(np.bitwise_or.reduce(masks, initial=0))
-            for k, atom in enumerate(missing[start // 2 : (start + BITS) // 2]):
+            for k, atom in enumerate(missing[start // 2 : (start + PREDICATES_PER_PASS) // 2]):
                 error_state = int(np.argmax(_bit(masks, 2 * k + 1))) if any_state >> 2 * k + 1 & 1 else -1
-                self._values[atom] = Values(_bit(masks, 2 * k), error_state)
+                self._values[atom] = AtomValues(_bit(masks, 2 * k), error_state)
 
-    def _steps_beyond(self) -> StepsBeyond:
-        heads = _heads(self.exploration)
+    def _find_cut_steps(self) -> CutTransitions:
+        heads = _fifo_heads(self.exploration)
 
-        def code_of(step: Beyond) -> Expr | None:
+        def code_of(step: CutOffStep) -> Expr | None:
             return heads.get(step.block.queue) if step.message_code is None else step.message_code
 
         system = self.exploration.system
         if system.horizon and not self.exploration.search.all_in_memory.taken[-len(HORIZONS) :].any():
-            system = replace(system, beyond=())
-        return steps_beyond(system, self._masks, code_of)
+            system = replace(system, cut_off=())
+        return find_cut_transitions(system, self._masks, code_of)
 
     @property
     def _first_horizon(self) -> int:
@@ -210,36 +214,44 @@ class RunGraph:
         address = self.exploration.native.predicates_address(predicates)
         return evaluate(self.exploration.search.all_in_memory, address, self.exploration.request.threads)
 
-    def decide(self, claim: Formula, valuation: Valuation) -> Result:
+    def decide(self, formula: Formula, valuation: Valuation) -> TemporalResult:
         """Decide ``formula``, given a valuation from ``extend_valuation``."""
-        view = self.resting(claim)
-        return check(view.graph, claim, valuation.atoms, valuation.steps, view.fairness, room=self.room, read=self.read)
+        view = self.graph_for(formula)
+        return check(
+            view.graph,
+            formula,
+            valuation.atoms,
+            valuation.steps,
+            view.fairness,
+            free_memory=self.free_memory,
+            rewrite=self.weaken,
+        )
 
     @cached_property
     def all_end_at_horizon(self) -> bool:
         """Whether every fair run is cut off by a bound, so that no liveness verdict is meaningful."""
-        if self.way_out is None:
+        if self.sink is None:
             return False
-        leaves = Eventually(WAY_OUT)
-        variant, valuation = self.resting(leaves), self.on_graph(leaves, Valuation({}, {}))
-        return Problem(variant.graph, valuation, variant.fairness, self.room).holds(self.read(leaves))
+        leaves = Eventually(TO_SINK)
+        variant, valuation = self.graph_for(leaves), self.extend_valuation(leaves, Valuation({}, {}))
+        return TemporalChecker(variant.graph, valuation, variant.fairness, self.free_memory).holds(self.weaken(leaves))
 
-    def of_transitions(self, values: BoolArray) -> BoolArray:
+    def extend_to_sink(self, values: BoolArray) -> BoolArray:
         """Extend a mask over the transitions of ``graph`` to the graph with the sink."""
-        return values if self.way_out is None else self.way_out.of_transitions(values)
+        return values if self.sink is None else self.sink.extend_transitions(values)
 
-    def read(self, formula: Formula) -> Formula:
+    def weaken(self, formula: Formula) -> Formula:
         """Weaken ``formula`` for runs that a bound cuts off, if there are any."""
-        return formula if self.way_out is None else up_to_horizon(formula)
+        return formula if self.sink is None else up_to_horizon(formula)
 
-    def has_moment(self, claim: Formula, valuation: Valuation) -> bool:
+    def holds_somewhere(self, formula: Formula, valuation: Valuation) -> bool:
         """Return whether a non-temporal formula holds at some position of some run."""
-        return some_moment(self.graph, claim, valuation)
+        return holds_somewhere(self.graph, formula, valuation)
 
-    def run(self, initial: int, steps: Steps) -> tuple[State, list[Step]]:
+    def decode_path(self, initial: int, steps: Steps) -> tuple[State, list[Step]]:
         """Return the initial state and the model's steps for a path, omitting stuttering and cut-off steps."""
         exploration, number = self.exploration, initial
-        variant = self._with_way_out.get("linear") or self.linear
+        variant = self._sink_variants.get("linear") or self.ltl_graph
         decoded = []
         for label, target in steps:
             if label != STUTTER and label < self.labels.steps:
@@ -250,24 +262,26 @@ class RunGraph:
 
     def is_cut_short(self, lasso: Lasso) -> bool:
         """Return whether a counterexample enters the sink state."""
-        return self.way_out is not None and self.way_out.graph.states - 1 in lasso.states
+        return self.sink is not None and self.sink.graph.states - 1 in lasso.states
 
-    def lasso(self, lasso: Lasso) -> tuple[State, list[Step], int]:
+    def lasso(self, decode_lasso: Lasso) -> tuple[State, list[Step], int]:
         """Return the initial state, the model's steps and the prefix length for a lasso."""
-        initial, steps = self.run(lasso.initial, (*lasso.prefix, *lasso.loop))
-        return initial, steps, len(steps) if lasso.stutters else len(lasso.prefix)
+        initial, steps = self.decode_path(decode_lasso.initial, (*decode_lasso.prefix, *decode_lasso.loop))
+        return initial, steps, len(steps) if decode_lasso.stutters else len(decode_lasso.prefix)
 
 
 def _is_acyclic(graph: GraphArrays, first_horizon: int) -> bool:
     """Return whether the graph is acyclic, ignoring the edges of horizon pseudo-rules."""
     offsets, targets = graph.offsets, graph.targets
-    if offsets.size > 8 * _NEAR and _has_long_cycle(offsets, targets, _NEAR):  # most cyclic graphs have an early cycle
+    if offsets.size > 8 * _CYCLE_PROBE_STATES and _has_long_cycle(
+        offsets, targets, _CYCLE_PROBE_STATES
+    ):  # most cyclic graphs have an early cycle
         return False
     if (horizon_edges := np.flatnonzero(graph.labels >= first_horizon)).size:
         offsets, targets = offsets - np.searchsorted(horizon_edges, offsets), np.delete(targets, horizon_edges)
     states = offsets.size - 1
     region, in_degree = np.zeros(states, np.int32), np.zeros(states, np.uint8)
-    remaining = call(peel, offsets, targets, region, states, in_degree, np.empty(states, np.int32))
+    remaining = call(trim_sources, offsets, targets, region, states, in_degree, np.empty(states, np.int32))
     if remaining >= 0:
         return remaining == 0
     sources = np.repeat(np.arange(states, dtype=np.uint32), np.diff(offsets))
@@ -278,13 +292,13 @@ def _has_long_cycle(offsets: NDArray[np.int64], targets: NDArray[np.uint32], fir
     """Return whether the ``first`` states contain a cycle other than a self-loop."""
     region = np.zeros(offsets.size - 1, np.int32)
     region[first:] = -1
-    _, _, bounds = strong_components(offsets, targets, region, np.arange(first))
+    _, _, bounds = find_sccs(offsets, targets, region, np.arange(first))
     return bounds.size - 1 < first
 
 
-def room_beside(states: int, transitions: int, used: int, memory: int) -> int:
+def memory_after_graph(states: int, transitions: int, used: int, memory: int) -> int:
     """Return the bytes left after ``used`` bytes and a graph of this size, or raise ``MemoryError``."""
-    free = memory - used - PER_STATE * states - PER_TRANSITION * transitions
+    free = memory - used - BYTES_PER_STATE * states - BYTES_PER_TRANSITION * transitions
     if free < 0:
         raise MemoryError(
             f"the graph of {states} states and {transitions} transitions takes about "
@@ -300,34 +314,34 @@ def _reporter(exploration: Exploration) -> Callable[[int, int], None]:
     def report(states: int, transitions: int) -> None:
         seconds = time.perf_counter() - started
         rate = transitions / max(seconds, 1e-6)
-        used = search.memory + PER_TRANSITION * transitions
+        used = search.memory + BYTES_PER_TRANSITION * transitions
         remaining = search.states - states
         title = f"{request.title}, all runs"
         progress = Progress(title, states, transitions, search.depth, remaining, used, request.memory, rate, seconds)
-        if request.watcher is not None:
-            request.watcher(replace(progress, has_all_states=True))
-        if exploration.is_late:
+        if request.on_progress is not None:
+            request.on_progress(replace(progress, has_all_states=True))
+        if exploration.is_out_of_time:
             raise GaveUp(f"out of time after {request.deadline.elapsed:.0f} s")
 
     return report
 
 
-def _messages(exploration: Exploration, offsets: NDArray[np.int64]) -> NDArray[np.uint32] | None:
+def _delivered_messages(exploration: Exploration, offsets: NDArray[np.int64]) -> NDArray[np.uint32] | None:
     """Return the code of the FIFO message that each transition delivers, or None if fairness never depends on it."""
     system, zero = exploration.system, Terms().int(0)
-    heads = _heads(exploration)
+    heads = _fifo_heads(exploration)
     if not heads:
         return None
     values = [heads.get(system.block_of(instance.label).queue, zero) for instance in system.instances]
     return weigh_transitions(exploration, values, offsets)
 
 
-def _heads(exploration: Exploration) -> dict[int | None, Expr]:
+def _fifo_heads(exploration: Exploration) -> dict[int | None, Expr]:
     """Map the cell of each FIFO link on which fairness distinguishes messages to the expression for its head."""
     system, model, terms = exploration.system, exploration.model, Terms()
-    replaced = heads_replaced(system)
+    replaced = queues_with_unstable_head(system)
     heads: dict[int | None, Expr] = {}
-    for block in (*system.blocks, *(step.block for step in system.beyond)):
+    for block in (*system.blocks, *(step.block for step in system.cut_off)):
         rule = system.rules[block.rule]
         if block.queue is None or rule.fairness is Owed.NONE:
             continue
@@ -341,10 +355,10 @@ def _heads(exploration: Exploration) -> dict[int | None, Expr]:
 
 def weigh_transitions(exploration: Exploration, values: Sequence[Expr], offsets: NDArray[np.int64]) -> NDArray[Any]:
     """Evaluate, for each transition, the expression in ``values`` that belongs to its rule instance."""
-    from conclave.native.compiled import Weights
+    from conclave.native.compiled import NativeWeights
     from conclave.search.memory.state_graph import weigh
 
-    weights = Weights(exploration.native, values)
+    weights = NativeWeights(exploration.native, values)
     max_value = max((value.high for value in values), default=0)
     return weigh(exploration.search.all_in_memory, weights.address, offsets, max_value, exploration.request.threads)
 

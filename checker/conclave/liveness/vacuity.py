@@ -8,19 +8,19 @@ from conclave.language.formula import (
     AG,
     Always,
     And,
-    Branching,
     Constant,
+    CtlFormula,
     Formula,
     Implies,
     LeadsTo,
-    is_branching,
+    is_ctl,
 )
 
 Decide = Callable[[Formula], bool]
 """Returns whether a formula holds."""
 
 
-def empty_antecedent(formula: Formula, decide: Decide) -> str | None:
+def find_vacuity(formula: Formula, decide: Decide) -> str | None:
     """Return a message that names an antecedent that is never true, or None.
 
     This checks each ``leads_to`` and ``implies`` that is not nested in ``eventually`` or a similar operator.
@@ -30,10 +30,10 @@ def empty_antecedent(formula: Formula, decide: Decide) -> str | None:
             continue
         never: Formula = ~antecedent
         if is_global:
-            never = AG(never) if is_branching(formula) else Always(never)
+            never = AG(never) if is_ctl(formula) else Always(never)
         if decide(never):
             where = "at any moment of any fair run" if is_global else "at the start of any fair run"
-            if is_branching(formula):
+            if is_ctl(formula):
                 where = "in any reachable state" if is_global else "in any initial state"
             return f"{implication} holds only because {antecedent} is never true {where}"
     return None
@@ -45,7 +45,7 @@ def _antecedents(formula: Formula, is_global: bool) -> Iterator[tuple[Formula, F
         case And(left, right):
             yield from _antecedents(left, is_global)
             yield from _antecedents(right, is_global)
-        case Always(operand) | Branching(path="A", operator="G", parts_=(operand,)):
+        case Always(operand) | CtlFormula(path="A", operator="G", operands=(operand,)):
             yield from _antecedents(operand, True)
         case LeadsTo(left, right):
             yield formula, left, True

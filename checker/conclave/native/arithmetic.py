@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from conclave.compiler.expr import Expr, Kind
-from conclave.native.assembly import Function, word
+from conclave.compiler.expr import Expr, Sort
+from conclave.native.assembly import FunctionBuilder, const_i64
 from conclave.native.queues import WORD
 
 
-def divide(function: Function, a: Expr, b: Expr, lhs: str, rhs: str, is_quotient: bool) -> str:
+def emit_division(function: FunctionBuilder, a: Expr, b: Expr, lhs: str, rhs: str, is_quotient: bool) -> str:
     """Emit Python's ``a // b`` or ``a % b`` for the values ``lhs`` and ``rhs``. Division by 0 gives an arbitrary value.
 
     The bounds of ``a`` and ``b`` select the instruction, but a failed check voids them, so safety cannot rely on them.
     """
-    emit = function.value
+    emit = function.emit
     if b.is_const and b.data > 0 and b.data & (b.data - 1) == 0:
         if is_quotient:
             return emit(f"ashr i64 {lhs}, {b.data.bit_length() - 1}")
@@ -40,45 +40,47 @@ def divide(function: Function, a: Expr, b: Expr, lhs: str, rhs: str, is_quotient
     return emit(f"add i64 {remainder}, {correction}")
 
 
-def select(function: Function, condition: str, llvm_type: str, if_true: str, if_false: str) -> str:
+def emit_select(function: FunctionBuilder, condition: str, llvm_type: str, if_true: str, if_false: str) -> str:
     if if_true == if_false:
         return if_true
     if llvm_type != "i1":
-        return function.value(f"select i1 {condition}, {llvm_type} {if_true}, {llvm_type} {if_false}")
+        return function.emit(f"select i1 {condition}, {llvm_type} {if_true}, {llvm_type} {if_false}")
     # A select on i1 makes LLVM's fast instruction selector fall back for the rest of the basic block.
-    differ = function.value(f"xor i1 {if_true}, {if_false}")
-    change = function.value(f"and i1 {condition}, {differ}")
-    return function.value(f"xor i1 {change}, {if_false}")
+    differ = function.emit(f"xor i1 {if_true}, {if_false}")
+    change = function.emit(f"and i1 {condition}, {differ}")
+    return function.emit(f"xor i1 {change}, {if_false}")
 
 
-def pick(function: Function, index: str, llvm_type: str, items: list[str]) -> str:
+def emit_mux(function: FunctionBuilder, index: str, llvm_type: str, items: list[str]) -> str:
     """Select ``items[index]`` with a multiplexer tree. An index out of bounds gives an arbitrary item."""
     bit = 0
     while len(items) > 1:
-        shifted = function.value(f"lshr i64 {index}, {bit}") if bit else index
-        odd = function.value(f"trunc i64 {shifted} to i1")
+        shifted = function.emit(f"lshr i64 {index}, {bit}") if bit else index
+        odd = function.emit(f"trunc i64 {shifted} to i1")
         pairs = [items[k : k + 2] for k in range(0, len(items), 2)]
-        items = [select(function, odd, llvm_type, pair[1], pair[0]) if len(pair) == 2 else pair[0] for pair in pairs]
+        items = [
+            emit_select(function, odd, llvm_type, pair[1], pair[0]) if len(pair) == 2 else pair[0] for pair in pairs
+        ]
         bit += 1
     return items[0]
 
 
-def look_up(function: Function, index: str, kind: Kind, items: tuple[int, ...]) -> str:
+def emit_table_lookup(function: FunctionBuilder, index: str, kind: Sort, items: tuple[int, ...]) -> str:
     """Index a table of constants, packed into one word if it fits. An index out of bounds gives an arbitrary value."""
-    emit = function.value
-    width = 1 if kind is Kind.BOOL else max(items).bit_length()
+    emit = function.emit
+    width = 1 if kind is Sort.BOOL else max(items).bit_length()
     if min(items) >= 0 and width * len(items) <= WORD:
         packed = sum(item << width * k for k, item in enumerate(items))
         shift = emit(f"mul i64 {index}, {width}") if width > 1 else index
         shift = emit(f"and i64 {shift}, {WORD - 1}")
-        item = emit(f"lshr i64 {word(packed)}, {shift}")
-        if kind is Kind.BOOL:
+        item = emit(f"lshr i64 {const_i64(packed)}, {shift}")
+        if kind is Sort.BOOL:
             return emit(f"trunc i64 {item} to i1")
-        return emit(f"and i64 {item}, {word((1 << width) - 1)}")
+        return emit(f"and i64 {item}, {const_i64((1 << width) - 1)}")
     size = len(items)
     in_bounds = emit(f"icmp ult i64 {index}, {size}")
     index = emit(f"select i1 {in_bounds}, i64 {index}, i64 0")
     table = function.module.table(items)
     address = emit(f"getelementptr [{size} x i64], ptr {table}, i64 0, i64 {index}")
     item = emit(f"load i64, ptr {address}, align 8")
-    return emit(f"trunc i64 {item} to i1") if kind is Kind.BOOL else item
+    return emit(f"trunc i64 {item} to i1") if kind is Sort.BOOL else item

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 
-def word(value: int) -> str:
+def const_i64(value: int) -> str:
     """Format a signed or unsigned number as an ``i64`` constant."""
     return str(((value + (1 << 63)) & ((1 << 64) - 1)) - (1 << 63))
 
 
-def half(value: int) -> str:
+def const_i32(value: int) -> str:
     """Format a signed or unsigned number as an ``i32`` constant."""
     return str(((value + (1 << 31)) & ((1 << 32) - 1)) - (1 << 31))
 
 
-class Module:
+class ModuleBuilder:
     """The functions and constant tables of one LLVM module."""
 
     def __init__(self) -> None:
@@ -21,7 +21,7 @@ class Module:
         self._declared: set[str] = set()
         self._tables: dict[tuple[int, ...], str] = {}
 
-    def add(self, function: Function) -> None:
+    def add(self, function: FunctionBuilder) -> None:
         self._parts.append(function.text())
 
     def declare(self, signature: str) -> None:
@@ -42,45 +42,45 @@ class Module:
     def text(self) -> str:
         tables = [
             f"{name} = private unnamed_addr constant [{len(values)} x i64] "
-            f"[{', '.join(f'i64 {word(value)}' for value in values)}]\n"
+            f"[{', '.join(f'i64 {const_i64(value)}' for value in values)}]\n"
             for values, name in self._tables.items()
         ]
         return "".join([*tables, *sorted(self._declared), *self._parts])
 
 
-class Function:
+class FunctionBuilder:
     """Appends instructions to an LLVM function. ``block`` is the current basic block."""
 
-    def __init__(self, module: Module, header: str) -> None:
+    def __init__(self, module: ModuleBuilder, header: str) -> None:
         self.module = module
         self._header = header
         self._lines: list[str] = []
-        self._fresh = 0
+        self._next_id = 0
         self.block = "entry"
 
-    def value(self, instruction: str) -> str:
+    def emit(self, instruction: str) -> str:
         """Append an instruction and return the name of its result."""
-        name = f"%v{self._fresh}"
-        self._fresh += 1
+        name = f"%v{self._next_id}"
+        self._next_id += 1
         self._lines.append(f"  {name} = {instruction}\n")
         return name
 
-    def do(self, instruction: str) -> None:
+    def emit_void(self, instruction: str) -> None:
         self._lines.append(f"  {instruction}\n")
 
     def new_block(self, stem: str) -> str:
-        self._fresh += 1
-        return f"{stem}{self._fresh}"
+        self._next_id += 1
+        return f"{stem}{self._next_id}"
 
-    def start(self, block: str) -> None:
+    def start_block(self, block: str) -> None:
         self.block = block
         self._lines.append(f"{block}:\n")
 
     def branch(self, condition: str, if_true: str, if_false: str) -> None:
-        self.do(f"br i1 {condition}, label %{if_true}, label %{if_false}")
+        self.emit_void(f"br i1 {condition}, label %{if_true}, label %{if_false}")
 
     def jump(self, block: str) -> None:
-        self.do(f"br label %{block}")
+        self.emit_void(f"br label %{block}")
 
     def text(self) -> str:
         return f"define {self._header} {{\nentry:\n{''.join(self._lines)}}}\n"

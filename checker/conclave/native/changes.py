@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from conclave.compiler.expr import Expr, Kind
-from conclave.native.assembly import Function, word
+from conclave.compiler.expr import Expr, Sort
+from conclave.native.assembly import FunctionBuilder, const_i64
 from conclave.native.expressions import NativeTranslator
 from conclave.native.layout import BitField
 from conclave.native.queues import WORD
@@ -18,29 +18,29 @@ def changed_words(translator: NativeTranslator, updates: Mapping[int, Expr]) -> 
     keep_masks = dict.fromkeys(range(layout.words), (1 << WORD) - 1)
     for number, update in updates.items():
         place = layout.places[number]
-        for field, value in zip(place.fields, _parts(translator, update, place.low), strict=True):
+        for field, value in zip(place.fields, _encode_update(translator, update, place.low), strict=True):
             if field.width:
                 parts.setdefault(field.word, []).append(_shifted(function, field, value))
-                keep_masks[field.word] &= ~field.in_place
+                keep_masks[field.word] &= ~field.shifted_mask
     new_words = {}
     for number, values in parts.items():
-        if keep_masks[number] & layout.used(number):
-            values.append(function.value(f"and i64 {translator.word(number)}, {word(keep_masks[number])}"))
+        if keep_masks[number] & layout.used_mask(number):
+            values.append(function.emit(f"and i64 {translator.load_word(number)}, {const_i64(keep_masks[number])}"))
         value = values[0]
         for part in values[1:]:
-            value = function.value(f"or i64 {value}, {part}")
+            value = function.emit(f"or i64 {value}, {part}")
         new_words[number] = value
     return new_words
 
 
-def _parts(translator: NativeTranslator, update: Expr, low: int) -> tuple[str, ...]:
-    if update.kind is Kind.INT:
-        return (translator.above(update, low),)
-    values = translator.of(update)
-    if update.kind is Kind.BOOL:
-        return (translator.function.value(f"zext i1 {values[0]} to i64"),)
+def _encode_update(translator: NativeTranslator, update: Expr, low: int) -> tuple[str, ...]:
+    if update.kind is Sort.INT:
+        return (translator.minus(update, low),)
+    values = translator.translate(update)
+    if update.kind is Sort.BOOL:
+        return (translator.function.emit(f"zext i1 {values[0]} to i64"),)
     return values
 
 
-def _shifted(function: Function, field: BitField, value: str) -> str:
-    return function.value(f"shl i64 {value}, {field.shift}") if field.shift else value
+def _shifted(function: FunctionBuilder, field: BitField, value: str) -> str:
+    return function.emit(f"shl i64 {value}, {field.shift}") if field.shift else value

@@ -9,13 +9,13 @@ from dataclasses import replace
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import keep_going
-from conclave.compiler.branches import Branches
+from conclave.base.deadline import check_deadlines
+from conclave.compiler.branches import BranchFinder
 from conclave.compiler.expr import Expr, Terms, cells_in
 from conclave.compiler.system import Predicate, TransitionSystem
-from conclave.native.assembly import Module
-from conclave.native.layout import Layout
-from conclave.native.machine_code import CompiledApart, MachineCode
+from conclave.native.assembly import ModuleBuilder
+from conclave.native.jit import JitModule, SubprocessJitModule
+from conclave.native.layout import StateLayout
 from conclave.native.predicates import add_check
 from conclave.native.probes import Probes, Sample, read_records
 from conclave.native.step import add_step
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-SHORT = 3600
+MAX_EAGER_LINES = 3600
 """IR up to this size is optimized right away. That takes at most 0.07 s, mostly overlaps with imports, and pays off
 within half a second of search.
 """
@@ -32,10 +32,10 @@ within half a second of search.
 _SECONDS_PER_LINE = 5e-5
 """Optimized compile time per line of IR on a busy machine. Unoptimized compilation takes a sixth of that."""
 
-_START = 0.1
+_PROCESS_START_SECONDS = 0.1
 
 
-class Native:
+class NativeSystem:
     """The machine code of a transition system. Its addresses are valid while this object lives.
 
     Large systems start with unoptimized code, which runs at about half speed; see ``compile_optimized``.
@@ -47,36 +47,36 @@ class Native:
 
     def __init__(self, system: TransitionSystem, optimized: bool | None = None, is_probed: bool = False) -> None:
         self.system = system
-        self.layout = Layout(system)
+        self.layout = StateLayout(system)
         self.words = self.layout.words
         self.fanout = max(1, len(system.instances))
-        module = Module()
-        self._branches = Branches()
+        module = ModuleBuilder()
+        self._branches = BranchFinder()
         self._probes = Probes(module, self.layout, self._branches) if is_probed else None
         add_step(module, system, self.layout, self._probes)
         add_check(module, "check", system.predicates, self.layout, False)
         if self._probes is not None:
             self._probes.finish()
         self.assembly = module.text()
-        self.is_optimized = self.assembly.count("\n") <= SHORT if optimized is None else optimized
-        self._first = MachineCode(self.assembly, self.is_optimized)
-        self._main: MachineCode | CompiledApart = self._first
-        self._more: list[tuple[MachineCode, Probes | None]] = []
+        self.is_optimized = self.assembly.count("\n") <= MAX_EAGER_LINES if optimized is None else optimized
+        self._initial_code = JitModule(self.assembly, self.is_optimized)
+        self._code: JitModule | SubprocessJitModule = self._initial_code
+        self._extra_code: list[tuple[JitModule, Probes | None]] = []
 
     @property
     def step(self) -> int:
         """The address of the function that writes all successors and their labels; see ``add_step``."""
-        return self._main.address("step")
+        return self._code.address("step")
 
     @property
     def raising(self) -> int:
         """The address of the variant of ``step`` that reports which counter minimums grow; see ``add_step``."""
-        return self._main.address("raising")
+        return self._code.address("raising")
 
     @property
     def is_being_compiled(self) -> bool:
         """Whether reading ``step`` would block."""
-        return self._first.is_being_made
+        return self._initial_code.is_compiling
 
     @property
     def check(self) -> int:
@@ -85,32 +85,32 @@ class Native:
         A part is a batch of ``PER_CHECK`` predicates. Bit k of the result is set if its k-th predicate is false or has
         a model error, and ``ERROR_BIT`` if any has a model error.
         """
-        return self._main.address("check")
+        return self._code.address("check")
 
-    def compile_well(self) -> CompiledApart:
+    def compile_optimized(self) -> SubprocessJitModule:
         """Start an optimizing compilation in the background, for ``switch_to``.
 
         Unoptimized code adds 5 to 20 % to the search time, so this pays off for searches of about 20 times
         ``optimization_seconds``.
         """
-        return CompiledApart(self.assembly)
+        return SubprocessJitModule(self.assembly)
 
-    def go_over_to(self, code: CompiledApart) -> None:
+    def switch_to(self, code: SubprocessJitModule) -> None:
         """Switch to finished optimized code. Successors keep their order, and old addresses stay valid."""
-        self._main, self.is_optimized = code, True
+        self._code, self.is_optimized = code, True
 
     @property
-    def optimizing_takes(self) -> float:
+    def optimization_seconds(self) -> float:
         """The estimated duration of ``compile_optimized``."""
-        return 0.0 if self.is_optimized else _START + self.assembly.count("\n") * _SECONDS_PER_LINE
+        return 0.0 if self.is_optimized else _PROCESS_START_SECONDS + self.assembly.count("\n") * _SECONDS_PER_LINE
 
-    def relevant(self, selected: int) -> list[int]:
+    def relevant_bits(self, selected: int) -> list[int]:
         """Return, per word, the bits that affect the predicates in the mask ``selected`` or any predicate's model
         error.
         """
         predicates = self.system.predicates
         values = [predicate.value for k, predicate in enumerate(predicates) if selected >> k & 1]
-        return self.layout.masks(cells_in([*values, *(predicate.fault for predicate in predicates)]))
+        return self.layout.masks(cells_in([*values, *(predicate.error for predicate in predicates)]))
 
     @cached_property
     def initial(self) -> NDArray[np.uint64]:
@@ -122,13 +122,13 @@ class Native:
 
     def _may_start(self, words: NDArray[np.uint64], start: Predicate) -> list[bool]:
         """Evaluate the model's initial condition on packed states. Raises ``ModelMistake`` if the evaluation fails."""
-        has_error = Predicate("", start.fault, (), Terms().false)
+        has_error = Predicate("", start.error, (), Terms().false)
         holds = ctypes.CFUNCTYPE(ctypes.c_uint64, ctypes.c_void_p, ctypes.c_uint64)(
             self.predicates_address([start, has_error])
         )
         allowed = []
         for row, address in enumerate(range(words.ctypes.data, words.ctypes.data + words.nbytes, words.strides[0])):
-            keep_going()
+            check_deadlines()
             mask = holds(address, 0)
             if mask & 2:  # Let the model's Python code raise the detailed error.
                 self.system.model.may_start(self.system.decode(self.layout.unpack(words[row])))
@@ -140,14 +140,14 @@ class Native:
 
         Parts are as for ``check``. Bit k of the result is set if the k-th predicate is true and has no model error.
         """
-        module = Module()
+        module = ModuleBuilder()
         is_probed = self._probes is not None and any(predicate.python for predicate in predicates)
         probes = Probes(module, self.layout, self._branches) if is_probed else None
         add_check(module, "holds", predicates, self.layout, True, probes)
         if probes is not None:
             probes.finish()
-        code = MachineCode(module.text(), optimized=False)
-        self._more.append((code, probes))
+        code = JitModule(module.text(), optimized=False)
+        self._extra_code.append((code, probes))
         return code.address("holds")
 
     def samples(self, remote_records: Sequence[bytes] = ()) -> Iterator[Sample]:
@@ -155,27 +155,30 @@ class Native:
         assert self._probes is not None
         for records in remote_records:
             yield from self._probes.samples(records)
-        for code, probes in [*((main, self._probes) for main in {self._first: 0, self._main: 0}), *self._more]:
+        for code, probes in [
+            *((main, self._probes) for main in {self._initial_code: 0, self._code: 0}),
+            *self._extra_code,
+        ]:
             if probes is not None:
                 yield from probes.samples(read_records(code.address("recorded")))
 
     @contextmanager
-    def unobserved(self) -> Iterator[None]:
+    def without_probes(self) -> Iterator[None]:
         """Suspend the probes, so that ``step`` may be called on unreachable states."""
-        with nullcontext() if self._probes is None else self._probes.suspended(self._main.address("awaited")):
+        with nullcontext() if self._probes is None else self._probes.suspended(self._code.address("awaited")):
             yield
 
 
-def compile_native(system: TransitionSystem, optimized: bool | None = None, is_probed: bool = False) -> Native:
+def compile_native(system: TransitionSystem, optimized: bool | None = None, is_probed: bool = False) -> NativeSystem:
     """Compile the steps and predicates of a system.
 
     optimized: whether to run LLVM's optimizer; by default only for small systems.
     is_probed: whether the code records a sample state for each branch taken; see ``probes.py``.
     """
-    return Native(system, optimized, is_probed)
+    return NativeSystem(system, optimized, is_probed)
 
 
-class Weights:
+class NativeWeights:
     """Machine code that computes a weight per transition. The address is valid while this object lives.
 
     values: the weight of each rule instance, as an expression over the pre-state in the range 0 to 2^32 - 1.
@@ -183,14 +186,14 @@ class Weights:
         that it writes are meaningless.
     """
 
-    def __init__(self, native: Native, values: Sequence[Expr]) -> None:
+    def __init__(self, native: NativeSystem, values: Sequence[Expr]) -> None:
         system = native.system
         # A step's label is its base label plus its message code, so use 0 and the weight.
         weighted = [
-            replace(instance, label=0, updates={}, message_code=value, unlowered=None)
+            replace(instance, label=0, updates={}, message_code=value, raw_updates=None)
             for instance, value in zip(system.instances, values, strict=True)
         ]
-        module = Module()
-        add_step(module, replace(system, instances=tuple(weighted), lowering=None), native.layout)
-        self._code = MachineCode(module.text(), optimized=False)
+        module = ModuleBuilder()
+        add_step(module, replace(system, instances=tuple(weighted), normalizer=None), native.layout)
+        self._code = JitModule(module.text(), optimized=False)
         self.address = self._code.address("step")

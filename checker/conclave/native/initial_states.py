@@ -13,13 +13,13 @@ from conclave.base.errors import UsageError
 from conclave.compiler.system import TransitionSystem
 from conclave.language import types
 from conclave.language.model import InitialKind, InitialValues
-from conclave.native.layout import CellPlace, Layout
+from conclave.native.layout import CellPlace, StateLayout
 
 Words = NDArray[np.uint64]
 Column = NDArray[Any]
 
 
-def initial_words(system: TransitionSystem, layout: Layout) -> Words:
+def initial_words(system: TransitionSystem, layout: StateLayout) -> Words:
     """Return one row of words per initial state, in the order of ``system.initial_states()``.
 
     Raises ``UsageError`` if there are too many to enumerate.
@@ -29,24 +29,24 @@ def initial_words(system: TransitionSystem, layout: Layout) -> Words:
     states = np.zeros((1, layout.words), np.uint64)
     for name, (_, cells) in system.places.items():
         if any(cell in layout.places for cell in cells):
-            variable_words = _words_of(system.model.initial_values[name], cells, layout)
+            variable_words = _pack_variable(system.model.initial_values[name], cells, layout)
             states = (states[:, None, :] | variable_words[None, :, :]).reshape(-1, layout.words)
     return np.ascontiguousarray(states)
 
 
-def _words_of(values: InitialValues, cells: Sequence[int], layout: Layout) -> Words:
+def _pack_variable(values: InitialValues, cells: Sequence[int], layout: StateLayout) -> Words:
     """Return the packed bits of one variable, with one row per initial value."""
-    leaves = _leaves_of(values)
+    leaves = _leaf_columns(values)
     words = np.zeros((len(leaves[0]), layout.words), np.uint64)
     for cell, column in zip(cells, leaves, strict=True):
         place = layout.places.get(cell)
         if place is not None:
-            for field, part in zip(place.fields, _parts_of(place, column), strict=True):
+            for field, part in zip(place.fields, _encode_column(place, column), strict=True):
                 words[:, field.word] |= part << np.uint64(field.shift)
     return words
 
 
-def _parts_of(place: CellPlace, column: Column) -> list[Words]:
+def _encode_column(place: CellPlace, column: Column) -> list[Words]:
     """Encode a column of cell values as one column per bit field."""
     if place.shape is None:
         return [(column - place.low).astype(np.uint64)]
@@ -54,13 +54,13 @@ def _parts_of(place: CellPlace, column: Column) -> list[Words]:
     return [np.array(part, np.uint64) for part in zip(*encoded, strict=True)]
 
 
-def _leaves_of(values: InitialValues) -> list[Column]:
+def _leaf_columns(values: InitialValues) -> list[Column]:
     """Return one column per leaf of the variable, with one row per initial value."""
     if values.kind is InitialKind.PERMUTATIONS:
         assert isinstance(values.type, types.MapType)
-        element_type, length = values.type.of, len(values.type.keys)
+        element_type, length = values.type.element_type, len(values.type.keys)
         rows = [element_type.split(value) for value in element_type.values()]
-        order = permutations_of(len(rows), length)
+        order = permutation_table(len(rows), length)
         columns = _columns(rows)
         return [column[order[:, i]] for i in range(length) for column in columns]
     if values.kind is InitialKind.ANYTHING:
@@ -79,11 +79,11 @@ def _columns(rows: Sequence[Sequence[Any]]) -> list[Column]:
     return columns
 
 
-def permutations_of(n: int, k: int) -> NDArray[np.int64]:
+def permutation_table(n: int, k: int) -> NDArray[np.int64]:
     """Return all k-permutations of ``range(n)``, one per row, in lexicographic order."""
     if k == 0:
         return np.zeros((1, 0), np.int64)
-    shorter = permutations_of(n - 1, k - 1)
+    shorter = permutation_table(n - 1, k - 1)
     blocks = []
     for first in range(n):
         rest = shorter + (shorter >= first)
@@ -94,7 +94,7 @@ def permutations_of(n: int, k: int) -> NDArray[np.int64]:
 def _all_leaves(value_type: types.Type) -> list[Column]:
     """Return the leaf columns of all values of a type, in order."""
     if isinstance(value_type, types.MapType):
-        return _product([_all_leaves(value_type.of)] * len(value_type.keys))
+        return _product([_all_leaves(value_type.element_type)] * len(value_type.keys))
     if isinstance(value_type, types.RecordType):
         return _product([_all_leaves(field_type) for field_type in value_type.types])
     if isinstance(value_type, types.ScalarType):

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.compiler.system import Cell, CellState, TransitionSystem
 from conclave.language.types import FifoLeaf
-from conclave.native.arrange import Item, arrange
 from conclave.native.queues import WORD, QueueShape
+from conclave.native.word_packing import CellPart, pack_into_words
 
 if TYPE_CHECKING:
     import numpy as np
@@ -30,7 +30,7 @@ class BitField:
         return (1 << self.width) - 1
 
     @property
-    def in_place(self) -> int:
+    def shifted_mask(self) -> int:
         return self.mask << self.shift
 
 
@@ -49,7 +49,7 @@ class CellPlace:
         return parts[0] + self.low if self.shape is None else self.shape.decode(parts)
 
 
-class Layout:
+class StateLayout:
     """The packing of a system's states. Constant cells take no space, and no field straddles a word boundary.
 
     places: the location of each non-constant cell, by cell number.
@@ -58,9 +58,9 @@ class Layout:
 
     def __init__(self, system: TransitionSystem) -> None:
         self.system = system
-        parts = [(cell, widths_of(cell)) for cell in (system.cells[number] for number in system.variable_cells)]
-        items = [Item(cell.number, k, width) for cell, widths in parts for k, width in enumerate(widths) if width]
-        words = arrange(items, [list(instance.updates) for instance in system.instances])
+        parts = [(cell, field_widths(cell)) for cell in (system.cells[number] for number in system.variable_cells)]
+        items = [CellPart(cell.number, k, width) for cell, widths in parts for k, width in enumerate(widths) if width]
+        words = pack_into_words(items, [list(instance.updates) for instance in system.instances])
         self.words = max(1, len(words))
         fields: dict[tuple[int, int], BitField] = {}
         for number, word in enumerate(words):
@@ -83,7 +83,7 @@ class Layout:
         """The number of bits in use per state."""
         return sum(used.bit_length() for used in self._used)
 
-    def used(self, word: int) -> int:
+    def used_mask(self, word: int) -> int:
         return self._used[word]
 
     def masks(self, cells: Iterable[int]) -> list[int]:
@@ -91,7 +91,7 @@ class Layout:
         masks = [0] * self.words
         for number in cells:
             for field in self.places[number].fields:
-                masks[field.word] |= field.in_place
+                masks[field.word] |= field.shifted_mask
         return masks
 
     def pack(self, cells: CellState) -> NDArray[np.uint64]:
@@ -114,7 +114,7 @@ class Layout:
         return tuple(cells)
 
 
-def widths_of(cell: Cell) -> tuple[int, ...]:
+def field_widths(cell: Cell) -> tuple[int, ...]:
     """Return the width of each part of a cell, which is 0 for a scalar with a single value."""
     if isinstance(cell.leaf, FifoLeaf):
         return QueueShape.of_leaf(cell.leaf).widths

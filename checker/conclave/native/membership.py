@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from conclave.compiler.expr import Expr, Kind, Op, Terms
+from conclave.compiler.expr import Expr, Op, Sort, Terms
 
 
 @dataclass(frozen=True)
-class Question:
+class MembershipQuery:
     """A test whether some element of ``queue`` has ``field + offset == value``, or ``!=`` if not ``equal``.
 
     The field is ``width`` bits of the element, starting at bit ``shift``.
@@ -21,17 +21,17 @@ class Question:
     queue: Expr
     shift: int
     width: int
-    wanted: Expr
+    value: Expr
     offset: int
     equal: bool
 
 
-def questions(disjunction: Expr) -> tuple[dict[Question, list[int]], list[Expr]]:
+def split_membership_queries(disjunction: Expr) -> tuple[dict[MembershipQuery, list[int]], list[Expr]]:
     """Split a disjunction into queries, each with the indices that it covers, and the remaining disjuncts.
 
     A query on a single index gains nothing and stays a plain disjunct.
     """
-    matches: dict[Question, list[tuple[int, Expr]]] = {}
+    matches: dict[MembershipQuery, list[tuple[int, Expr]]] = {}
     rest = []
     for disjunct in disjunction.args:
         match = _match(disjunct)
@@ -48,7 +48,7 @@ def questions(disjunction: Expr) -> tuple[dict[Question, list[int]], list[Expr]]
     return queries, rest
 
 
-def _match(disjunct: Expr) -> tuple[Question, int] | None:
+def _match(disjunct: Expr) -> tuple[MembershipQuery, int] | None:
     """Return the query and the index that a disjunct tests, if it has that form."""
     if disjunct.op is not Op.AND or len(disjunct.args) != 2:
         return None
@@ -57,15 +57,15 @@ def _match(disjunct: Expr) -> tuple[Question, int] | None:
             queue, index = exists.args[1].args[0], exists.args[0].data
             equal = test.op is not Op.NOT
             comparison = test if equal else test.args[0]
-            if comparison.op is Op.EQ and comparison.args[0].kind is Kind.INT:
+            if comparison.op is Op.EQ and comparison.args[0].kind is Sort.INT:
                 for field, value in (comparison.args, comparison.args[::-1]):
-                    query = _ask(field, value, equal, queue, index)
+                    query = _query_for(field, value, equal, queue, index)
                     if query is not None:
                         return query, index
     return None
 
 
-def _ask(field: Expr, value: Expr, equal: bool, queue: Expr, position: int) -> Question | None:
+def _query_for(field: Expr, value: Expr, equal: bool, queue: Expr, position: int) -> MembershipQuery | None:
     """Return the query if ``field`` is a field of the element at ``position``."""
     offset = 0
     while field.op is Op.NARROW or (field.op is Op.ADD and field.args[1].is_const):
@@ -82,4 +82,4 @@ def _ask(field: Expr, value: Expr, equal: bool, queue: Expr, position: int) -> Q
     index = field.args[1]
     if not (index.is_const and index.data == position and 0 <= position < capacity):
         return None
-    return Question(queue, shift, width, value, offset, equal)
+    return MembershipQuery(queue, shift, width, value, offset, equal)

@@ -5,21 +5,21 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from conclave.compiler.system import Predicate
-from conclave.native.assembly import Function, Module, word
+from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
 from conclave.native.expressions import NativeTranslator
 from conclave.native.kernels.structs import PER_CHECK
-from conclave.native.layout import Layout
+from conclave.native.layout import StateLayout
 from conclave.native.probes import Probes
 
-FAULT = PER_CHECK
+ERROR_BIT = PER_CHECK
 """The result bit that signals a model error in any predicate."""
 
 
 def add_check(
-    module: Module,
+    module: ModuleBuilder,
     name: str,
     predicates: Sequence[Predicate],
-    layout: Layout,
+    layout: StateLayout,
     polarity: bool,
     probes: Probes | None = None,
 ) -> None:
@@ -34,39 +34,44 @@ def add_check(
         return
     for number, part in enumerate(parts):
         _add_part(module, f"internal i64 @{name}.{number}", part, layout, polarity, probes)
-    function = Function(module, f"i64 @{name}(ptr readonly %state, i64 %part) nounwind")
+    function = FunctionBuilder(module, f"i64 @{name}(ptr readonly %state, i64 %part) nounwind")
     cases = " ".join(f"i64 {number}, label %part{number}" for number in range(len(parts)))
-    function.do(f"switch i64 %part, label %part0 [{cases}]")
+    function.emit_void(f"switch i64 %part, label %part0 [{cases}]")
     for number in range(len(parts)):
-        function.start(f"part{number}")
-        function.do(f"ret i64 {function.value(f'call i64 @{name}.{number}(ptr %state, i64 %part)')}")
+        function.start_block(f"part{number}")
+        function.emit_void(f"ret i64 {function.emit(f'call i64 @{name}.{number}(ptr %state, i64 %part)')}")
     module.add(function)
 
 
 def _add_part(
-    module: Module, name: str, predicates: Sequence[Predicate], layout: Layout, polarity: bool, probes: Probes | None
+    module: ModuleBuilder,
+    name: str,
+    predicates: Sequence[Predicate],
+    layout: StateLayout,
+    polarity: bool,
+    probes: Probes | None,
 ) -> None:
-    function = Function(module, f"{name}(ptr readonly %state, i64 %part) nounwind")
+    function = FunctionBuilder(module, f"{name}(ptr readonly %state, i64 %part) nounwind")
     translator = NativeTranslator(function, layout)
     result = "0"
 
     def set_bit_if(condition: str, bit: int) -> None:
         nonlocal result
-        mask = function.value(f"select i1 {condition}, i64 {word(1 << bit)}, i64 0")
-        result = function.value(f"or i64 {result}, {mask}")
+        mask = function.emit(f"select i1 {condition}, i64 {const_i64(1 << bit)}, i64 0")
+        result = function.emit(f"or i64 {result}, {mask}")
 
     for bit, predicate in enumerate(predicates):
-        value = translator.one(predicate.value)
-        if not (predicate.fault.is_const and not predicate.fault.data):
-            error = translator.one(predicate.fault)
-            set_bit_if(error, FAULT)
-            is_defined = function.value(f"xor i1 {error}, true")
-            value = function.value(f"and i1 {value}, {is_defined}")
+        value = translator.scalar(predicate.value)
+        if not (predicate.error.is_const and not predicate.error.data):
+            error = translator.scalar(predicate.error)
+            set_bit_if(error, ERROR_BIT)
+            is_defined = function.emit(f"xor i1 {error}, true")
+            value = function.emit(f"and i1 {value}, {is_defined}")
         if not polarity:
-            value = function.value(f"xor i1 {value}, true")
+            value = function.emit(f"xor i1 {value}, true")
         set_bit_if(value, bit)
     for predicate in predicates:
         if probes is not None and predicate.python is not None:
             probes.add_predicate(translator, predicate, with_value=True)
-    function.do(f"ret i64 {result}")
+    function.emit_void(f"ret i64 {result}")
     module.add(function)

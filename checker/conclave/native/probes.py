@@ -15,12 +15,12 @@ from functools import reduce
 from itertools import groupby
 from typing import TYPE_CHECKING, NamedTuple
 
-from conclave.compiler.branches import Branch, Branches, BranchGroup, DecisionTree
+from conclave.compiler.branches import Branch, BranchFinder, BranchGroup, DecisionTree
 from conclave.compiler.execution_log import RuleExecution
 from conclave.compiler.system import Instance, Predicate, TransitionSystem
-from conclave.native.assembly import Function, Module, word
+from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
 from conclave.native.expressions import NativeTranslator
-from conclave.native.layout import Layout
+from conclave.native.layout import StateLayout
 
 if TYPE_CHECKING:
     import numpy as np
@@ -61,7 +61,7 @@ done:
 _RARE = '!{!"branch_weights", i32 1000000, i32 1}'
 """Branch weights that keep the call of ``record`` and its register spills off the hot path."""
 
-_MOST_SUBJECTS = 32
+_MAX_SUBJECTS = 32
 """Maximum number of instances that share a probe; the audit compares all of them in a recorded state."""
 
 Subject = Instance | RuleExecution | Predicate
@@ -79,7 +79,7 @@ class Sample(NamedTuple):
 class Probes:
     """The probes of one module. Call ``finish`` after emitting the last one."""
 
-    def __init__(self, module: Module, layout: Layout, branches: Branches) -> None:
+    def __init__(self, module: ModuleBuilder, layout: StateLayout, branches: BranchFinder) -> None:
         self._module, self._layout, self._branches = module, layout, branches
         self._groups: list[BranchGroup] = []
         self._probes: list[tuple[BranchGroup, Sequence[Subject]]] = []
@@ -88,19 +88,19 @@ class Probes:
     def add_observer(self, system: TransitionSystem) -> None:
         """Plan the probes of transitions, and emit ``void observe(state)`` for disabled steps and predicates."""
         for rule, instances in groupby(enumerate(system.instances), key=lambda numbered: numbered[1].rule):
-            self._groups_of_rule[rule] = list(map(self._add_group, self._branches.of_transitions(instances)))
-        function = Function(self._module, "internal fastcc void @observe(ptr %state) nounwind")
+            self._groups_of_rule[rule] = list(map(self._add_group, self._branches.for_transitions(instances)))
+        function = FunctionBuilder(self._module, "internal fastcc void @observe(ptr %state) nounwind")
         translator = NativeTranslator(function, self._layout)
         executions = sorted(enumerate(system.executions), key=lambda numbered: numbered[1].rule)
         for _, rule_executions in groupby(executions, key=lambda numbered: numbered[1].rule):
-            for group in self._branches.of_disabled_steps(rule_executions):
+            for group in self._branches.for_disabled_steps(rule_executions):
                 self._while_pending(translator, group, system.executions)
         for predicate in system.predicates:
             self.add_predicate(translator, predicate)
-        function.do("ret void")
+        function.emit_void("ret void")
         self._module.add(function)
 
-    def masks_of(self, translator: NativeTranslator, index: int, rule: int) -> Iterator[tuple[int, str]]:
+    def branch_masks(self, translator: NativeTranslator, index: int, rule: int) -> Iterator[tuple[int, str]]:
         """Emit and yield, per group, the mask of branches that an instance takes. Its guard must hold at this point."""
         for number in self._groups_of_rule[rule]:
             if (tree := self._groups[number].trees.get(index)) is not None:
@@ -108,19 +108,21 @@ class Probes:
 
     def add_predicate(self, translator: NativeTranslator, predicate: Predicate, with_value: bool = False) -> None:
         """Emit the probes of a predicate. ``with_value`` also probes its truth value."""
-        for group in self._branches.of_predicate(predicate, with_value):
+        for group in self._branches.for_predicate(predicate, with_value):
             self._while_pending(translator, group, [predicate])
 
-    def add_probe(self, function: Function, group: int, mask: str, subjects: Sequence[Subject]) -> None:
+    def add_probe(self, function: FunctionBuilder, group: int, mask: str, subjects: Sequence[Subject]) -> None:
         """Emit a probe that records the state if ``mask`` contains a pending branch of the group."""
-        pending = function.value(f"load i64, ptr {_pending(group)}, align 8")
-        new = function.value(f"and i64 {pending}, {mask}")
+        pending = function.emit(f"load i64, ptr {_pending(group)}, align 8")
+        new = function.emit(f"and i64 {pending}, {mask}")
         record, done = function.new_block("record"), function.new_block("done")
-        function.do(f"br i1 {function.value(f'icmp eq i64 {new}, 0')}, label %{done}, label %{record}, !prof {_RARE}")
-        function.start(record)
-        function.do(f"call void @record(i64 {group}, i64 {len(self._probes)}, i64 {new}, ptr %state)")
+        function.emit_void(
+            f"br i1 {function.emit(f'icmp eq i64 {new}, 0')}, label %{done}, label %{record}, !prof {_RARE}"
+        )
+        function.start_block(record)
+        function.emit_void(f"call void @record(i64 {group}, i64 {len(self._probes)}, i64 {new}, ptr %state)")
         function.jump(done)
-        function.start(done)
+        function.start_block(done)
         self._probes.append((self._groups[group], subjects))
 
     def finish(self) -> None:
@@ -131,7 +133,7 @@ class Probes:
         self._module.define(
             _RECORD.format(
                 groups=len(pending),
-                pending=", ".join(f"i64 {word(mask)}" for mask in pending),
+                pending=", ".join(f"i64 {const_i64(mask)}" for mask in pending),
                 size=1 + width * sum(mask.bit_count() for mask in pending),
                 width=width,
                 bytes=8 * self._layout.words,
@@ -164,18 +166,18 @@ class Probes:
     def _while_pending(self, translator: NativeTranslator, group: BranchGroup, subjects: Sequence[Subject]) -> None:
         """Emit probes that are skipped once all branches of their group have been taken."""
         function, number, indexes = translator.function, self._add_group(group), list(group.trees)
-        probes, done, mark = function.new_block("probes"), function.new_block("done"), translator.at_hand.mark()
-        pending = function.value(f"load i64, ptr {_pending(number)}, align 8")
-        function.branch(function.value(f"icmp eq i64 {pending}, 0"), done, probes)
-        function.start(probes)
-        for start in range(0, len(indexes), _MOST_SUBJECTS):
-            batch = indexes[start : start + _MOST_SUBJECTS]
+        probes, done, mark = function.new_block("probes"), function.new_block("done"), translator.cache.mark()
+        pending = function.emit(f"load i64, ptr {_pending(number)}, align 8")
+        function.branch(function.emit(f"icmp eq i64 {pending}, 0"), done, probes)
+        function.start_block(probes)
+        for start in range(0, len(indexes), _MAX_SUBJECTS):
+            batch = indexes[start : start + _MAX_SUBJECTS]
             masks = (_mask(translator, group.trees[index], 0) for index in batch)
-            mask = reduce(lambda left, right: function.value(f"or i64 {left}, {right}"), masks)
+            mask = reduce(lambda left, right: function.emit(f"or i64 {left}, {right}"), masks)
             self.add_probe(function, number, mask, [subjects[index] for index in batch])
         function.jump(done)
-        function.start(done)
-        translator.at_hand.take_back(mark)
+        function.start_block(done)
+        translator.cache.rollback(mark)
 
 
 def read_records(recorded: int) -> bytes:
@@ -196,9 +198,9 @@ def _mask(translator: NativeTranslator, tree: DecisionTree, inherited: int) -> s
     mask = None
     for condition in dict.fromkeys(condition for condition, _ in tree.subtrees):
         sides = [tree.subtrees.get((condition, value)) for value in (True, False)]
-        then, otherwise = (word(bits) if side is None else _mask(translator, side, bits) for side in sides)
+        then, otherwise = (const_i64(bits) if side is None else _mask(translator, side, bits) for side in sides)
         chosen = then
         if then != otherwise:
-            chosen = function.value(f"select i1 {translator.one(condition)}, i64 {then}, i64 {otherwise}")
-        mask, bits = chosen if mask is None else function.value(f"or i64 {mask}, {chosen}"), 0
-    return word(bits) if mask is None else mask
+            chosen = function.emit(f"select i1 {translator.scalar(condition)}, i64 {then}, i64 {otherwise}")
+        mask, bits = chosen if mask is None else function.emit(f"or i64 {mask}, {chosen}"), 0
+    return const_i64(bits) if mask is None else mask

@@ -7,45 +7,45 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from conclave.native.assembly import Function, word
+from conclave.native.assembly import FunctionBuilder, const_i64
 from conclave.native.queues import WORD, QueueShape
-from conclave.native.scoped_cache import AtHand
+from conclave.native.scoped_cache import ScopedCache
 
 Parts = tuple[str, ...]
 
 
-class QueueCode:
+class QueueEmitter:
     """Emits operations on queues of one shape. Arguments and results are LLVM values."""
 
-    def __init__(self, function: Function, cache: AtHand, shape: QueueShape) -> None:
+    def __init__(self, function: FunctionBuilder, cache: ScopedCache, shape: QueueShape) -> None:
         self._function = function
-        self._at_hand = cache
-        self._value = function.value
+        self._cache = cache
+        self._emit = function.emit
         self._shape = shape
         self._bits = shape.bits
-        self._mask = word((1 << shape.bits) - 1)
+        self._mask = const_i64((1 << shape.bits) - 1)
 
     def empty(self) -> Parts:
-        return tuple(word(part) for part in self._shape.encode(()))
+        return tuple(const_i64(part) for part in self._shape.encode(()))
 
     def length(self, queue: Parts) -> str:
         if not self._shape.is_short:
             return queue[0]
         marker = self._marker(queue[0])
-        return marker if self._bits == 1 else self._value(f"udiv i64 {marker}, {self._bits}")
+        return marker if self._bits == 1 else self._emit(f"udiv i64 {marker}, {self._bits}")
 
     def length_is(self, queue: Parts, count: int) -> str:
         if not 0 <= count <= self._shape.capacity:
             return "false"
         if not self._shape.is_short:
-            return self._value(f"icmp eq i64 {queue[0]}, {count}")
-        high = self._value(f"lshr i64 {queue[0]}, {self._bits * count}") if count else queue[0]
-        return self._value(f"icmp eq i64 {high}, 1")
+            return self._emit(f"icmp eq i64 {queue[0]}, {count}")
+        high = self._emit(f"lshr i64 {queue[0]}, {self._bits * count}") if count else queue[0]
+        return self._emit(f"icmp eq i64 {high}, 1")
 
     def is_shorter(self, queue: Parts, count: int) -> str:
         return self._compare("ult", queue, count, "false", "true")
 
-    def is_as_long(self, queue: Parts, count: int) -> str:
+    def has_at_least(self, queue: Parts, count: int) -> str:
         return self._compare("uge", queue, count, "true", "false")
 
     def _compare(self, relation: str, queue: Parts, count: int, if_nonpositive: str, if_over_capacity: str) -> str:
@@ -54,54 +54,54 @@ class QueueCode:
         if count > self._shape.capacity:
             return if_over_capacity
         bound = 1 << self._bits * count if self._shape.is_short else count
-        return self._value(f"icmp {relation} i64 {queue[0]}, {word(bound)}")
+        return self._emit(f"icmp {relation} i64 {queue[0]}, {const_i64(bound)}")
 
     def push(self, queue: Parts, element: str) -> Parts:
         if self._shape.is_short:
             # Replace the marker by the element and a new marker: add (element + 2^bits - 1) << marker.
-            delta = self._value(f"add i64 {element}, {self._mask}")
-            delta = self._value(f"shl i64 {delta}, {self._marker(queue[0])}")
-            return (self._value(f"add i64 {queue[0]}, {delta}"),)
+            delta = self._emit(f"add i64 {element}, {self._mask}")
+            delta = self._emit(f"shl i64 {delta}, {self._marker(queue[0])}")
+            return (self._emit(f"add i64 {queue[0]}, {delta}"),)
         length = queue[0]
         if element == "0":  # Unused slots already hold 0.
-            return (self._value(f"add i64 {length}, 1"), *queue[1:])
+            return (self._emit(f"add i64 {length}, 1"), *queue[1:])
         word_index, shift = self._locate(length)
-        placed = self._value(f"shl i64 {element}, {shift}")
-        parts = [self._value(f"add i64 {length}, 1")]
+        placed = self._emit(f"shl i64 {element}, {shift}")
+        parts = [self._emit(f"add i64 {length}, 1")]
         for k, part in enumerate(queue[1:]):
-            is_target = self._value(f"icmp eq i64 {word_index}, {k}")
-            added = self._value(f"select i1 {is_target}, i64 {placed}, i64 0")
-            parts.append(self._value(f"or i64 {part}, {added}"))
+            is_target = self._emit(f"icmp eq i64 {word_index}, {k}")
+            added = self._emit(f"select i1 {is_target}, i64 {placed}, i64 0")
+            parts.append(self._emit(f"or i64 {part}, {added}"))
         return tuple(parts)
 
     def prepend(self, queue: Parts, element: str) -> Parts:
         if self._shape.is_short:
-            return (self._above(queue[0], element),)
-        parts = [self._value(f"add i64 {queue[0]}, 1")]
+            return (self._shift_in(queue[0], element),)
+        parts = [self._emit(f"add i64 {queue[0]}, 1")]
         carry = element
         for part, width in zip(queue[1:], self._shape.widths[1:], strict=True):
-            moved = self._above(part, carry)
-            parts.append(self._value(f"and i64 {moved}, {word((1 << width) - 1)}") if width < WORD else moved)
-            carry = self._value(f"lshr i64 {part}, {width - self._bits}")
+            moved = self._shift_in(part, carry)
+            parts.append(self._emit(f"and i64 {moved}, {const_i64((1 << width) - 1)}") if width < WORD else moved)
+            carry = self._emit(f"lshr i64 {part}, {width - self._bits}")
         return tuple(parts)
 
-    def pop(self, queue: Parts, filled: bool) -> Parts:
+    def pop(self, queue: Parts, is_nonempty: bool) -> Parts:
         """Remove the head; an empty queue stays empty. ``is_nonempty`` skips the test for that case."""
         if self._shape.is_short:
-            rest = self._below(queue[0])
-            if filled:
+            rest = self._shift_out(queue[0])
+            if is_nonempty:
                 return (rest,)
-            is_empty = self._value(f"icmp eq i64 {rest}, 0")
-            return (self._value(f"select i1 {is_empty}, i64 1, i64 {rest}"),)
-        has_head = self._value(f"icmp ne i64 {queue[0]}, 0")
-        decrement = self._value(f"zext i1 {has_head} to i64")
-        parts = [self._value(f"sub i64 {queue[0]}, {decrement}")]
+            is_empty = self._emit(f"icmp eq i64 {rest}, 0")
+            return (self._emit(f"select i1 {is_empty}, i64 1, i64 {rest}"),)
+        has_head = self._emit(f"icmp ne i64 {queue[0]}, 0")
+        decrement = self._emit(f"zext i1 {has_head} to i64")
+        parts = [self._emit(f"sub i64 {queue[0]}, {decrement}")]
         for k, part in enumerate(queue[1:], 1):
-            moved = self._below(part)
+            moved = self._shift_out(part)
             if k + 1 < len(queue):
-                head = self._value(f"and i64 {queue[k + 1]}, {self._mask}")
+                head = self._emit(f"and i64 {queue[k + 1]}, {self._mask}")
                 head = self._shifted("shl", head, self._shape.widths[k] - self._bits)
-                moved = self._value(f"or i64 {moved}, {head}")
+                moved = self._emit(f"or i64 {moved}, {head}")
             parts.append(moved)
         return tuple(parts)
 
@@ -114,15 +114,15 @@ class QueueCode:
             part = queue[0] if self._shape.is_short else queue[1 + k]
             return self._masked(self._shifted("lshr", part, offset * self._bits))
         if self._shape.is_short:
-            shift = self._value(f"mul i64 {index}, {self._bits}")
-            shift = self._value(f"and i64 {shift}, {WORD - 1}")
-            return self._masked(self._value(f"lshr i64 {queue[0]}, {shift}"))
+            shift = self._emit(f"mul i64 {index}, {self._bits}")
+            shift = self._emit(f"and i64 {shift}, {WORD - 1}")
+            return self._masked(self._emit(f"lshr i64 {queue[0]}, {shift}"))
         word_index, shift = self._locate(index)
         selected = queue[1]
         for k, part in enumerate(queue[2:], 1):
-            is_target = self._value(f"icmp eq i64 {word_index}, {k}")
-            selected = self._value(f"select i1 {is_target}, i64 {part}, i64 {selected}")
-        return self._masked(self._value(f"lshr i64 {selected}, {shift}"))
+            is_target = self._emit(f"icmp eq i64 {word_index}, {k}")
+            selected = self._emit(f"select i1 {is_target}, i64 {part}, i64 {selected}")
+        return self._masked(self._emit(f"lshr i64 {selected}, {shift}"))
 
     def any_element(self, queue: Parts, indices: Sequence[int], field: tuple[int, int], value: str, equal: bool) -> str:
         """Test whether an element at one of ``indices`` has a ``field`` (shift, width) equal to, or unequal to,
@@ -133,11 +133,11 @@ class QueueCode:
         if self._shape.is_short:
             # The lowest hit counts if it is below the marker. Without hits, lowest - 1 wraps to the maximum.
             hits = self._hits(queue[0], indices, field, value, equal)
-            negated = self._value(f"sub i64 0, {hits}")
-            lowest = self._value(f"and i64 {hits}, {negated}")
-            below = self._value(f"sub i64 {lowest}, 1")
-            half = self._value(f"lshr i64 {queue[0]}, 1")
-            return self._value(f"icmp ult i64 {below}, {half}")
+            negated = self._emit(f"sub i64 0, {hits}")
+            lowest = self._emit(f"and i64 {hits}, {negated}")
+            below = self._emit(f"sub i64 {lowest}, 1")
+            half = self._emit(f"lshr i64 {queue[0]}, 1")
+            return self._emit(f"icmp ult i64 {below}, {half}")
         per_word = self._shape.per_word
         # Unused slots hold 0, so they need no masking if 0 cannot match.
         skip_masking = value.isdigit() and (value != "0") == equal
@@ -147,9 +147,9 @@ class QueueCode:
             if slots:
                 hits = self._hits(part, slots, field, value, equal)
                 if not skip_masking:
-                    hits = self._value(f"and i64 {hits}, {self._used(queue[0], k)}")
-                all_hits = self._value(f"or i64 {all_hits}, {hits}")
-        return self._value(f"icmp ne i64 {all_hits}, 0")
+                    hits = self._emit(f"and i64 {hits}, {self._occupied_mask(queue[0], k)}")
+                all_hits = self._emit(f"or i64 {all_hits}, {hits}")
+        return self._emit(f"icmp ne i64 {all_hits}, 0")
 
     def _hits(self, part: str, slots: Sequence[int], field: tuple[int, int], value: str, equal: bool) -> str:
         """Compare the given slots of a word in parallel (SWAR), setting the top bit of each slot that matches."""
@@ -157,65 +157,65 @@ class QueueCode:
         ones = sum(1 << self._bits * slot for slot in slots)
         tops = ones << self._bits - 1
         if value.isdigit():
-            pattern = word((int(value) << shift) * ones)
+            pattern = const_i64((int(value) << shift) * ones)
         else:
-            pattern = self._value(f"mul i64 {value}, {word(ones << shift)}")
-        diff = self._value(f"xor i64 {part}, {pattern}")
-        diff = self._value(f"and i64 {diff}, {word((((1 << width) - 1) << shift) * ones)}")
+            pattern = self._emit(f"mul i64 {value}, {const_i64(ones << shift)}")
+        diff = self._emit(f"xor i64 {part}, {pattern}")
+        diff = self._emit(f"and i64 {diff}, {const_i64((((1 << width) - 1) << shift) * ones)}")
         # Adding all ones to the lower bits carries into the top bit if any of them is set.
-        low = word(tops - ones)
-        carried = self._value(f"and i64 {diff}, {low}")
-        carried = self._value(f"add i64 {carried}, {low}")
-        carried = self._value(f"or i64 {carried}, {diff}")
-        hits = self._value(f"and i64 {carried}, {word(tops)}")
-        return self._value(f"xor i64 {hits}, {word(tops)}") if equal else hits
+        low = const_i64(tops - ones)
+        carried = self._emit(f"and i64 {diff}, {low}")
+        carried = self._emit(f"add i64 {carried}, {low}")
+        carried = self._emit(f"or i64 {carried}, {diff}")
+        hits = self._emit(f"and i64 {carried}, {const_i64(tops)}")
+        return self._emit(f"xor i64 {hits}, {const_i64(tops)}") if equal else hits
 
-    def _used(self, length: str, number: int) -> str:
+    def _occupied_mask(self, length: str, number: int) -> str:
         """Return the mask of the occupied slots in word ``number`` of a long queue."""
-        mask: str | None = self._at_hand.get(("used", length, number))
+        mask: str | None = self._cache.get(("used", length, number))
         if mask is None:
             first_index = number * self._shape.per_word
             width = self._shape.widths[1 + number]
-            count = self._value(f"sub i64 {length}, {first_index}")
-            bits = self._value(f"mul i64 {count}, {self._bits}")
-            bits = self._value(f"and i64 {bits}, {WORD - 1}")
-            ones = self._value(f"shl i64 1, {bits}")
-            ones = self._value(f"sub i64 {ones}, 1")
-            is_full = self._value(f"icmp uge i64 {length}, {first_index + width // self._bits}")
-            ones = self._value(f"select i1 {is_full}, i64 {word((1 << width) - 1)}, i64 {ones}")
-            is_empty = self._value(f"icmp ule i64 {length}, {first_index}")
-            mask = self._value(f"select i1 {is_empty}, i64 0, i64 {ones}")
-            self._at_hand.put(("used", length, number), mask)
+            count = self._emit(f"sub i64 {length}, {first_index}")
+            bits = self._emit(f"mul i64 {count}, {self._bits}")
+            bits = self._emit(f"and i64 {bits}, {WORD - 1}")
+            ones = self._emit(f"shl i64 1, {bits}")
+            ones = self._emit(f"sub i64 {ones}, 1")
+            is_full = self._emit(f"icmp uge i64 {length}, {first_index + width // self._bits}")
+            ones = self._emit(f"select i1 {is_full}, i64 {const_i64((1 << width) - 1)}, i64 {ones}")
+            is_empty = self._emit(f"icmp ule i64 {length}, {first_index}")
+            mask = self._emit(f"select i1 {is_empty}, i64 0, i64 {ones}")
+            self._cache.put(("used", length, number), mask)
         return mask
 
     def _marker(self, queue: str) -> str:
         """Return the bit position of a short queue's marker, its highest set bit."""
         if queue.isdigit():
             return str(int(queue).bit_length() - 1)
-        marker: str | None = self._at_hand.get(("marker", queue))
+        marker: str | None = self._cache.get(("marker", queue))
         if marker is None:
             self._function.module.declare("i64 @llvm.ctlz.i64(i64, i1)")
-            zeros = self._value(f"call i64 @llvm.ctlz.i64(i64 {queue}, i1 false)")
-            position = self._value(f"xor i64 {zeros}, {WORD - 1}")
-            marker = self._value(f"and i64 {position}, {WORD - 1}")
-            self._at_hand.put(("marker", queue), marker)
+            zeros = self._emit(f"call i64 @llvm.ctlz.i64(i64 {queue}, i1 false)")
+            position = self._emit(f"xor i64 {zeros}, {WORD - 1}")
+            marker = self._emit(f"and i64 {position}, {WORD - 1}")
+            self._cache.put(("marker", queue), marker)
         return marker
 
     def _locate(self, index: str) -> tuple[str, str]:
         """Return the word index and shift of an element of a long queue."""
-        word_index = self._value(f"udiv i64 {index}, {self._shape.per_word}")
-        offset = self._value(f"urem i64 {index}, {self._shape.per_word}")
-        return word_index, self._value(f"mul i64 {offset}, {self._bits}")
+        word_index = self._emit(f"udiv i64 {index}, {self._shape.per_word}")
+        offset = self._emit(f"urem i64 {index}, {self._shape.per_word}")
+        return word_index, self._emit(f"mul i64 {offset}, {self._bits}")
 
-    def _above(self, part: str, element: str) -> str:
+    def _shift_in(self, part: str, element: str) -> str:
         moved = self._shifted("shl", part, self._bits)
-        return self._value(f"or i64 {moved}, {element}")
+        return self._emit(f"or i64 {moved}, {element}")
 
-    def _below(self, part: str) -> str:
+    def _shift_out(self, part: str) -> str:
         return self._shifted("lshr", part, self._bits)
 
     def _shifted(self, operation: str, value: str, amount: int) -> str:
-        return self._value(f"{operation} i64 {value}, {amount}") if amount else value
+        return self._emit(f"{operation} i64 {value}, {amount}") if amount else value
 
     def _masked(self, value: str) -> str:
-        return self._value(f"and i64 {value}, {self._mask}")
+        return self._emit(f"and i64 {value}, {self._mask}")

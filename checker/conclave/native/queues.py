@@ -24,13 +24,13 @@ class QueueShape:
     capacity: int
 
     @classmethod
-    def of(cls, bits: int, capacity: int) -> QueueShape:
+    def for_elements(cls, bits: int, capacity: int) -> QueueShape:
         """Return the shape, giving zero-width elements one bit."""
         return cls(max(bits, 1), capacity)
 
     @classmethod
     def of_leaf(cls, leaf: FifoLeaf) -> QueueShape:
-        return cls.of(leaf.bits, leaf.capacity)
+        return cls.for_elements(leaf.bits, leaf.capacity)
 
     @property
     def is_short(self) -> bool:
@@ -54,9 +54,9 @@ class QueueShape:
     def encode(self, elements: Sequence[int]) -> tuple[int, ...]:
         """Encode the elements, head first, as parts."""
         if self.is_short:
-            return (self._row(elements) | 1 << self.bits * len(elements),)
+            return (self._pack(elements) | 1 << self.bits * len(elements),)
         step = self.per_word
-        words = [self._row(elements[start : start + step]) for start in range(0, self.capacity, step)]
+        words = [self._pack(elements[start : start + step]) for start in range(0, self.capacity, step)]
         return (len(elements), *words)
 
     def decode(self, parts: Sequence[int]) -> tuple[int, ...]:
@@ -67,5 +67,5 @@ class QueueShape:
         step = self.per_word
         return tuple(parts[1 + k // step] >> k % step * self.bits & mask for k in range(parts[0]))
 
-    def _row(self, elements: Sequence[int]) -> int:
+    def _pack(self, elements: Sequence[int]) -> int:
         return sum(element << self.bits * k for k, element in enumerate(elements))

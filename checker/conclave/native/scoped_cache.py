@@ -6,7 +6,7 @@ from collections.abc import Hashable
 from typing import Any
 
 
-class AtHand(dict[Hashable, Any]):
+class ScopedCache(dict[Hashable, Any]):
     """Maps keys to the values, never None, that are available at the insertion point.
 
     Leaving a conditional block rolls the cache back, because the block's values do not dominate later code.
@@ -25,7 +25,7 @@ class AtHand(dict[Hashable, Any]):
         """Return a checkpoint for ``rollback``."""
         return len(self._undo)
 
-    def take_back(self, mark: int) -> None:
+    def rollback(self, mark: int) -> None:
         while len(self._undo) > mark:
             key, shadowed = self._undo.pop()
             if shadowed is None:

@@ -12,33 +12,35 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import groupby
 
-from conclave.base.deadline import keep_going
-from conclave.compiler.expr import Expr, Op, all_below
+from conclave.base.deadline import check_deadlines
+from conclave.compiler.expr import Expr, Op, subterms
 from conclave.compiler.system import Instance, TransitionSystem
-from conclave.native.assembly import Function, Module, half, word
+from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i32, const_i64
 from conclave.native.changes import changed_words
 from conclave.native.expressions import NativeTranslator
 from conclave.native.kernels.structs import GROUP_BITS
-from conclave.native.layout import Layout
-from conclave.native.lower import add_lower
+from conclave.native.layout import StateLayout
+from conclave.native.normalize import add_normalize
 from conclave.native.probes import Probes
-from conclave.native.short_circuit import lazily
+from conclave.native.short_circuit import emit_short_circuit
 
-CHUNK = 32
+INSTANCES_PER_FUNCTION = 32
 """LLVM compiles several small functions faster than one large function."""
 
 _COUNTS = "{ i64, i64 }"
 
-_RAISING = 1 << 63
+_RAISING_BIT = 1 << 63
 """The bit of ``skip``, unused by groups, with which ``raising`` switches the output of ``step``."""
 
-CHEAP = 10
+MAX_CHEAP_NODES = 10
 """Conjuncts of a guard up to this size are evaluated first, without short-circuiting."""
-HUGE = 300
+MAX_EAGER_DISJUNCTION = 300
 """Disjunctions with more nodes, such as the horizon condition, are short-circuited."""
 
 
-def add_step(module: Module, system: TransitionSystem, layout: Layout, probes: Probes | None = None) -> None:
+def add_step(
+    module: ModuleBuilder, system: TransitionSystem, layout: StateLayout, probes: Probes | None = None
+) -> None:
     """Emit ``int64 step(const uint64* state, uint64* out, uint32* labels, uint64 skip, const uint32* kinds)``.
 
     It writes the label of each enabled step to ``labels`` and the successor to ``out``. The successor is skipped if
@@ -51,59 +53,70 @@ def add_step(module: Module, system: TransitionSystem, layout: Layout, probes: P
     """
     if probes is not None:
         probes.add_observer(system)
-    if system.lowering is not None and any(is_lowered_apart(instance, layout) for instance in system.instances):
-        add_lower(module, system.lowering(), layout)
-    chunks = [system.instances[k : k + CHUNK] for k in range(0, len(system.instances), CHUNK)]
+    if system.normalizer is not None and any(
+        is_normalized_separately(instance, layout) for instance in system.instances
+    ):
+        add_normalize(module, system.normalizer(), layout)
+    chunks = [
+        system.instances[k : k + INSTANCES_PER_FUNCTION]
+        for k in range(0, len(system.instances), INSTANCES_PER_FUNCTION)
+    ]
     for number, chunk in enumerate(chunks):
-        _Chunk(module, layout, number, system.lowering is not None, probes).write(chunk, number * CHUNK)
-    function = Function(module, "i64 @step(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
+        _ChunkEmitter(module, layout, number, system.normalizer is not None, probes).write(
+            chunk, number * INSTANCES_PER_FUNCTION
+        )
+    function = FunctionBuilder(module, "i64 @step(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
     count = skipped = "0"
     if probes is not None:
-        function.do("call fastcc void @observe(ptr %state)")
+        function.emit_void("call fastcc void @observe(ptr %state)")
     for number in range(len(chunks)):
-        counts = function.value(
+        counts = function.emit(
             f"call fastcc {_COUNTS} @chunk{number}"
             f"(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds, i64 {count}, i64 {skipped})"
         )
-        count = function.value(f"extractvalue {_COUNTS} {counts}, 0")
-        skipped = function.value(f"extractvalue {_COUNTS} {counts}, 1")
-        failed = function.value(f"icmp slt i64 {count}, 0")
+        count = function.emit(f"extractvalue {_COUNTS} {counts}, 0")
+        skipped = function.emit(f"extractvalue {_COUNTS} {counts}, 1")
+        failed = function.emit(f"icmp slt i64 {count}, 0")
         next_block = function.new_block("next")
         function.branch(failed, "fault", next_block)
-        function.start(next_block)
-    upper = function.value(f"shl i64 {skipped}, 32")
-    function.do(f"ret i64 {function.value(f'or i64 {upper}, {count}')}")
+        function.start_block(next_block)
+    upper = function.emit(f"shl i64 {skipped}, 32")
+    function.emit_void(f"ret i64 {function.emit(f'or i64 {upper}, {count}')}")
     if chunks:
-        function.start("fault")
-        function.do("ret i64 -1")
+        function.start_block("fault")
+        function.emit_void("ret i64 -1")
     module.add(function)
-    if system.lowering is not None:
-        function = Function(module, "i64 @raising(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
-        count = function.value(f"call i64 @step(ptr %state, ptr %out, ptr %labels, i64 {word(_RAISING)}, ptr %kinds)")
-        function.do(f"ret i64 {count}")
+    if system.normalizer is not None:
+        function = FunctionBuilder(module, "i64 @raising(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
+        count = function.emit(
+            f"call i64 @step(ptr %state, ptr %out, ptr %labels, i64 {const_i64(_RAISING_BIT)}, ptr %kinds)"
+        )
+        function.emit_void(f"ret i64 {count}")
         module.add(function)
 
 
-def is_lowered_apart(instance: Instance, layout: Layout) -> bool:
+def is_normalized_separately(instance: Instance, layout: StateLayout) -> bool:
     """Return whether the unnormalized successor can be stored. A cell that always normalizes to 0 has no bits."""
-    return instance.unlowered is not None and instance.unlowered.keys() <= layout.places.keys()
+    return instance.raw_updates is not None and instance.raw_updates.keys() <= layout.places.keys()
 
 
-class _Chunk:
+class _ChunkEmitter:
     """Emits a batch of instances as a function that updates the counts of steps and of skipped successors.
 
     The step count is -1 on a model error.
     """
 
-    def __init__(self, module: Module, layout: Layout, number: int, may_raise: bool, probes: Probes | None) -> None:
+    def __init__(
+        self, module: ModuleBuilder, layout: StateLayout, number: int, may_raise: bool, probes: Probes | None
+    ) -> None:
         self.layout, self.may_raise, self.probes = layout, may_raise, probes
-        self.function = Function(
+        self.function = FunctionBuilder(
             module,
             f"internal fastcc {_COUNTS} @chunk{number}(ptr noalias readonly %state, ptr noalias %out, "
             "ptr noalias %labels, i64 %skip, ptr noalias readonly %kinds, i64 %made, i64 %left) noinline nounwind",
         )
         self.translator = NativeTranslator(self.function, layout)
-        self.made, self.left_out = "%made", "%left"
+        self.step_count, self.skip_count = "%made", "%left"
         self.can_fail = False
         self.branches: dict[int, str] = {}
         """For each group, the mask of the branches that the current rule's instances have taken so far."""
@@ -113,19 +126,21 @@ class _Chunk:
         for _, numbered in groupby(enumerate(instances, first_index), key=lambda pair: pair[1].rule):
             rule_instances = dict(numbered)
             for index, instance in rule_instances.items():
-                keep_going()
-                self._instance(index, instance)
+                check_deadlines()
+                self._emit_instance(index, instance)
             while self.probes is not None and self.branches:
                 self.probes.add_probe(function, *self.branches.popitem(), list(rule_instances.values()))
-        counts = function.value(f"insertvalue {_COUNTS} poison, i64 {self.made}, 0")
-        function.do(f"ret {_COUNTS} {function.value(f'insertvalue {_COUNTS} {counts}, i64 {self.left_out}, 1')}")
+        counts = function.emit(f"insertvalue {_COUNTS} poison, i64 {self.step_count}, 0")
+        function.emit_void(
+            f"ret {_COUNTS} {function.emit(f'insertvalue {_COUNTS} {counts}, i64 {self.skip_count}, 1')}"
+        )
         if self.can_fail:
-            function.start("fault")
-            function.do(f"ret {_COUNTS} {{ i64 -1, i64 0 }}")
+            function.start_block("fault")
+            function.emit_void(f"ret {_COUNTS} {{ i64 -1, i64 0 }}")
         function.module.add(function)
 
-    def _instance(self, index: int, instance: Instance) -> None:
-        function, cache = self.function, self.translator.at_hand
+    def _emit_instance(self, index: int, instance: Instance) -> None:
+        function, cache = self.function, self.translator.cache
         done = function.new_block("done")
         common, error, guard = split_guard(instance)
         exits: list[str] = []
@@ -137,7 +152,7 @@ class _Chunk:
         ):
             if not conditions:
                 continue
-            value = self._all(conditions)
+            value = self._conjunction(conditions)
             next_block = function.new_block("on")
             if is_error:
                 self.can_fail = True
@@ -148,76 +163,76 @@ class _Chunk:
                 exits.append(function.block)
                 function.branch(value, next_block, done)
                 self.translator.assume(conditions)
-            function.start(next_block)
+            function.start_block(next_block)
         if not exits:
             mark = cache.mark()
-        self._successor(instance)
-        step_count = function.value(f"add i64 {self.made}, 1")
-        skip_count = function.value(f"add i64 {self.left_out}, {self._is_left_out(instance)}")
-        masks = dict(() if self.probes is None else self.probes.masks_of(self.translator, index, instance.rule))
+        self._emit_successor(instance)
+        step_count = function.emit(f"add i64 {self.step_count}, 1")
+        skip_count = function.emit(f"add i64 {self.skip_count}, {self._skip_bit(instance)}")
+        masks = dict(() if self.probes is None else self.probes.branch_masks(self.translator, index, instance.rule))
         for group in masks.keys() & self.branches.keys():
-            masks[group] = function.value(f"or i64 {self.branches[group]}, {masks[group]}")
+            masks[group] = function.emit(f"or i64 {self.branches[group]}, {masks[group]}")
         last_block = function.block
         function.jump(done)
-        function.start(done)
-        cache.take_back(mark)
-        step_inputs = "".join(f"[ {self.made}, %{block} ], " for block in exits)
-        skip_inputs = "".join(f"[ {self.left_out}, %{block} ], " for block in exits)
-        self.made = function.value(f"phi i64 {step_inputs}[ {step_count}, %{last_block} ]")
-        self.left_out = function.value(f"phi i64 {skip_inputs}[ {skip_count}, %{last_block} ]")
+        function.start_block(done)
+        cache.rollback(mark)
+        step_inputs = "".join(f"[ {self.step_count}, %{block} ], " for block in exits)
+        skip_inputs = "".join(f"[ {self.skip_count}, %{block} ], " for block in exits)
+        self.step_count = function.emit(f"phi i64 {step_inputs}[ {step_count}, %{last_block} ]")
+        self.skip_count = function.emit(f"phi i64 {skip_inputs}[ {skip_count}, %{last_block} ]")
         for group, mask in masks.items():
             unchanged = "".join(f"[ {self.branches.get(group, 0)}, %{block} ], " for block in exits)
-            self.branches[group] = function.value(f"phi i64 {unchanged}[ {mask}, %{last_block} ]")
+            self.branches[group] = function.emit(f"phi i64 {unchanged}[ {mask}, %{last_block} ]")
 
-    def _all(self, conditions: Sequence[Expr]) -> str:
-        values = [self._value(condition) for condition in conditions]
+    def _conjunction(self, conditions: Sequence[Expr]) -> str:
+        values = [self._condition(condition) for condition in conditions]
         result = values[0]
         for value in values[1:]:
-            result = self.function.value(f"and i1 {result}, {value}")
+            result = self.function.emit(f"and i1 {result}, {value}")
         return result
 
-    def _value(self, condition: Expr) -> str:
-        is_new_disjunction = condition.op is Op.OR and condition not in self.translator.at_hand
-        if is_new_disjunction and len(all_below([condition])) > HUGE:
-            return lazily(self.translator, condition)
-        return self.translator.one(condition)
+    def _condition(self, condition: Expr) -> str:
+        is_new_disjunction = condition.op is Op.OR and condition not in self.translator.cache
+        if is_new_disjunction and len(subterms([condition])) > MAX_EAGER_DISJUNCTION:
+            return emit_short_circuit(self.translator, condition)
+        return self.translator.scalar(condition)
 
-    def _is_left_out(self, instance: Instance) -> str:
+    def _skip_bit(self, instance: Instance) -> str:
         """Return 1 if the successor is skipped, else 0. Writing it anyway is cheaper than an unpredictable branch."""
         function = self.function
-        pointer = function.value(f"getelementptr i32, ptr %kinds, i64 {instance.label}")
-        kind = function.value(f"load i32, ptr {pointer}, align 4")
-        group = function.value(f"zext i32 {function.value(f'and i32 {kind}, {(1 << GROUP_BITS) - 1}')} to i64")
-        return function.value(f"and i64 {function.value(f'lshr i64 %skip, {group}')}, 1")
+        pointer = function.emit(f"getelementptr i32, ptr %kinds, i64 {instance.label}")
+        kind = function.emit(f"load i32, ptr {pointer}, align 4")
+        group = function.emit(f"zext i32 {function.emit(f'and i32 {kind}, {(1 << GROUP_BITS) - 1}')} to i64")
+        return function.emit(f"and i64 {function.emit(f'lshr i64 %skip, {group}')}, 1")
 
-    def _successor(self, instance: Instance) -> None:
+    def _emit_successor(self, instance: Instance) -> None:
         function, words = self.function, self.layout.words
-        unnormalized = instance.unlowered if is_lowered_apart(instance, self.layout) else None
+        unnormalized = instance.raw_updates if is_normalized_separately(instance, self.layout) else None
         changed = changed_words(self.translator, instance.updates if unnormalized is None else unnormalized)
-        written = function.value(f"sub i64 {self.made}, {self.left_out}")
-        offset = function.value(f"mul i64 {written}, {words}") if words > 1 else written
-        target = function.value(f"getelementptr i64, ptr %out, i64 {offset}")
+        written = function.emit(f"sub i64 {self.step_count}, {self.skip_count}")
+        offset = function.emit(f"mul i64 {written}, {words}") if words > 1 else written
+        target = function.emit(f"getelementptr i64, ptr %out, i64 {offset}")
         if len(changed) < words:
             function.module.declare("void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)")
-            function.do(
+            function.emit_void(
                 f"call void @llvm.memcpy.p0.p0.i64(ptr align 8 {target}, ptr align 8 %state, i64 {8 * words}, i1 false)"
             )
         for number, value in changed.items():
-            pointer = function.value(f"getelementptr i64, ptr {target}, i64 {number}") if number else target
-            function.do(f"store i64 {value}, ptr {pointer}, align 8")
-        label = half(instance.label)
+            pointer = function.emit(f"getelementptr i64, ptr {target}, i64 {number}") if number else target
+            function.emit_void(f"store i64 {value}, ptr {pointer}, align 8")
+        label = const_i32(instance.label)
         if instance.message_code is not None:
-            code = function.value(f"trunc i64 {self.translator.one(instance.message_code)} to i32")
-            label = function.value(f"add i32 {code}, {label}")
+            code = function.emit(f"trunc i64 {self.translator.scalar(instance.message_code)} to i32")
+            label = function.emit(f"add i32 {code}, {label}")
         if self.may_raise:
             if unnormalized is not None:
-                raises = function.value(f"call fastcc i64 @lower(ptr {target})")
+                raises = function.emit(f"call fastcc i64 @lower(ptr {target})")
             else:
-                raises = "0" if instance.raises is None else self.translator.one(instance.raises)
-            is_raising, raises = function.value("icmp slt i64 %skip, 0"), function.value(f"trunc i64 {raises} to i32")
-            label = function.value(f"select i1 {is_raising}, i32 {raises}, i32 {label}")
-        pointer = function.value(f"getelementptr i32, ptr %labels, i64 {self.made}")
-        function.do(f"store i32 {label}, ptr {pointer}, align 4")
+                raises = "0" if instance.advances is None else self.translator.scalar(instance.advances)
+            is_raising, raises = function.emit("icmp slt i64 %skip, 0"), function.emit(f"trunc i64 {raises} to i32")
+            label = function.emit(f"select i1 {is_raising}, i32 {raises}, i32 {label}")
+        pointer = function.emit(f"getelementptr i32, ptr %labels, i64 {self.step_count}")
+        function.emit_void(f"store i32 {label}, ptr {pointer}, align 4")
 
 
 def split_guard(instance: Instance) -> tuple[list[Expr], list[Expr], list[Expr]]:
@@ -225,21 +240,21 @@ def split_guard(instance: Instance) -> tuple[list[Expr], list[Expr], list[Expr]]
 
     Each list is a conjunction. The error list has one element, or none if the step cannot fail.
     """
-    guard = _parts_of(instance.guard, Op.AND)
-    if instance.fault.is_const and not instance.fault.data:
+    guard = _operands(instance.guard, Op.AND)
+    if instance.error.is_const and not instance.error.data:
         return guard, [], []
-    common = [c for c in guard if all(c in _parts_of(case, Op.AND) for case in _parts_of(instance.fault, Op.OR))]
-    return common, [instance.fault], [c for c in guard if c not in common]
+    common = [c for c in guard if all(c in _operands(case, Op.AND) for case in _operands(instance.error, Op.OR))]
+    return common, [instance.error], [c for c in guard if c not in common]
 
 
 def cheap_first(conditions: Sequence[Expr]) -> list[list[Expr]]:
     """Split conditions into a cheap and an expensive group, so that the second is evaluated only if the first holds."""
-    costs = {condition: len(all_below([condition])) for condition in conditions}
-    cheap = [condition for condition in conditions if costs[condition] <= CHEAP]
+    costs = {condition: len(subterms([condition])) for condition in conditions}
+    cheap = [condition for condition in conditions if costs[condition] <= MAX_CHEAP_NODES]
     return [group for group in (cheap, [condition for condition in conditions if condition not in cheap]) if group]
 
 
-def _parts_of(expr: Expr, op: Op) -> list[Expr]:
+def _operands(expr: Expr, op: Op) -> list[Expr]:
     """View an expression as an AND or OR and return its operands. The neutral constant has none."""
     if expr.op is op:
         return list(expr.args)

@@ -9,10 +9,10 @@ from __future__ import annotations
 import ctypes
 from collections.abc import Callable
 
-from conclave.language.tables import PYTHON, Column
-from conclave.native.assembly import Function
+from conclave.language.tables import ROW_LOCK, Column
+from conclave.native.assembly import FunctionBuilder
 
-_SPREAD, _SHIFT = 0x1E3779B97F4A7C15, 34
+_MULTIPLIER, _SHIFT = 0x1E3779B97F4A7C15, 34
 _OFFSET = 2
 """Added to keys, which start at -1, because 0 marks an empty slot."""
 
@@ -30,7 +30,7 @@ begin:
   %mask = load i64, ptr %array, align 8
   %slots = getelementptr i64, ptr %array, i64 2
   %marked = add i64 %key, {_OFFSET}
-  %spread = mul i64 %marked, {_SPREAD}
+  %spread = mul i64 %marked, {_MULTIPLIER}
   %hash = lshr i64 %spread, {_SHIFT}
   br label %probe
 probe:
@@ -69,7 +69,7 @@ class HashedColumn:
 
     def miss(self, key: int, address: int) -> None:
         """Insert a key's entry. ``address`` points to ``publish``. Native code retries afterward, even after Ctrl-C."""
-        with PYTHON:
+        with ROW_LOCK:
             publish, array = _Publish(address), self._arrays[-1]
             self._words[key] = self._column.word(key)
             self._put(array, key, publish)
@@ -81,7 +81,7 @@ class HashedColumn:
             publish(ctypes.addressof(self.current), ctypes.addressof(array))
 
     def _put(self, array: ctypes.Array[ctypes.c_int64], key: int, publish: Callable[[int, int], None]) -> None:
-        index = (key + _OFFSET) * _SPREAD % 2**64 >> _SHIFT & array[0]
+        index = (key + _OFFSET) * _MULTIPLIER % 2**64 >> _SHIFT & array[0]
         while array[index + 2]:
             if array[index + 2] == key + _OFFSET:  # Another thread missed the same key.
                 return
@@ -94,11 +94,11 @@ def _empty(size: int) -> ctypes.Array[ctypes.c_int64]:
     return (ctypes.c_int64 * (size + 2))(size - 2)
 
 
-def entry(function: Function, column: Column, key: str) -> str:
+def emit_table_entry(function: FunctionBuilder, column: Column, key: str) -> str:
     """Emit a lookup in a column. The code embeds addresses that are valid in this process while the column lives."""
-    with PYTHON:
+    with ROW_LOCK:
         hashed = column.native = column.native or HashedColumn(column)
     function.module.define(_PROBE)
     addresses = ctypes.addressof(hashed.current), ctypes.cast(hashed.callback, ctypes.c_void_p).value
     pointers = ", ".join(f"ptr inttoptr (i64 {address} to ptr)" for address in addresses)
-    return function.value(f"call fastcc i64 @look_up({pointers}, i64 {key})")
+    return function.emit(f"call fastcc i64 @look_up({pointers}, i64 {key})")

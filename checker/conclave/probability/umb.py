@@ -17,15 +17,15 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.liveness.graph import BoolArray, Int64Array
-from conclave.probability.process import Steps
+from conclave.liveness.graph.csr import BoolArray, Int64Array
+from conclave.probability.mdp import ModelMdp
 
 _DOUBLE, _BOOL = {"type": "double", "size": 64}, {"type": "bool", "size": 1}
 _KEYWORDS = {"true", "false", "min", "max", "multi", "quantile"}
 """Reserved words of Storm's property language."""
 
 
-def umb_archive(mdp: Steps, initial: Int64Array, goal: BoolArray, weights: Mapping[str, NDArray[Any]]) -> bytes:
+def umb_archive(mdp: ModelMdp, initial: Int64Array, goal: BoolArray, weights: Mapping[str, NDArray[Any]]) -> bytes:
     """Return the archive, with the state label ``goal`` and a reward structure for each entry of ``weights``.
 
     weights: for each counter, the cost of each transition of the state graph.
@@ -45,11 +45,11 @@ def umb_archive(mdp: Steps, initial: Int64Array, goal: BoolArray, weights: Mappi
     files: dict[str, bytes] = {
         "index.json": json.dumps(_index(mdp, initial.size, first.size, list(names.values()))).encode(),
         "state-to-choices.bin": mdp.choices.astype("<u8").tobytes(),
-        "state-is-initial.bin": _bits(starts),
+        "state-is-initial.bin": _pack_bits(starts),
         "choice-to-branches.bin": np.searchsorted(choice[first], np.arange(sizes.size + 1)).astype("<u8").tobytes(),
         "branch-to-target.bin": targets[first].astype("<u8").tobytes(),
         "branch-to-probability.bin": probability.astype("<f8").tobytes(),
-        "annotations/aps/goal/states/values.bin": _bits(goal),
+        "annotations/aps/goal/states/values.bin": _pack_bits(goal),
     }
     for counter, costs in weights.items():
         mean = np.add.reduceat(mdp.weights(costs) * branch_probability, mdp.branches[:-1])
@@ -75,7 +75,7 @@ def reward_names(counters: Iterable[str]) -> dict[str, str]:
     return names
 
 
-def _index(mdp: Steps, initial: int, branches: int, rewards: list[str]) -> dict[str, Any]:
+def _index(mdp: ModelMdp, initial: int, branches: int, rewards: list[str]) -> dict[str, Any]:
     """Return the contents of ``index.json``."""
     return {
         "format-version": 1,
@@ -99,7 +99,7 @@ def _index(mdp: Steps, initial: int, branches: int, rewards: list[str]) -> dict[
     }
 
 
-def _bits(mask: BoolArray) -> bytes:
+def _pack_bits(mask: BoolArray) -> bytes:
     """Pack a mask with the lowest bit first, padded to 64-bit words."""
     packed = np.packbits(mask, bitorder="little").tobytes()
     return packed + bytes(-len(packed) % 8)

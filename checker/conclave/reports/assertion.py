@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from conclave.checking.simplify_counterexample import retold
-from conclave.checking.suites.compare import Checked
+from conclave.checking.suites.compare import SuiteResult
+from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.language.tables import has_tables
 from conclave.reports.sequence.text import diagram_text
 from conclave.reports.text import trace_text
@@ -18,22 +18,22 @@ WIDTH = 100
 def failure_text(run: Run) -> str:
     """Describe every property that does not hold. A counterexample shared by several properties is drawn once."""
     return "\n\n".join(
-        [run.title, *_stories(verdict for verdict in run.verdicts if verdict.outcome is not Outcome.HOLDS)]
+        [run.title, *_describe_verdicts(verdict for verdict in run.verdicts if verdict.outcome is not Outcome.HOLDS)]
     )
 
 
-def difference_text(checked: Checked) -> str:
+def difference_text(checked: SuiteResult) -> str:
     """Describe how a result differs from the suite's expectations, with the unexpected counterexamples."""
     if checked.run is None:
         return checked.mistake
-    differing = {difference.what.removeprefix("counterexample to ") for difference in checked.differences}
+    differing = {difference.subject.removeprefix("counterexample to ") for difference in checked.differences}
     shown = [verdict for verdict in checked.run.verdicts if verdict.property in differing and verdict.trace is not None]
-    explained = retold(replace(checked.run, verdicts=tuple(shown)))
+    explained = simplify_traces(replace(checked.run, verdicts=tuple(shown)))
     lines = "\n".join([explained.title, *map(str, checked.differences)])
-    return "\n\n".join([lines, *_stories(explained.verdicts)])
+    return "\n\n".join([lines, *_describe_verdicts(explained.verdicts)])
 
 
-def _stories(verdicts: Iterable[Verdict]) -> Iterator[str]:
+def _describe_verdicts(verdicts: Iterable[Verdict]) -> Iterator[str]:
     seen: dict[tuple[str, ...], str] = {}
     for verdict in verdicts:
         yield f"{verdict.property}: {verdict.outcome.value}\n{verdict.reason}\n{verdict.why}".rstrip()

@@ -10,12 +10,12 @@ from textwrap import indent
 from conclave.base.numerals import plural
 from conclave.checking.comparing.change import VersionChange
 from conclave.checking.comparing.changed_models import NotCompared
-from conclave.checking.comparing.difference import Tree
-from conclave.reports.outputs.summary import fenced
+from conclave.checking.comparing.difference import EnterTree
+from conclave.reports.outputs.summary import code_block
 from conclave.reports.sequence.text import diagram_text
 from conclave.runs.trace import Trace
+from conclave.runs.trace_text import join_with_and
 from conclave.runs.verdict import Outcome, Verdict
-from conclave.runs.words import listed
 
 WIDTH = 100
 
@@ -25,11 +25,13 @@ def change_text(change: VersionChange) -> str:
     if change.is_none:
         return f"  same  {change.title}"
     status = "unknown" if change.is_unknown else "CHANGED"
-    return "\n".join([f"\n  {status}  {change.title}", *_parts(change)])
+    return "\n".join([f"\n  {status}  {change.title}", *_change_lines(change)])
 
 
 def not_compared_text(skipped: NotCompared) -> str:
-    return f"  {skipped.fate.value}  {skipped.name}" + (f"\n{indent(skipped.why, '    ')}" if skipped.why else "")
+    return f"  {skipped.reason.value}  {skipped.name}" + (
+        f"\n{indent(skipped.detail, '    ')}" if skipped.detail else ""
+    )
 
 
 def change_markdown(changes: Sequence[VersionChange], skipped: Sequence[NotCompared] = ()) -> str:
@@ -42,18 +44,18 @@ def change_markdown(changes: Sequence[VersionChange], skipped: Sequence[NotCompa
         title = "No configuration that was compared has changed" if skipped else "Nothing has changed"
     parts = [f"**{title}{f', {unknown} are unknown' if unknown else ''}**"]
     if skipped:
-        parts.append(fenced("\n".join(map(not_compared_text, skipped))))
+        parts.append(code_block("\n".join(map(not_compared_text, skipped))))
     for change in changed:
-        text = fenced("\n".join(_parts(change)))
+        text = code_block("\n".join(_change_lines(change)))
         parts.append(f"<details><summary>{html.escape(change.title)}</summary>\n\n{text}\n\n</details>")
     if unchanged and changed:
         parts.append(f"{unchanged} are the same.")
     return "\n\n".join(parts) + "\n"
 
 
-def _parts(change: VersionChange) -> Iterator[str]:
+def _change_lines(change: VersionChange) -> Iterator[str]:
     for name, before, after in change.verdicts():
-        yield f"    {name}: {_words(before)} → {_words(after)}"
+        yield f"    {name}: {_describe_verdict(before)} → {_describe_verdict(after)}"
     for cost, old, new in change.costs():
         if old != new:
             yield f"    {cost}: {old} → {new}"
@@ -64,22 +66,22 @@ def _parts(change: VersionChange) -> Iterator[str]:
         if split is not None:
             run = "the run below, at whose end" if len(split.trace) else "an initial state that differs:"
             yield f"\n  Possible only in the {side} version: {run} {split.last}"
-            yield _drawn(split.trace, in_tree)
+            yield _diagram(split.trace, in_tree)
     violations: dict[str, list[str]] = {}
     for name, before, after in change.verdicts():
         if after is not None and after.trace is not None and (before is None or before.outcome is Outcome.HOLDS):
-            violations.setdefault(_drawn(after.trace, change.in_new), []).append(name)
+            violations.setdefault(_diagram(after.trace, change.in_new), []).append(name)
     for diagram, names in violations.items():
-        yield f"\n  {listed(names)} {'is' if len(names) == 1 else 'are'} violated in the new version:"
+        yield f"\n  {join_with_and(names)} {'is' if len(names) == 1 else 'are'} violated in the new version:"
         yield diagram
 
 
-def _drawn(trace: Trace, in_tree: Tree) -> str:
+def _diagram(trace: Trace, in_tree: EnterTree) -> str:
     with in_tree():  # Drawing queries the model for its leaders.
         return diagram_text(replace(trace, remark=""), WIDTH)
 
 
-def _words(verdict: Verdict | None) -> str:
+def _describe_verdict(verdict: Verdict | None) -> str:
     if verdict is None:
         return "not checked"
     if verdict.trace is None:

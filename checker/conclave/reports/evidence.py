@@ -2,24 +2,24 @@
 
 from __future__ import annotations
 
-from conclave.reports.flow import Flow, flow_of, idle_steps
-from conclave.reports.markup import NOTHING, Markup, element, embedded_json, join
+from conclave.reports.flow import MessageFlow, idle_steps, message_flow
+from conclave.reports.markup import EMPTY, Markup, element, embedded_json, join
 from conclave.reports.page import paragraph
-from conclave.reports.sequence.layout import NARROW, WIDE
-from conclave.reports.sequence.svg import draw
-from conclave.reports.standalone.in_report import Explorer
+from conclave.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH
+from conclave.reports.sequence.svg import draw_sequence
+from conclave.reports.standalone.embedded_explorer import EmbeddedExplorer
 from conclave.reports.text import trace_text
 from conclave.reports.trace_data import trace_data
 from conclave.runs.trace import Trace
+from conclave.runs.trace_text import describe_irrelevant_steps, describe_loop, doc_summary, format_position
 from conclave.runs.verdict import Outcome, Verdict
-from conclave.runs.words import aside_words, doc_words, loop_words, place_words
 
-_FEWEST_FOLDED = 2
-_LONG = 16
+_MIN_FOLDED_STEPS = 2
+_AUTO_FOLD_STEPS = 16
 """Longer traces start out folded if they have irrelevant steps."""
 
 
-def mark(
+def outcome_badge(
     verdict: Verdict | Outcome, href: str | None = None, expected: bool = False, title: str | None = None
 ) -> Markup:
     """Return a badge for the outcome. An ``expected`` outcome is never styled as an alarm."""
@@ -29,7 +29,7 @@ def mark(
     return element("a" if href else "span", text, class_=style, href=href, title=title)
 
 
-def chip(verdict: Verdict, section_id: str) -> Markup:
+def property_chip(verdict: Verdict, section_id: str) -> Markup:
     """Return a link to the evidence, labeled with the property and the symbol of its outcome."""
     style = f"mark {verdict.outcome.value.replace(' ', '-')}{' vacuous' if verdict.vacuous else ''}"
     text = f"{verdict.outcome.sign} {verdict.property}{' (vacuously)' if verdict.vacuous else ''}"
@@ -45,7 +45,7 @@ def evidence_section(
     heading: str = "",
     expected: bool = False,
     bundle: str | None = None,
-    explorer: Explorer | None = None,
+    explorer: EmbeddedExplorer | None = None,
 ) -> Markup:
     """Return the section for a verdict.
 
@@ -56,7 +56,7 @@ def evidence_section(
     """
     return element(
         "section",
-        element("h2", heading or verdict.property, " ", mark(verdict, expected=expected)),
+        element("h2", heading or verdict.property, " ", outcome_badge(verdict, expected=expected)),
         evidence_body(verdict, section_id, explorer) if bundle is None else "",
         class_="evidence",
         id=section_id,
@@ -68,8 +68,8 @@ def evidence_section(
 def evidence_body(
     verdict: Verdict,
     section_id: str,
-    explorer: Explorer | None = None,
-    extra: Markup = NOTHING,
+    explorer: EmbeddedExplorer | None = None,
+    extra: Markup = EMPTY,
     same_run: tuple[str, str] | None = None,
 ) -> Markup:
     """Return the body of a verdict's section.
@@ -77,16 +77,18 @@ def evidence_body(
     extra: markup to insert after the reason.
     same_run: the id and property of a section that already draws this trace.
     """
-    position = element("p", element("code", place_words(verdict.position)), class_="muted") if verdict.position else ""
-    trace_view: Markup = NOTHING
+    position = (
+        element("p", element("code", format_position(verdict.position)), class_="muted") if verdict.position else ""
+    )
+    trace_view: Markup = EMPTY
     if verdict.trace is not None and same_run is not None:
         link = element("a", same_run[1], href=f"#{same_run[0]}")
         trace_view = element("p", "The run is the same as for ", link, ".")
     elif verdict.trace is not None:
-        trace_view = player(verdict.trace, f"{section_id}-data", ending(verdict), explorer)
+        trace_view = trace_player(verdict.trace, f"{section_id}-data", trace_caption(verdict), explorer)
     return join(
         [
-            paragraph(doc_words(verdict.doc), "muted"),
+            paragraph(doc_summary(verdict.doc), "muted"),
             paragraph(verdict.reason, "reason"),
             element("p", element("strong", "Why: "), verdict.why, class_="why") if verdict.why else "",
             extra,
@@ -99,7 +101,7 @@ def evidence_body(
     )
 
 
-def ending(verdict: Verdict) -> str:
+def trace_caption(verdict: Verdict) -> str:
     """Return the caption under the last step of the verdict's trace."""
     trace = verdict.trace
     if trace is None:
@@ -107,23 +109,23 @@ def ending(verdict: Verdict) -> str:
     if verdict.outcome is Outcome.MODEL_ERROR:
         return "✗ model error"
     if trace.loop_start is not None:
-        return loop_words(trace)
+        return describe_loop(trace)
     if verdict.has_witness:
         return f"✓ {verdict.property}: reached here"
     return f"✗ {verdict.property} violated here" if verdict.outcome is Outcome.VIOLATED else ""
 
 
-def player(trace: Trace, data_id: str, caption: str, explorer: Explorer | None = None) -> Markup:
+def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExplorer | None = None) -> Markup:
     """Return the diagram and state panel of a trace. The trace's JSON is embedded under the id ``data_id``."""
-    flow = flow_of(trace)
+    flow = message_flow(trace)
     is_violation = caption.startswith("✗")
     idle = idle_steps(flow) | trace.aside
-    can_fold = len(idle) >= _FEWEST_FOLDED
-    is_folded = can_fold and bool(trace.aside) and len(trace) > _LONG
+    can_fold = len(idle) >= _MIN_FOLDED_STEPS
+    is_folded = can_fold and bool(trace.aside) and len(trace) > _AUTO_FOLD_STEPS
     pictures = []
     for folded, name in [(frozenset[int](), "whole"), (idle, "short")][: 1 + can_fold]:
-        for width, device in ((WIDE, "desk"), (NARROW, "phone")):
-            drawing = draw(flow, caption, is_violation, folded, width)
+        for width, device in ((DESKTOP_WIDTH, "desk"), (PHONE_WIDTH, "phone")):
+            drawing = draw_sequence(flow, caption, is_violation, folded, width)
             is_hidden = is_folded != (name == "short")
             pictures.append(element("div", drawing.head, drawing.body, class_=f"{name} {device}", hidden=is_hidden))
     return element(
@@ -133,9 +135,9 @@ def player(trace: Trace, data_id: str, caption: str, explorer: Explorer | None =
             element(
                 "div",
                 element("div", *pictures, class_="diagram", tabindex=0),
-                _fold(len(idle), is_folded) if can_fold else "",
+                _fold_checkbox(len(idle), is_folded) if can_fold else "",
                 _legend(flow),
-                paragraph(f"Pale: {aside_words(trace)}." if trace.aside else "", "muted"),
+                paragraph(f"Pale: {describe_irrelevant_steps(trace)}." if trace.aside else "", "muted"),
                 paragraph(trace.remark, "muted"),
             ),
             element("div", class_="panel"),
@@ -152,36 +154,38 @@ def player(trace: Trace, data_id: str, caption: str, explorer: Explorer | None =
     )
 
 
-def _fold(steps: int, is_folded: bool) -> Markup:
+def _fold_checkbox(steps: int, is_folded: bool) -> Markup:
     box = element("input", type="checkbox", class_="fold-box", checked=is_folded)
     return element("label", box, f" fold the {steps} steps that change nothing or have no part in this", class_="fold")
 
 
-def _legend(flow: Flow) -> Markup:
-    fates = {arrow.fate.value for arrow in flow.arrows}
+def _legend(flow: MessageFlow) -> Markup:
+    fates = {arrow.outcome.value for arrow in flow.arrows}
     entries = []
     if flow.leading:
-        entries.append(_sign("leads", element("rect", class_="band", x=8, y=1, width=12, height=14, rx=3)))
+        entries.append(_legend_entry("leads", element("rect", class_="band", x=8, y=1, width=12, height=14, rx=3)))
     if any(a.lane != b.lane and a.term == b.term and a.first <= b.last and b.first <= a.last
            for a in flow.leading for b in flow.leading):  # fmt: skip
         entries.append(
-            _sign("two lead at once", element("rect", class_="band rivals", x=8, y=1, width=12, height=14, rx=3))
+            _legend_entry(
+                "two lead at once", element("rect", class_="band rivals", x=8, y=1, width=12, height=14, rx=3)
+            )
         )
     if flow.down:
-        entries.append(_sign("down", element("line", class_="lane-down", x1=14, x2=14, y1=0, y2=16)))
+        entries.append(_legend_entry("down", element("line", class_="lane-down", x1=14, x2=14, y1=0, y2=16)))
     if flow.paused:
-        entries.append(_sign("paused", element("line", class_="lane-paused", x1=14, x2=14, y1=0, y2=16)))
+        entries.append(_legend_entry("paused", element("line", class_="lane-paused", x1=14, x2=14, y1=0, y2=16)))
     if fates & {"lost", "dropped", "vanished"}:
         shaft = element("path", class_="shaft", d="M0,8 H20")
         cross = element("path", class_="cross", d="M16,4 l8,8 m0,-8 l-8,8")
-        entries.append(_sign("message lost", element("g", shaft, cross, class_="lost")))
+        entries.append(_legend_entry("message lost", element("g", shaft, cross, class_="lost")))
     if "underway" in fates:
         shaft = element("path", class_="shaft", d="M0,8 H20")
-        entries.append(_sign("still on its way", element("g", shaft, class_="underway")))
+        entries.append(_legend_entry("still on its way", element("g", shaft, class_="underway")))
     keys = element("span", element("kbd", "←"), " ", element("kbd", "→"), " or a click: step by step", class_="keys")
     return element("div", *entries, keys, class_="legend")
 
 
-def _sign(text: str, *shapes: Markup) -> Markup:
+def _legend_entry(text: str, *shapes: Markup) -> Markup:
     picture = element("svg", *shapes, class_="sequence", width=28, height=16, viewBox="0 0 28 16", aria_hidden="true")
     return element("span", picture, " ", text)

@@ -4,21 +4,21 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from conclave.language.model import Action, State
+from conclave.language.model import RuleAction, State
 from conclave.language.rules import RuleKind
 from conclave.language.types import Plain
-from conclave.runs.arrows import Arrow, Fate, arrows_of
-from conclave.runs.parties import is_one_of, is_same_party, node_type, parties
-from conclave.runs.real_numbers import with_real_numbers
+from conclave.runs.absolute_counters import with_absolute_counters
+from conclave.runs.arrows import Arrow, MessageOutcome, arrows_of
+from conclave.runs.parties import is_party_of, is_same_party, node_type, parties
 from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.words import short_node_name
+from conclave.runs.trace_text import short_node_name
 
-MOST_QUIET = 16
+MAX_LANES_WITH_IDLE = 16
 """With more parties than this, idle parties get no lane."""
 
 
 @dataclass(frozen=True)
-class Span:
+class LaneSpan:
     """An interval of a lane, from state ``first`` to state ``last``, inclusive."""
 
     lane: int
@@ -29,7 +29,7 @@ class Span:
 
 
 @dataclass(frozen=True)
-class Flow:
+class MessageFlow:
     """The content of a sequence diagram.
 
     lanes: the parties in order, or ``(None,)`` for a model without parties.
@@ -40,17 +40,19 @@ class Flow:
     trace: Trace
     lanes: tuple[Plain | None, ...]
     arrows: tuple[Arrow, ...]
-    leading: tuple[Span, ...]
-    down: tuple[Span, ...]
-    paused: tuple[Span, ...]
+    leading: tuple[LaneSpan, ...]
+    down: tuple[LaneSpan, ...]
+    paused: tuple[LaneSpan, ...]
 
     def lane_of(self, step: TraceStep) -> int | None:
         """Return the lane of a step, or None for a global step or a step of a link, which is drawn on its arrow."""
-        return None if step.rule.action is not Action.METHOD or self.is_across(step) else self.lane(subject(step))
+        return (
+            None if step.rule.action is not RuleAction.METHOD or self.is_global(step) else self.lane(step_subject(step))
+        )
 
-    def is_across(self, step: TraceStep) -> bool:
+    def is_global(self, step: TraceStep) -> bool:
         """Return whether a step concerns no party and so spans all lanes, like a clock tick or a partition."""
-        return step.rule.action is Action.METHOD and subject(step) is None and self.lanes != (None,)
+        return step.rule.action is RuleAction.METHOD and step_subject(step) is None and self.lanes != (None,)
 
     def lane(self, party: object) -> int:
         """Return the index of a party's lane, or raise ``LookupError``."""
@@ -63,7 +65,7 @@ class Flow:
         return any(span.lane == lane and span.first <= position <= span.last for span in self.down)
 
 
-def without_idle(flow: Flow) -> Flow:
+def drop_idle_lanes(flow: MessageFlow) -> MessageFlow:
     """Remove the lanes that have no step, message or span."""
     busy = {span.lane for span in (*flow.leading, *flow.down, *flow.paused)}
     busy |= {lane for lane in map(flow.lane_of, flow.trace) if lane is not None}
@@ -78,88 +80,92 @@ def without_idle(flow: Flow) -> Flow:
     return replace(flow, lanes=tuple(flow.lanes[lane] for lane in new_index), leading=leading, down=down, paused=paused)
 
 
-def subject(step: TraceStep) -> Plain | None:
+def step_subject(step: TraceStep) -> Plain | None:
     """Return the party that takes the step or that the step acts on, if any."""
-    if step.actor is None and step.rule.about is not None:
-        return step.step.arguments[step.rule.about].value
+    if step.actor is None and step.rule.subject is not None:
+        return step.step.arguments[step.rule.subject].value
     return step.actor
 
 
-def flow_of(trace: Trace) -> Flow:
+def message_flow(trace: Trace) -> MessageFlow:
     """Build the flow of a trace. Counters are denormalized so that receives can be matched with sends by value."""
-    trace = with_real_numbers(trace)
+    trace = with_absolute_counters(trace)
     lanes = _lanes(trace)
     domain = node_type(trace.model)
     nodes = {
-        k: party for k, party in enumerate(lanes) if party is not None and (domain is None or is_one_of(domain, party))
+        k: party
+        for k, party in enumerate(lanes)
+        if party is not None and (domain is None or is_party_of(domain, party))
     }
-    leading = [_leads(trace, state, nodes) for state in trace.states]
-    down = [_where(trace, state, lanes, "is_up", False) for state in trace.states]
-    paused = [_where(trace, state, lanes, "is_paused", True) for state in trace.states]
-    return Flow(trace, lanes, arrows_of(trace), _spans(leading), _spans(down), _spans(paused))
+    leading = [_leader_terms(trace, state, nodes) for state in trace.states]
+    down = [_lanes_where(trace, state, lanes, "is_up", False) for state in trace.states]
+    paused = [_lanes_where(trace, state, lanes, "is_paused", True) for state in trace.states]
+    return MessageFlow(trace, lanes, arrows_of(trace), _spans(leading), _spans(down), _spans(paused))
 
 
-def _where(
+def _lanes_where(
     trace: Trace, state: State, lanes: tuple[Plain | None, ...], view: str, value: bool
 ) -> dict[int, int | None]:
     """Return the lanes for whose party the model's ``view`` returns ``value``."""
-    return {k: None for k, party in enumerate(lanes) if party is not None and ask(trace, state, view, party) is value}
+    return {
+        k: None for k, party in enumerate(lanes) if party is not None and query_view(trace, state, view, party) is value
+    }
 
 
 def _lanes(trace: Trace) -> tuple[Plain | None, ...]:
     candidates = parties(trace.model)
-    if len(candidates) > MOST_QUIET:
+    if len(candidates) > MAX_LANES_WITH_IDLE:
         messages = [message for step in trace for message in (*step.sent, *filter(None, [step.received]))]
         busy = [end for message in messages for end in (message.source, message.target)]
-        busy += [subject(step) for step in trace]
+        busy += [step_subject(step) for step in trace]
         candidates = tuple(party for party in candidates if any(is_same_party(party, listed) for listed in busy))
     lanes = list(candidates)
     for step in trace:  # A rule may name a party that is in neither ``Node`` nor any network.
-        party = subject(step) if step.rule.action is Action.METHOD else None
+        party = step_subject(step) if step.rule.action is RuleAction.METHOD else None
         if party is not None and not any(is_same_party(party, listed) for listed in lanes):
             lanes.append(party)
     return tuple(lanes) or (None,)
 
 
 @dataclass(frozen=True)
-class Standing:
+class FinalStatus:
     """A node's status at the end of a trace: leader, down, or follower.
 
     is_wrong: whether the node follows one that is down or not a leader.
     """
 
-    words: str
+    text: str
     leads: bool = False
     is_wrong: bool = False
 
 
-def standings(flow: Flow) -> list[Standing]:
+def final_statuses(flow: MessageFlow) -> list[FinalStatus]:
     trace = flow.trace
     last = len(trace.states) - 1
     leaders = {span.lane for span in flow.leading if span.first <= last <= span.last}
     statuses = []
     for k, party in enumerate(flow.lanes):
         if party is None:
-            statuses.append(Standing(""))
+            statuses.append(FinalStatus(""))
         elif flow.is_down(k, last):
-            statuses.append(Standing("down"))
+            statuses.append(FinalStatus("down"))
         elif k in leaders:
-            statuses.append(Standing("leads", leads=True))
+            statuses.append(FinalStatus("leads", leads=True))
         elif trace.nodes and not any(is_same_party(party, node) for node in trace.nodes):
-            statuses.append(Standing(""))
+            statuses.append(FinalStatus(""))
         else:
-            followed = ask(trace, trace.states[-1], "leader_of", party)
+            followed = query_view(trace, trace.states[-1], "leader_of", party)
             if followed is None or not any(is_same_party(followed, owner) for owner in flow.lanes):
-                statuses.append(Standing(""))
+                statuses.append(FinalStatus(""))
             else:
                 name = short_node_name(trace.model, followed)
-                statuses.append(Standing(f"follows {name}", is_wrong=flow.lane(followed) not in leaders))
+                statuses.append(FinalStatus(f"follows {name}", is_wrong=flow.lane(followed) not in leaders))
     return statuses
 
 
-def idle_steps(flow: Flow) -> frozenset[int]:
+def idle_steps(flow: MessageFlow) -> frozenset[int]:
     """Return the numbers of the steps that change and send nothing, excluding faults and the last step."""
-    dropping = {arrow.end for arrow in flow.arrows if arrow.fate is Fate.DROPPED}
+    dropping = {arrow.end for arrow in flow.arrows if arrow.outcome is MessageOutcome.DROPPED}
     return frozenset(
         step.number
         for step in flow.trace.steps[:-1]
@@ -167,7 +173,7 @@ def idle_steps(flow: Flow) -> frozenset[int]:
     )
 
 
-def ask(trace: Trace, state: State, view: str, *arguments: Plain) -> object:
+def query_view(trace: Trace, state: State, view: str, *arguments: Plain) -> object:
     """Evaluate a method of the model in a state. Return None if the method is missing or raises."""
     try:
         value: object = trace.view(state, view, *arguments)
@@ -176,23 +182,26 @@ def ask(trace: Trace, state: State, view: str, *arguments: Plain) -> object:
     return value
 
 
-def _leads(trace: Trace, state: State, nodes: dict[int, Plain]) -> dict[int, int | None]:
+def _leader_terms(trace: Trace, state: State, nodes: dict[int, Plain]) -> dict[int, int | None]:
     """Map the lane of each live leader to its term."""
     terms: dict[int, int | None] = {}
     for lane, node in nodes.items():
-        if ask(trace, state, "is_leader", node) is True and ask(trace, state, "is_alive", node) is not False:
-            term = ask(trace, state, "term_of", node)
+        if (
+            query_view(trace, state, "is_leader", node) is True
+            and query_view(trace, state, "is_alive", node) is not False
+        ):
+            term = query_view(trace, state, "term_of", node)
             terms[lane] = term if isinstance(term, int) else None
     return terms
 
 
-def _spans(states: list[dict[int, int | None]]) -> tuple[Span, ...]:
-    spans: list[Span] = []
+def _spans(states: list[dict[int, int | None]]) -> tuple[LaneSpan, ...]:
+    spans: list[LaneSpan] = []
     open_spans: dict[int, tuple[int, int | None]] = {}
     for number, terms in enumerate([*states, {}]):
         for lane, (first, term) in list(open_spans.items()):
             if lane not in terms or terms[lane] != term:
-                spans.append(Span(lane, first, number - 1, term))
+                spans.append(LaneSpan(lane, first, number - 1, term))
                 del open_spans[lane]
         for lane, term in terms.items():
             open_spans.setdefault(lane, (number, term))

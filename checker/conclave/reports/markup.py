@@ -9,7 +9,7 @@ import zlib
 from typing import Any
 
 from conclave.reports.private_paths import without_absolute_paths
-from conclave.runs.words import printable
+from conclave.runs.trace_text import printable
 
 
 class Markup(str):
@@ -18,7 +18,7 @@ class Markup(str):
     __slots__ = ()
 
 
-NOTHING = Markup("")
+EMPTY = Markup("")
 
 
 def escape(text: object) -> Markup:
@@ -30,8 +30,8 @@ def join(parts: Any) -> Markup:
     return Markup("".join(escape(part) for part in parts))
 
 
-_VOID = {"meta", "input", "br", "hr", "img", "link"}
-_SHAPES = {"path", "rect", "line", "circle"}
+_VOID_TAGS = {"meta", "input", "br", "hr", "img", "link"}
+_SELF_CLOSING_TAGS = {"path", "rect", "line", "circle"}
 
 
 def element(name: str, /, *children: object, **attributes: object) -> Markup:
@@ -49,13 +49,13 @@ def element(name: str, /, *children: object, **attributes: object) -> Markup:
         else:
             text = f"{value:.1f}".removesuffix(".0") if isinstance(value, float) else escape(value)
             rendered.append(f' {attribute}="{text}"')
-    if name in _SHAPES and not children:
+    if name in _SELF_CLOSING_TAGS and not children:
         return Markup(f"<{name}{''.join(rendered)}/>")
     start = f"<{name}{''.join(rendered)}>"
-    return Markup(start) if name in _VOID else Markup(f"{start}{join(children)}</{name}>")
+    return Markup(start) if name in _VOID_TAGS else Markup(f"{start}{join(children)}</{name}>")
 
 
-def packed(markup: Markup) -> Markup:
+def compressed_markup(markup: Markup) -> Markup:
     """Compress markup, to about a tenth of its size, into an element that the page inflates on demand."""
     text = base64.b64encode(zlib.compress(without_absolute_paths(markup).encode(), 9)).decode()
     return element("script", Markup(text), type="text/plain", class_="packed")

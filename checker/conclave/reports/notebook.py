@@ -9,21 +9,21 @@ from __future__ import annotations
 import base64
 from collections.abc import Sequence
 
-from conclave.reports.chances_section import chances_section
-from conclave.reports.evidence import ending, mark
-from conclave.reports.markup import NOTHING, Markup, element, join
+from conclave.reports.evidence import outcome_badge, trace_caption
+from conclave.reports.markup import EMPTY, Markup, element, join
 from conclave.reports.page import paragraph, warning_boxes
+from conclave.reports.probability_section import probability_section
 from conclave.reports.resources import resource
 from conclave.reports.sequence.svg import sequence_svg
 from conclave.reports.text import trace_text
-from conclave.runs.chances import Chances
-from conclave.runs.pictures import drawn_by, written_by
+from conclave.runs.display_hooks import picture_renderers, text_renderers
+from conclave.runs.probabilistic_results import Chances
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Run, Verdict
 
 
 def verdict_html(verdict: Verdict) -> str:
-    return _framed(_verdict(verdict))
+    return _with_styles(_verdict_markup(verdict))
 
 
 def run_html(run: Run) -> str:
@@ -35,36 +35,45 @@ def run_html(run: Run) -> str:
     for verdict in run.verdicts:
         rows.setdefault((verdict.outcome.value, verdict.reason or verdict.vacuous or verdict.scope), []).append(verdict)
     table = [
-        element("tr", element("td", mark(group[0])), element("th", _listed(group)), element("td", reason))
+        element(
+            "tr", element("td", outcome_badge(group[0])), element("th", _property_names(group)), element("td", reason)
+        )
         for (_, reason), group in rows.items()
     ]
     diagrams = [
-        element("details", element("summary", verdict.property), _verdict(verdict), open=k == 0)
+        element("details", element("summary", verdict.property), _verdict_markup(verdict), open=k == 0)
         for k, verdict in enumerate(with_traces)
     ]
     notes = [paragraph(f"Note: {note}") for note in run.remarks]
-    probabilities = NOTHING if run.chances is None else chances_section(run.chances)
+    probabilities = EMPTY if run.chances is None else probability_section(run.chances)
     verdicts = [element("strong", run.title), element("table", *table), warning_boxes(run.warnings)]
-    return _framed(join([*verdicts, probabilities, *notes, *diagrams]))
+    return _with_styles(join([*verdicts, probabilities, *notes, *diagrams]))
 
 
-def _listed(verdicts: Sequence[Verdict]) -> str:
+def _property_names(verdicts: Sequence[Verdict]) -> str:
     return ", ".join(verdict.property for verdict in verdicts)
 
 
-def chances_html(probabilities: Chances) -> str:
-    return _framed(chances_section(probabilities))
+def probabilities_html(probabilities: Chances) -> str:
+    return _with_styles(probability_section(probabilities))
 
 
-def _verdict(verdict: Verdict) -> Markup:
+def _verdict_markup(verdict: Verdict) -> Markup:
     trace = verdict.trace
     return join(
         [
-            element("p", mark(verdict), " ", element("strong", verdict.property), " ", verdict.doc.replace("``", "")),
+            element(
+                "p",
+                outcome_badge(verdict),
+                " ",
+                element("strong", verdict.property),
+                " ",
+                verdict.doc.replace("``", ""),
+            ),
             paragraph(verdict.reason),
             paragraph(f"Why: {verdict.why}" if verdict.why else ""),
-            NOTHING if trace is None else _image(sequence_svg(trace, ending(verdict), is_light=True)),
-            NOTHING if trace is None else paragraph(trace.remark),
+            EMPTY if trace is None else _image(sequence_svg(trace, trace_caption(verdict), is_light=True)),
+            EMPTY if trace is None else paragraph(trace.remark),
             paragraph(f"It holds vacuously: {verdict.vacuous}" if verdict.vacuous else ""),
             paragraph(f"Checked: {verdict.scope} ({verdict.engine})"),
         ]
@@ -78,14 +87,14 @@ def _image(svg: str) -> Markup:
     return element("div", picture, style="max-height: 55vh; overflow: auto")
 
 
-def _trace(trace: Trace) -> str:
+def _trace_svg(trace: Trace) -> str:
     return sequence_svg(trace, is_light=True)
 
 
-def _framed(content: Markup) -> str:
+def _with_styles(content: Markup) -> str:
     style = element("style", Markup("".join(map(resource, ("colors.css", "marks.css", "notebook.css")))))
     return element("div", style, content, class_="conclave")
 
 
-drawn_by.update(Trace=_trace, Verdict=verdict_html, Run=run_html, Chances=chances_html)
-written_by.update(Trace=trace_text)
+picture_renderers.update(Trace=_trace_svg, Verdict=verdict_html, Run=run_html, Chances=probabilities_html)
+text_renderers.update(Trace=trace_text)

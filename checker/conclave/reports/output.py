@@ -17,7 +17,7 @@ from conclave.runs.verdict import Run
 
 
 @dataclass(frozen=True)
-class Output:
+class OutputFormat:
     """An output format, selected by ``--name FILE``.
 
     metavar: the file's placeholder in the help text; empty if the output is printed.
@@ -35,7 +35,7 @@ class Output:
 
 
 @cache
-def outputs() -> tuple[Output, ...]:
+def output_formats() -> tuple[OutputFormat, ...]:
     from conclave.reports import outputs as package
 
     modules = [import_module(f"{package.__name__}.{module.name}") for module in iter_modules(package.__path__)]

@@ -7,23 +7,23 @@ import hashlib
 from collections.abc import Sequence
 
 from conclave.language.warnings import ModelWarning
-from conclave.reports.markup import NOTHING, Markup, element, join
+from conclave.reports.markup import EMPTY, Markup, element, join
 from conclave.reports.private_paths import without_absolute_paths
 from conclave.reports.resources import resource
-from conclave.runs.words import place_words
+from conclave.runs.trace_text import format_position
 
 _STYLES = ("colors.css", "dark.css", "marks.css", "sequence/sequence.css", "page.css")
 
 
-def page(
+def html_page(
     title: str,
     body: Markup,
     script: str,
     *,
     style: str = "",
     connect: str = "'none'",
-    before: str = "",
-    framed: Sequence[str] = (),
+    prelude: str = "",
+    frame_scripts: Sequence[str] = (),
 ) -> str:
     """Return a complete page whose policy allows only the given scripts, by hash.
 
@@ -33,13 +33,14 @@ def page(
     frame_scripts: the scripts of embedded pages that open in a frame.
     """
     title, body = without_absolute_paths(title), Markup(without_absolute_paths(body))
-    scripts = [without_absolute_paths(code) for code in (before, script) if code]
-    framed = [without_absolute_paths(code) for code in framed]
+    scripts = [without_absolute_paths(code) for code in (prelude, script) if code]
+    frame_scripts = [without_absolute_paths(code) for code in frame_scripts]
     allowed = " ".join(
-        f"'sha256-{base64.b64encode(hashlib.sha256(code.encode()).digest()).decode()}'" for code in [*scripts, *framed]
+        f"'sha256-{base64.b64encode(hashlib.sha256(code.encode()).digest()).decode()}'"
+        for code in [*scripts, *frame_scripts]
     )
-    workers = " blob:; worker-src blob:" if before or framed else ""
-    frames = "frame-src blob:; " if framed else ""
+    workers = " blob:; worker-src blob:" if prelude or frame_scripts else ""
+    frames = "frame-src blob:; " if frame_scripts else ""
     policy = (
         f"default-src 'none'; style-src 'unsafe-inline'; script-src {allowed}{workers}; connect-src {connect}; "
         f"{frames}img-src data:; base-uri 'none'; form-action 'none'"
@@ -59,7 +60,7 @@ def page(
 
 
 def paragraph(text: str, class_: str | None = None) -> Markup:
-    return element("p", text, class_=class_) if text else NOTHING
+    return element("p", text, class_=class_) if text else EMPTY
 
 
 def warning_boxes(warnings: Sequence[ModelWarning]) -> Markup:
@@ -67,7 +68,7 @@ def warning_boxes(warnings: Sequence[ModelWarning]) -> Markup:
         element(
             "p",
             element("strong", "Warning: "),
-            join([element("code", place_words(warning.position)), ": "]) if warning.position else "",
+            join([element("code", format_position(warning.position)), ": "]) if warning.position else "",
             warning.words,
             class_="warning",
             role="note",

@@ -11,22 +11,30 @@ from pathlib import Path
 
 from conclave.base.errors import UsageError
 
-_NAMES = ("chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome", "microsoft-edge", "brave")
-_APPS = ("Google Chrome", "Chromium", "Microsoft Edge")
-_PATIENCE = 60.0
-_SHARP = 2
+_BROWSER_COMMANDS = (
+    "chromium",
+    "chromium-browser",
+    "google-chrome",
+    "google-chrome-stable",
+    "chrome",
+    "microsoft-edge",
+    "brave",
+)
+_MACOS_APPS = ("Google Chrome", "Chromium", "Microsoft Edge")
+_TIMEOUT_SECONDS = 60.0
+_SCALE_FACTOR = 2
 
 
 def find_browser() -> str:
-    apps = (f"/Applications/{name}.app/Contents/MacOS/{name}" for name in _APPS)
-    browser = next(filter(None, map(shutil.which, (*_NAMES, *apps))), None)
+    apps = (f"/Applications/{name}.app/Contents/MacOS/{name}" for name in _MACOS_APPS)
+    browser = next(filter(None, map(shutil.which, (*_BROWSER_COMMANDS, *apps))), None)
     if browser is None:
         remedy = "install one (apt-get install chromium), or write .svg, which browsers and slides show as well"
         raise UsageError(f"a .png is drawn by Chromium or Chrome, and neither is installed: {remedy}")
     return browser
 
 
-def png_of(svg: str, folder: Path) -> bytes:
+def svg_to_png(svg: str, folder: Path) -> bytes:
     """Rasterize an SVG, or raise ``UsageError``.
 
     Temporary files go into ``folder``, because sandboxed browsers cannot read every directory.
@@ -46,13 +54,13 @@ def png_of(svg: str, folder: Path) -> bytes:
             "--no-first-run",
             *(["--no-sandbox"] if hasattr(os, "geteuid") and os.geteuid() == 0 else []),
             f"--user-data-dir={svg_path.parent / 'profile'}",
-            f"--force-device-scale-factor={_SHARP}",
+            f"--force-device-scale-factor={_SCALE_FACTOR}",
             f"--window-size={width},{height}",
             f"--screenshot={png_path}",
             svg_path.as_uri(),
         ]
         try:
-            subprocess.run(command, capture_output=True, timeout=_PATIENCE, check=True)
+            subprocess.run(command, capture_output=True, timeout=_TIMEOUT_SECONDS, check=True)
             return png_path.read_bytes()
         except (OSError, subprocess.SubprocessError) as error:
             raise UsageError(f"{browser} draws no picture ({error}): write .svg instead") from None

@@ -10,21 +10,21 @@ from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
-_ENDING = re.compile(r"\.(?:py|toml|smt2)\b")
-_BEGINNING = re.compile(r"(?<![\w./<])/")
-_LONGEST = 1024
+_FILE_SUFFIX = re.compile(r"\.(?:py|toml|smt2)\b")
+_PATH_START = re.compile(r"(?<![\w./<])/")
+_MAX_PATH_LENGTH = 1024
 
 
 def without_absolute_paths(text: str) -> str:
     """Make each path in HTML or a script relative to the working directory, or reduce it to the file name."""
-    parts, consumed, shorten = [], 0, cache(_shortened)
-    for suffix in _ENDING.finditer(text):
+    parts, consumed, shorten = [], 0, cache(_shorten)
+    for suffix in _FILE_SUFFIX.finditer(text):
         first = max(
             consumed,
-            suffix.start() - _LONGEST,
+            suffix.start() - _MAX_PATH_LENGTH,
             *(text.rfind(delimiter, consumed, suffix.start()) for delimiter in '"<\n'),
         )
-        for slash in _BEGINNING.finditer(text, first, suffix.start()):
+        for slash in _PATH_START.finditer(text, first, suffix.start()):
             if (short := shorten(text[slash.start() : suffix.end()])) is not None:
                 parts += [text[consumed : slash.start()], short]
                 consumed = suffix.end()
@@ -32,7 +32,7 @@ def without_absolute_paths(text: str) -> str:
     return "".join([*parts, text[consumed:]])
 
 
-def _shortened(escaped: str) -> str | None:
+def _shorten(escaped: str) -> str | None:
     """Return the tail of a path with its escaping intact, or None if no such file exists."""
     decodings = [escaped, html.unescape(escaped)]
     with suppress(ValueError):

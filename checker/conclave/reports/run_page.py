@@ -8,19 +8,19 @@ from collections.abc import Sequence
 from itertools import groupby
 
 from conclave.base.errors import Position
-from conclave.base.numerals import grouped, plural
-from conclave.reports.chances_section import chances_section
-from conclave.reports.evidence import chip, evidence_section, mark
-from conclave.reports.markup import NOTHING, Markup, element, join
-from conclave.reports.page import page, paragraph, slug, warning_boxes
-from conclave.reports.quantity_words import cost_words, extremes
+from conclave.base.numerals import format_count, plural
+from conclave.reports.evidence import evidence_section, outcome_badge, property_chip
+from conclave.reports.markup import EMPTY, Markup, element, join
+from conclave.reports.page import html_page, paragraph, slug, warning_boxes
+from conclave.reports.probability_section import probability_section
+from conclave.reports.quantity_text import attained_bounds, describe_cost
 from conclave.reports.resources import resource
 from conclave.reports.sequence.svg import sequence_svg
-from conclave.reports.standalone.in_report import Explorer, explorer_of, scripts_of
+from conclave.reports.standalone.embedded_explorer import EmbeddedExplorer, embedded_explorer, explorer_scripts
 from conclave.runs.coverage import UnreachedLines
-from conclave.runs.environment import absent_faults
-from conclave.runs.verdict import Figures, Outcome, RuleFigures, Run, Verdict
-from conclave.runs.words import doc_words, place_words
+from conclave.runs.scope_text import absent_faults
+from conclave.runs.trace_text import doc_summary, format_position
+from conclave.runs.verdict import Outcome, RuleStatistics, Run, Statistics, Verdict
 
 
 def report_script() -> str:
@@ -28,26 +28,26 @@ def report_script() -> str:
 
 
 def run_report(run: Run) -> str:
-    section_ids, explorer = evidence_ids(run), explorer_of(run)
+    section_ids, explorer = evidence_ids(run), embedded_explorer(run)
     body = element(
         "main",
         element("h1", run.title),
-        paragraph(_summary(run), "muted"),
-        element("nav", *(chip(*pair) for pair in zip(run.verdicts, section_ids, strict=True)), class_="chips"),
+        paragraph(_model_summary(run), "muted"),
+        element("nav", *(property_chip(*pair) for pair in zip(run.verdicts, section_ids, strict=True)), class_="chips"),
         warning_boxes(run.warnings),
-        NOTHING if run.chances is None else chances_section(run.chances),
-        _evidence(run, section_ids, explorer),
+        EMPTY if run.chances is None else probability_section(run.chances),
+        _evidence_sections(run, section_ids, explorer),
         element("h2", "What was checked"),
         join(paragraph(scope) for scope in dict.fromkeys(verdict.scope for verdict in run.verdicts)),
         _verdict_table(run, section_ids),
-        paragraph(_beyond(run)),
+        paragraph(_scope_disclaimer(run)),
         join(paragraph(f"Note: {note}") for note in run.remarks),
         _unreached_source(run.unreached),
-        _costs(run),
-        run_figures(run, is_open=run.holds),
-        NOTHING if explorer is None else explorer.markup,
+        _cost_section(run),
+        statistics_section(run, is_open=run.holds),
+        EMPTY if explorer is None else explorer.markup,
     )
-    return page(f"{run.title}: Conclave", body, report_script(), framed=scripts_of(explorer))
+    return html_page(f"{run.title}: Conclave", body, report_script(), frame_scripts=explorer_scripts(explorer))
 
 
 def evidence_ids(run: Run, prefix: str = "") -> list[str]:
@@ -64,7 +64,7 @@ def _first_shown(run: Run) -> int:
     return min(ranks)[2] if ranks else 0
 
 
-def _evidence(run: Run, section_ids: list[str], explorer: Explorer | None) -> Markup:
+def _evidence_sections(run: Run, section_ids: list[str], explorer: EmbeddedExplorer | None) -> Markup:
     first = _first_shown(run)
     return join(
         evidence_section(verdict, section_id, first=k == first, explorer=explorer)
@@ -78,23 +78,23 @@ def _verdict_table(run: Run, section_ids: list[str]) -> Markup:
 
 
 def _verdict_row(verdict: Verdict, section_id: str) -> Markup:
-    text = verdict.reason or doc_words(verdict.doc)
+    text = verdict.reason or doc_summary(verdict.doc)
     if verdict.vacuous:
         text = f"{text} (vacuously: {verdict.vacuous})"
     return element(
         "tr",
-        element("td", mark(verdict, href=f"#{section_id}")),
+        element("td", outcome_badge(verdict, href=f"#{section_id}")),
         element("th", element("a", verdict.property, href=f"#{section_id}"), scope="row"),
         element("td", text),
         data_evidence=section_id,
     )
 
 
-def _summary(run: Run) -> str:
-    return doc_words(inspect.getdoc(type(run.model)) or "")
+def _model_summary(run: Run) -> str:
+    return doc_summary(inspect.getdoc(type(run.model)) or "")
 
 
-def _beyond(run: Run) -> str:
+def _scope_disclaimer(run: Run) -> str:
     """Describe what the verdicts do not cover: other numbers of nodes, and disabled faults."""
     absent = absent_faults(run.model)
     if "n" in run.parameters:
@@ -119,47 +119,56 @@ def _unreached_source(unreached: Sequence[UnreachedLines]) -> Markup:
                 )
                 for number in numbers
             ]
-            location = paragraph(place_words(Position(file, min(marked.intersection(numbers)), 1)), "muted")
+            location = paragraph(format_position(Position(file, min(marked.intersection(numbers)), 1)), "muted")
             excerpts.append(element("div", location, element("pre", *rows), class_="source"))
-    return join([element("h3", "Lines that no reachable step ran"), *excerpts]) if excerpts else NOTHING
+    return join([element("h3", "Lines that no reachable step ran"), *excerpts]) if excerpts else EMPTY
 
 
-def _costs(run: Run) -> Markup:
+def _cost_section(run: Run) -> Markup:
     """Return the message and step counts, with a run that sends the most messages."""
     if not run.costs:
-        return NOTHING
+        return EMPTY
     rows = [
-        element("tr", element("th", cost.what), element("td", cost_words(cost)), element("td", f"until {cost.until}"))
+        element(
+            "tr", element("th", cost.what), element("td", describe_cost(cost)), element("td", f"until {cost.until}")
+        )
         for cost in run.costs
     ]
-    longest = next((bound.trace for label, bound in extremes(run.costs) if label == "maximum of messages"), None)
+    longest = next((bound.trace for label, bound in attained_bounds(run.costs) if label == "maximum of messages"), None)
     svg = "" if longest is None else Markup(sequence_svg(longest))
     picture = element("details", element("summary", "A run with the most messages"), svg) if svg else ""
     return join([element("h3", "How many messages and steps"), element("table", *rows), picture])
 
 
-def run_figures(run: Run, is_open: bool = False) -> Markup:
+def statistics_section(run: Run, is_open: bool = False) -> Markup:
     """Return the state space and per-rule statistics, collapsed unless ``is_open``."""
     if run.figures is None and not run.rules:
-        return NOTHING
-    title = _size(run.figures) if run.figures is not None else "What the rules did"
+        return EMPTY
+    title = _describe_size(run.figures) if run.figures is not None else "What the rules did"
     table = _rules_table(run.rules) if run.rules else ""
-    return element("details", element("summary", title), _figures(run.figures), table, class_="for-print", open=is_open)
+    return element(
+        "details",
+        element("summary", title),
+        _statistics_paragraph(run.figures),
+        table,
+        class_="for-print",
+        open=is_open,
+    )
 
 
-def _size(stats: Figures) -> str:
+def _describe_size(stats: Statistics) -> str:
     complete = "explored completely" if stats.complete else "explored in part"
-    return f"{grouped(stats.states)} states, {grouped(stats.transitions)} steps, {complete}"
+    return f"{format_count(stats.states)} states, {format_count(stats.transitions)} steps, {complete}"
 
 
-def _figures(stats: Figures | None) -> Markup:
+def _statistics_paragraph(stats: Statistics | None) -> Markup:
     if stats is None:
-        return NOTHING
+        return EMPTY
     parts = [
-        f"{grouped(stats.initial)} initial states" if stats.initial > 1 else "",
-        f"depth {grouped(stats.depth)}",
+        f"{format_count(stats.initial)} initial states" if stats.initial > 1 else "",
+        f"depth {format_count(stats.depth)}",
         f"{plural(stats.terminal, 'state')} without any step",
-        f"{grouped(stats.quiescent)} quiescent",
+        f"{format_count(stats.quiescent)} quiescent",
         f"{stats.bits} bits a state" if stats.bits else "",
         f"{stats.memory / 2**20:.1f} MiB",
         f"{stats.seconds:.2f} s searching, {stats.total:.2f} s in all",
@@ -167,16 +176,16 @@ def _figures(stats: Figures | None) -> Markup:
     return element("p", ", ".join(part for part in parts if part), class_="muted")
 
 
-def _rules_table(rules: tuple[RuleFigures, ...]) -> Markup:
+def _rules_table(rules: tuple[RuleStatistics, ...]) -> Markup:
     head = element("tr", *(element("th", text) for text in ("rule", "possible in", "taken", "found new states", "")))
     rows = [
         element(
             "tr",
             element("td", element("code", rule.name), " (fault)" if rule.is_fault else ""),
-            element("td", f"{grouped(rule.enabled)} states", class_="number"),
-            element("td", grouped(rule.taken), class_="number"),
-            element("td", grouped(rule.fresh), class_="number"),
-            element("td", element("code", place_words(rule.position)) if rule.position else "", class_="muted"),
+            element("td", f"{format_count(rule.enabled)} states", class_="number"),
+            element("td", format_count(rule.taken), class_="number"),
+            element("td", format_count(rule.fresh), class_="number"),
+            element("td", element("code", format_position(rule.position)) if rule.position else "", class_="muted"),
         )
         for rule in rules
     ]

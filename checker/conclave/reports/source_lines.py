@@ -12,13 +12,13 @@ from types import CodeType, FrameType
 from typing import Any
 
 from conclave.actors.actor import Actor
-from conclave.actors.replay import classes_of, ready_for
+from conclave.actors.replay import classes_of, prepared_step
 from conclave.base.errors import Position
-from conclave.language.model import Action, Model
+from conclave.language.model import Model, RuleAction
 from conclave.language.tables import has_tables
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.words import place_words
+from conclave.runs.trace_text import format_position
 
 
 @dataclass(frozen=True)
@@ -31,46 +31,46 @@ class MethodSource:
     lines: tuple[str, ...]
 
     @property
-    def place(self) -> str:
-        return place_words(Position(self.file, self.first, 1))
+    def location(self) -> str:
+        return format_position(Position(self.file, self.first, 1))
 
 
 @dataclass(frozen=True)
-class Ran:
+class ExecutedLines:
     """The line numbers of one method that a step executed."""
 
     method: MethodSource
     lines: frozenset[int]
 
 
-class SourceLines:
+class LineTracer:
     """Re-executes steps under ``sys.settrace`` to record the model's lines."""
 
     def __init__(self, model: Model) -> None:
         self._interpreter = Interpreter(model)
-        self._methods = _methods_of(classes_of(model) if has_tables(model) else [type(model)])
+        self._methods = _method_sources(classes_of(model) if has_tables(model) else [type(model)])
 
-    def of_trace(self, trace: Trace) -> list[tuple[Ran, ...]]:
-        return [self.of_step(step) for step in trace]
+    def lines_per_step(self, trace: Trace) -> list[tuple[ExecutedLines, ...]]:
+        return [self.executed_lines(step) for step in trace]
 
-    def of_step(self, step: TraceStep) -> tuple[Ran, ...]:
+    def executed_lines(self, step: TraceStep) -> tuple[ExecutedLines, ...]:
         """Return the methods that a step executed, in order of entry; none for link steps or without source."""
-        if step.rule.action is not Action.METHOD or step.rule.function is None:
+        if step.rule.action is not RuleAction.METHOD or step.rule.function is None:
             return ()
-        seen = self._lines_of(step, inspect.unwrap(step.rule.function).__code__)
+        seen = self._record_lines(step, inspect.unwrap(step.rule.function).__code__)
         by_method: dict[MethodSource, set[int]] = {}
         for file, line in seen:
             method = self._method_at(file, line)
             if method is not None:
                 by_method.setdefault(method, set()).add(line)
-        return tuple(Ran(method, frozenset(lines)) for method, lines in by_method.items())
+        return tuple(ExecutedLines(method, frozenset(lines)) for method, lines in by_method.items())
 
     def _method_at(self, file: str, line: int) -> MethodSource | None:
         """Return the innermost method that contains a line."""
         enclosing = [m for m in self._methods if m.file == file and m.first <= line < m.first + len(m.lines)]
         return min(enclosing, key=lambda method: len(method.lines), default=None)
 
-    def _lines_of(self, step: TraceStep, start: CodeType) -> dict[tuple[str, int], None]:
+    def _record_lines(self, step: TraceStep, start: CodeType) -> dict[tuple[str, int], None]:
         """Return the lines of the rule and of the model code that it calls directly, in order of first execution."""
         files = {method.file for method in self._methods}
         seen: dict[tuple[str, int], None] = {}
@@ -89,7 +89,7 @@ class SourceLines:
             return trace_function
 
         perform = partial(self._interpreter.perform, step.before, step.step)
-        with ready_for(model, step) if has_tables(model) else nullcontext(perform) as execute:
+        with prepared_step(model, step) if has_tables(model) else nullcontext(perform) as execute:
             previous = sys.gettrace()
             sys.settrace(trace_function)
             try:
@@ -99,7 +99,7 @@ class SourceLines:
         return seen
 
 
-def _methods_of(classes: Sequence[type]) -> list[MethodSource]:
+def _method_sources(classes: Sequence[type]) -> list[MethodSource]:
     """Return the source of each method of the classes and their bases, excluding ``Model`` and ``Actor``."""
     methods = []
     for base in dict.fromkeys(base for cls in classes for base in cls.__mro__):
@@ -107,14 +107,14 @@ def _methods_of(classes: Sequence[type]) -> list[MethodSource]:
             continue
         for value in vars(base).values():
             if inspect.isfunction(value):
-                method = _method_of(value)
+                method = _method_source(value)
                 if method is not None:
                     methods.append(method)
     return methods
 
 
 @lru_cache(maxsize=1000)
-def _method_of(function: Any) -> MethodSource | None:
+def _method_source(function: Any) -> MethodSource | None:
     try:
         lines, first = inspect.getsourcelines(inspect.unwrap(function))
     except (OSError, TypeError):

@@ -6,15 +6,15 @@ from collections.abc import Sequence
 from typing import Any
 
 from conclave.base.numerals import plural
-from conclave.reports.evidence import evidence_body, evidence_section, mark
-from conclave.reports.markup import Markup, element, join, packed
-from conclave.reports.page import page, paragraph, warning_boxes
-from conclave.reports.run_page import evidence_ids, report_script, run_figures
-from conclave.reports.standalone.in_report import Explorer, explorer_of, scripts_of
-from conclave.reports.suite_rows import SuiteRow, by_model, properties_of, warnings_in, words_of
+from conclave.reports.evidence import evidence_body, evidence_section, outcome_badge
+from conclave.reports.markup import Markup, compressed_markup, element, join
+from conclave.reports.page import html_page, paragraph, warning_boxes
+from conclave.reports.run_page import evidence_ids, report_script, statistics_section
+from conclave.reports.standalone.embedded_explorer import EmbeddedExplorer, embedded_explorer, explorer_scripts
+from conclave.reports.suite_rows import SuiteRow, group_by_model, property_names, suite_summary, suite_warnings
 from conclave.runs.verdict import Outcome, Verdict
 
-_MOST_MODELS = 10
+_MAX_EMBEDDED_MODELS = 10
 """Each embedded explorer adds about 50 KB."""
 
 
@@ -23,27 +23,27 @@ _TITLE = "What is claimed, and what was found"
 
 def suite_report(rows: Sequence[SuiteRow]) -> str:
     """Return the page, with unexpected results highlighted and explained."""
-    properties = properties_of(rows)
+    properties = property_names(rows)
     ids = [evidence_ids(row.run, f"{k + 1}-") if row.run is not None else [] for k, row in enumerate(rows)]
     explorers = _explorers(rows)
     body = element(
         "main",
         element("h1", _TITLE),
-        paragraph(words_of(rows), "reason"),
-        warning_boxes(warnings_in(rows)),
+        paragraph(suite_summary(rows), "reason"),
+        warning_boxes(suite_warnings(rows)),
         _matrix(rows, properties, ids),
-        _key(rows),
+        _legend(rows),
         _sections(rows, ids, explorers),
         *(explorer.markup for explorer in explorers if explorer is not None),
     )
-    return page(f"{_TITLE}: Conclave", body, report_script(), framed=scripts_of(*explorers))
+    return html_page(f"{_TITLE}: Conclave", body, report_script(), frame_scripts=explorer_scripts(*explorers))
 
 
-def _explorers(rows: Sequence[SuiteRow]) -> list[Explorer | None]:
+def _explorers(rows: Sequence[SuiteRow]) -> list[EmbeddedExplorer | None]:
     """Return each row's explorer. Only the first few unexpected rows embed a page."""
-    embedded = [k for k, row in enumerate(rows) if not row.as_expected][:_MOST_MODELS]
+    embedded = [k for k, row in enumerate(rows) if not row.as_expected][:_MAX_EMBEDDED_MODELS]
     return [
-        None if row.run is None else explorer_of(row.run, f"explorer-{k + 1}", is_held=k in embedded)
+        None if row.run is None else embedded_explorer(row.run, f"explorer-{k + 1}", embed_page=k in embedded)
         for k, row in enumerate(rows)
     ]
 
@@ -52,14 +52,14 @@ def _matrix(rows: Sequence[SuiteRow], properties: list[str], ids: list[list[str]
     head = element("tr", element("th", "configuration"), *(element("th", name, scope="col") for name in properties))
     index = {id(row): k for k, row in enumerate(rows)}
     bodies = []
-    for model, model_rows in by_model(rows):
+    for model, model_rows in group_by_model(rows):
         band = element("tr", element("th", model, colspan=len(properties) + 1, class_="algorithm"))
-        lines = [_line(row, properties, ids[index[id(row)]]) for row in model_rows]
+        lines = [_matrix_row(row, properties, ids[index[id(row)]]) for row in model_rows]
         bodies.append(element("tbody", band, *lines))
     return element("div", element("table", element("thead", head), *bodies, class_="matrix"), class_="wide high")
 
 
-def _line(row: SuiteRow, properties: list[str], ids: list[str]) -> Markup:
+def _matrix_row(row: SuiteRow, properties: list[str], ids: list[str]) -> Markup:
     name = element("th", row.name, element("div", row.environment, class_="muted small"), scope="row")
     differences = row.other_differences()
     if differences:
@@ -68,23 +68,25 @@ def _line(row: SuiteRow, properties: list[str], ids: list[str]) -> Markup:
     if row.run is None:
         return element("tr", name, element("td", f"! {row.mistake}", colspan=len(properties), class_="difference"))
     cells = {v.property: (v, id_) for v, id_ in zip(row.verdicts, ids, strict=True)}
-    return element("tr", name, *(_cell(row, *cells[name]) if name in cells else _absent() for name in properties))
+    return element(
+        "tr", name, *(_cell(row, *cells[name]) if name in cells else _unchecked_cell() for name in properties)
+    )
 
 
-def _absent() -> Markup:
+def _unchecked_cell() -> Markup:
     return element("td", element("span", "–", title="not asked of this model"), class_="muted")
 
 
 def _cell(row: SuiteRow, verdict: Verdict, section_id: str) -> Markup:
     differences = row.differences_of(verdict.property)
-    steps = element("div", _length(verdict), class_="muted small") if verdict.trace is not None else ""
+    steps = element("div", _describe_length(verdict), class_="muted small") if verdict.trace is not None else ""
     notes = join(element("div", f"≠ {text}", class_="difference") for text in differences)
     hint = row.because.get(verdict.property) or verdict.reason or verdict.vacuous or verdict.scope
-    badge = mark(verdict, href=f"#{section_id}", expected=not differences, title=hint)
+    badge = outcome_badge(verdict, href=f"#{section_id}", expected=not differences, title=hint)
     return element("td", badge, steps, notes, data_evidence=section_id)
 
 
-def _length(verdict: Verdict) -> str:
+def _describe_length(verdict: Verdict) -> str:
     if verdict.trace is None:
         return ""
     if not len(verdict.trace):
@@ -92,7 +94,7 @@ def _length(verdict: Verdict) -> str:
     return ("a loop, " if verdict.trace.loop_start is not None else "in ") + plural(len(verdict.trace), "step")
 
 
-def _key(rows: Sequence[SuiteRow]) -> Markup:
+def _legend(rows: Sequence[SuiteRow]) -> Markup:
     seen = dict.fromkeys(verdict.outcome for row in rows for verdict in row.verdicts)
     meaning = {
         Outcome.HOLDS: "in every run",
@@ -101,20 +103,22 @@ def _key(rows: Sequence[SuiteRow]) -> Markup:
         Outcome.MODEL_ERROR: "the model itself goes wrong",
     }
     parts = [
-        element("span", mark(outcome, expected=True), " ", meaning[outcome]) for outcome in meaning if outcome in seen
+        element("span", outcome_badge(outcome, expected=True), " ", meaning[outcome])
+        for outcome in meaning
+        if outcome in seen
     ]
     if any(not row.as_expected for row in rows):
         parts.append(element("span", element("span", "≠", class_="difference"), " differs from what is expected"))
     return element("div", *parts, class_="legend")
 
 
-def _sections(rows: Sequence[SuiteRow], ids: list[list[str]], explorers: list[Explorer | None]) -> Markup:
+def _sections(rows: Sequence[SuiteRow], ids: list[list[str]], explorers: list[EmbeddedExplorer | None]) -> Markup:
     """Return a section for each cell. A trace shared by several properties of a row is drawn once and linked.
 
     The bodies of a row are compressed together, because they are mostly identical.
     """
     parts: list[Markup] = []
-    first = _first(rows)
+    first = _first_shown(rows)
     for k, row in enumerate(rows):
         drawn: dict[Any, tuple[str, str]] = {}
         bodies: list[Markup] = []
@@ -134,24 +138,24 @@ def _sections(rows: Sequence[SuiteRow], ids: list[list[str]], explorers: list[Ex
                     bundle=f"bundle-{k + 1}",
                 )
             )
-            body = evidence_body(verdict, section_id, explorers[k], _extra(row, verdict), same_run)
+            body = evidence_body(verdict, section_id, explorers[k], _expectation_details(row, verdict), same_run)
             bodies.append(element("div", body, data_of=section_id))
-        parts.append(element("div", packed(join(bodies)), id=f"bundle-{k + 1}", hidden=True))
+        parts.append(element("div", compressed_markup(join(bodies)), id=f"bundle-{k + 1}", hidden=True))
     return join(parts)
 
 
-def _extra(row: SuiteRow, verdict: Verdict) -> Markup:
-    expected = row.expected_of(verdict.property)
+def _expectation_details(row: SuiteRow, verdict: Verdict) -> Markup:
+    expected = row.expected_outcome(verdict.property)
     differences = row.differences_of(verdict.property)
     notes = join(element("p", f"≠ {text}", class_="difference") for text in differences)
     if not differences and expected is not Outcome.HOLDS:
         because = row.because.get(verdict.property, "")
         notes = paragraph(f"Expected: {expected.marked}{f', {because}' if because else ''}", "muted")
-    statistics = run_figures(row.run) if row.run is not None and verdict.trace is None else Markup("")
+    statistics = statistics_section(row.run) if row.run is not None and verdict.trace is None else Markup("")
     return join([element("p", row.environment, class_="muted mono") if row.environment else "", notes, statistics])
 
 
-def _first(rows: Sequence[SuiteRow]) -> tuple[int, str] | None:
+def _first_shown(rows: Sequence[SuiteRow]) -> tuple[int, str] | None:
     """Return the row and property to show first, preferring differences and then verdicts with a trace."""
     ranks = [
         (not row.differences_of(verdict.property), verdict.trace is None, k, verdict.property)

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from conclave.base.errors import Position
-from conclave.base.numerals import grouped
-from conclave.language.source_places import place_of_class
-from conclave.language.warnings import ModelWarning, distinct
+from conclave.base.numerals import format_count
+from conclave.language.source_positions import class_position
+from conclave.language.warnings import ModelWarning, sorted_warnings
 from conclave.runs.verdict import Outcome, Run, Verdict
 
 
@@ -48,7 +48,7 @@ class SuiteRow:
     def verdicts(self) -> tuple[Verdict, ...]:
         return () if self.run is None else self.run.verdicts
 
-    def expected_of(self, name: str) -> Outcome:
+    def expected_outcome(self, name: str) -> Outcome:
         return self.expected.get(name, Outcome.HOLDS)
 
     def differences_of(self, name: str) -> list[str]:
@@ -64,30 +64,30 @@ def _concerns(subject: str, name: str) -> bool:
     return subject in (name, f"counterexample to {name}")
 
 
-def properties_of(rows: Sequence[SuiteRow]) -> list[str]:
+def property_names(rows: Sequence[SuiteRow]) -> list[str]:
     """Return the properties of all rows, in order of first occurrence."""
     return list(dict.fromkeys(verdict.property for row in rows for verdict in row.verdicts))
 
 
-def warnings_in(rows: Sequence[SuiteRow]) -> tuple[ModelWarning, ...]:
-    return distinct(warning for row in rows if row.run is not None for warning in row.run.warnings)
+def suite_warnings(rows: Sequence[SuiteRow]) -> tuple[ModelWarning, ...]:
+    return sorted_warnings(warning for row in rows if row.run is not None for warning in row.run.warnings)
 
 
-def by_model(rows: Sequence[SuiteRow]) -> Iterator[tuple[str, list[SuiteRow]]]:
+def group_by_model(rows: Sequence[SuiteRow]) -> Iterator[tuple[str, list[SuiteRow]]]:
     for model in dict.fromkeys(row.model for row in rows):
         yield model, [row for row in rows if row.model == model]
 
 
-def words_of(rows: Sequence[SuiteRow]) -> str:
+def suite_summary(rows: Sequence[SuiteRow]) -> str:
     verdicts = sum(len(row.verdicts) for row in rows)
     failed = [row for row in rows if not row.as_expected]
-    count = f"{len(rows)} configurations, {grouped(verdicts)} verdicts"
+    count = f"{len(rows)} configurations, {format_count(verdicts)} verdicts"
     if not failed:
         return f"{count}: all as expected"
     return f"{count}: {len(failed)} {'differs' if len(failed) == 1 else 'differ'} from what is expected"
 
 
-def position_of(verdict: Verdict, run: Run) -> Position | None:
+def blame_position(verdict: Verdict, run: Run) -> Position | None:
     """Return the most relevant source position: of the verdict, the model error, the last rule, or the model."""
     trace = verdict.trace
     if verdict.position is not None:
@@ -98,4 +98,4 @@ def position_of(verdict: Verdict, run: Run) -> Position | None:
         for step in reversed(trace.steps):
             if step.position is not None:
                 return step.position
-    return place_of_class(type(run.model))
+    return class_position(type(run.model))

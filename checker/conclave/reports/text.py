@@ -6,29 +6,29 @@ import textwrap
 from collections.abc import Iterator
 
 from conclave.language.rules import Timing
-from conclave.reports.cuts import cuts_of, told_by_cuts
+from conclave.reports.partitions import partition_spans, partition_variables
 from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.words import (
-    aside_words,
+from conclave.runs.trace_text import (
     budget_names,
+    describe_irrelevant_steps,
+    describe_loop,
+    format_send,
+    format_step,
+    format_step_kind,
     initial_lines,
-    kind_words,
-    loop_words,
     printable,
-    sent_words,
-    step_words,
 )
 
 
 def trace_text(trace: Trace, width: int | None = None) -> str:
     """Format a trace, wrapped at ``width`` columns unless that is None. Changes of fault budgets are omitted."""
-    return "\n".join(line for text, hanging_indent in _lines(trace) for line in _wrapped(text, hanging_indent, width))
+    return "\n".join(line for text, hanging_indent in _lines(trace) for line in _wrap(text, hanging_indent, width))
 
 
 def _lines(trace: Trace) -> Iterator[tuple[str, int]]:
     """Yield each line with the indentation of its continuation lines."""
-    partitions = _cut_lines(trace)
-    lines = [(name, value) for name, value in initial_lines(trace) if name not in told_by_cuts(trace.model)]
+    partitions = _partition_changes(trace)
+    lines = [(name, value) for name, value in initial_lines(trace) if name not in partition_variables(trace.model)]
     lines += [("cut off", partitions[0])] if 0 in partitions else []
     yield "initially" if lines else "initially: every variable has its first value", 0
     column = min(max((len(name) for name, _ in lines), default=0), 24)
@@ -42,9 +42,9 @@ def _lines(trace: Trace) -> Iterator[tuple[str, int]]:
         if step.number in partitions:
             yield f"{'':{margin + 6}}cut off: {partitions[step.number]}", margin + 8
     if trace.loop_start is not None:
-        yield loop_words(trace), 0
+        yield describe_loop(trace), 0
     if trace.aside:
-        yield aside_words(trace), 0
+        yield describe_irrelevant_steps(trace), 0
     if trace.fault is not None:
         location = f"{trace.fault.position}: " if trace.fault.position else ""
         yield printable(f"model error: {location}{trace.fault.problem}"), 4
@@ -52,26 +52,26 @@ def _lines(trace: Trace) -> Iterator[tuple[str, int]]:
         yield trace.remark, 0
 
 
-def _cut_lines(trace: Trace) -> dict[int, str]:
+def _partition_changes(trace: Trace) -> dict[int, str]:
     """Map each step that changes the network's connectivity to the new partition label."""
-    spans = cuts_of(trace)
+    spans = partition_spans(trace)
     last = len(trace.states) - 1
     healed = {span.last + 1: "none" for span in spans if span.last < last}
-    return healed | {span.first: span.words for span in spans}
+    return healed | {span.first: span.label for span in spans}
 
 
 def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[str, int]]:
     indent = margin + 2
-    kind = kind_words(step)
-    text = f"{f'{kind}: ' if kind else ''}{step_words(trace.model, step)}"
+    kind = format_step_kind(step)
+    text = f"{f'{kind}: ' if kind else ''}{format_step(trace.model, step)}"
     yield f"{step.number:>{margin}}  {f'({text})' if step.number in trace.aside else text}", indent + 4
     if step.number in trace.aside:
         return
     for line in step.output:
         yield printable(f"{'':{indent}}    {line}"), indent + 8
     for message in step.sent:
-        yield f"{'':{indent}}    {sent_words(trace.model, message)}", indent + 6
-    hidden = budget_names(trace.model) | told_by_cuts(trace.model)
+        yield f"{'':{indent}}    {format_send(trace.model, message)}", indent + 6
+    hidden = budget_names(trace.model) | partition_variables(trace.model)
     is_tick = step.rule.timing is Timing.TICK
     for change in step.changes:
         if change.variable in hidden or (is_tick and change.after != "0"):  # Show only the timers that expire.
@@ -79,7 +79,7 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[st
         yield printable(f"{'':{indent}}    {change.place}: {change.before} → {change.after}"), indent + 6
 
 
-def _wrapped(text: str, hang: int, width: int | None) -> list[str]:
+def _wrap(text: str, hang: int, width: int | None) -> list[str]:
     if width is None or len(text) <= width:
         return [text]
     first = " " * (len(text) - len(text.lstrip()))

@@ -4,24 +4,24 @@ from __future__ import annotations
 
 from typing import Any
 
-from conclave.reports.flow import Flow
-from conclave.reports.sequence.arrows import arrow_title
-from conclave.reports.source_lines import MethodSource, SourceLines
+from conclave.reports.flow import MessageFlow
+from conclave.reports.sequence.arrows import arrow_tooltip
+from conclave.reports.source_lines import LineTracer, MethodSource
 from conclave.reports.state_table import StateTable
 from conclave.runs.trace import TraceStep
-from conclave.runs.words import (
-    content_words,
-    doc_words,
-    kind_words,
-    loop_words,
+from conclave.runs.trace_text import (
+    describe_loop,
+    doc_summary,
+    format_content,
+    format_send,
+    format_step,
+    format_step_kind,
     printable,
-    sent_words,
     short_node_name,
-    step_words,
 )
 
 
-def trace_data(flow: Flow, is_whole: bool = False) -> dict[str, Any]:
+def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:
     """Return the steps, states, messages and executed source lines of a trace.
 
     Steps refer to ``methods`` by index. For ``table`` and ``is_whole``, see ``StateTable.as_data``.
@@ -30,7 +30,7 @@ def trace_data(flow: Flow, is_whole: bool = False) -> dict[str, Any]:
     model = trace.model
     methods: dict[MethodSource, int] = {}
     steps = []
-    for step, executed in zip(trace, SourceLines(model).of_trace(trace), strict=True):
+    for step, executed in zip(trace, LineTracer(model).lines_per_step(trace), strict=True):
         source = [[methods.setdefault(entry.method, len(methods)), sorted(entry.lines)] for entry in executed]
         steps.append(_step_data(flow, step) | {"source": source})
     return {
@@ -40,32 +40,32 @@ def trace_data(flow: Flow, is_whole: bool = False) -> dict[str, Any]:
             {
                 "from": short_node_name(model, arrow.message.source),
                 "to": short_node_name(model, arrow.message.target),
-                "text": content_words(model, arrow.message),
+                "text": format_content(model, arrow.message),
                 "network": arrow.message.network if len(model.networks) > 1 else "",
-                "start": arrow.sent if arrow.doubled is None else arrow.doubled,
+                "start": arrow.sent if arrow.duplicated_at is None else arrow.duplicated_at,
                 "end": arrow.end,
-                "title": arrow_title(flow, arrow),
+                "title": arrow_tooltip(flow, arrow),
             }
             for arrow in flow.arrows
         ],
-        "methods": [{"place": m.place, "name": m.name, "first": m.first, "lines": m.lines} for m in methods],
+        "methods": [{"place": m.location, "name": m.name, "first": m.first, "lines": m.lines} for m in methods],
         "loop": trace.loop_start,
-        "ending": loop_words(trace),
+        "ending": describe_loop(trace),
     }
 
 
-def _step_data(flow: Flow, step: TraceStep) -> dict[str, Any]:
+def _step_data(flow: MessageFlow, step: TraceStep) -> dict[str, Any]:
     model = flow.trace.model
-    events = [*map(printable, step.output), *(sent_words(model, message) for message in step.sent)]
+    events = [*map(printable, step.output), *(format_send(model, message) for message in step.sent)]
     dropped = [
-        f"{content_words(model, a.message)} from {short_node_name(model, a.message.source)} is dropped"
+        f"{format_content(model, a.message)} from {short_node_name(model, a.message.source)} is dropped"
         for a in flow.arrows
-        if a.end == step.number and a.fate.value == "dropped"
+        if a.end == step.number and a.outcome.value == "dropped"
     ]
     data: dict[str, Any] = {
-        "words": step_words(model, step),
-        "kind": kind_words(step),
-        "doc": doc_words(step.rule.doc),
+        "words": format_step(model, step),
+        "kind": format_step_kind(step),
+        "doc": doc_summary(step.rule.doc),
         "events": events + dropped,
     }
     if step.fault is not None:

@@ -9,14 +9,14 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from enum import Enum
 
-from conclave.language.model import Action, Model, State
+from conclave.language.model import Model, RuleAction, State
 from conclave.language.network import Links, Order
 from conclave.language.types import Plain
 from conclave.runs.interpreter import Message
 from conclave.runs.trace import Trace, TraceStep
 
 
-class Fate(Enum):
+class MessageOutcome(Enum):
     RECEIVED = "received"
     LOST = "lost"
     """Lost by a fault of the link."""
@@ -40,85 +40,87 @@ class Arrow:
     message: Message
     sent: int
     end: int | None
-    fate: Fate
-    doubled: int | None = None
+    outcome: MessageOutcome
+    duplicated_at: int | None = None
 
 
-_Waiting = dict[tuple[str, Plain, Plain], list[int]]
+_InTransit = dict[tuple[str, Plain, Plain], list[int]]
 """For each link, the indices of the arrows in transit, oldest first."""
 
 
 def arrows_of(trace: Trace) -> tuple[Arrow, ...]:
     """Return an arrow for every message of a run, in the order of sending."""
     arrows: list[Arrow] = []
-    in_transit: _Waiting = {}
-    _settle(trace.model, trace.initial, arrows, in_transit, 0)
+    in_transit: _InTransit = {}
+    _reconcile(trace.model, trace.initial, arrows, in_transit, 0)
     for step in trace.steps:
         if step.received is not None:
-            _take(step, arrows, in_transit)
+            _consume(step, arrows, in_transit)
         for message in step.sent:
             if message.vanished:
-                arrows.append(Arrow(message, step.number, step.number, Fate.VANISHED))
+                arrows.append(Arrow(message, step.number, step.number, MessageOutcome.VANISHED))
             else:
-                in_transit.setdefault(_key(message), []).append(len(arrows))
-                arrows.append(Arrow(message, step.number, None, Fate.UNDERWAY))
+                in_transit.setdefault(_link_of(message), []).append(len(arrows))
+                arrows.append(Arrow(message, step.number, None, MessageOutcome.UNDERWAY))
         if step.state is not None:
-            _settle(trace.model, step.state, arrows, in_transit, step.number)
+            _reconcile(trace.model, step.state, arrows, in_transit, step.number)
     return tuple(arrows)
 
 
-def _key(message: Message) -> tuple[str, Plain, Plain]:
+def _link_of(message: Message) -> tuple[str, Plain, Plain]:
     return message.network, message.source, message.target
 
 
-def _take(step: TraceStep, arrows: list[Arrow], in_transit: _Waiting) -> None:
+def _consume(step: TraceStep, arrows: list[Arrow], in_transit: _InTransit) -> None:
     """Deliver, lose or duplicate the oldest message on the link that equals the one that ``step`` received."""
     assert step.received is not None
-    link = in_transit.get(_key(step.received), [])
+    link = in_transit.get(_link_of(step.received), [])
     matches = [k for k, arrow in enumerate(link) if arrows[arrow].message.content == step.received.content]
     if not matches:
         return
     first = matches[0]
     arrow = link[first]
-    if step.rule.may_never_come:  # The message stays on the link and may arrive again.
+    if step.rule.is_delivery_optional:  # The message stays on the link and may arrive again.
         pending = next((link[k] for k in matches if arrows[link[k]].end is None), None)
-        received = replace(arrows[arrow if pending is None else pending], end=step.number, fate=Fate.RECEIVED)
+        received = replace(
+            arrows[arrow if pending is None else pending], end=step.number, outcome=MessageOutcome.RECEIVED
+        )
         if pending is None:
             arrows.append(received)
         else:
             arrows[pending] = received
         return
-    if step.rule.action is Action.DUPLICATE:
+    if step.rule.action is RuleAction.DUPLICATE:
         link.insert(first + 1, len(arrows))
-        arrows.append(replace(arrows[arrow], doubled=step.number))
+        arrows.append(replace(arrows[arrow], duplicated_at=step.number))
         return
-    outcome = Fate.LOST if step.rule.action is Action.LOSE else Fate.RECEIVED
-    arrows[arrow] = replace(arrows[arrow], end=step.number, fate=outcome)
+    outcome = MessageOutcome.LOST if step.rule.action is RuleAction.LOSE else MessageOutcome.RECEIVED
+    arrows[arrow] = replace(arrows[arrow], end=step.number, outcome=outcome)
     del link[first]
 
 
-def _settle(model: Model, state: State, arrows: list[Arrow], in_transit: _Waiting, number: int) -> None:
+def _reconcile(model: Model, state: State, arrows: list[Arrow], in_transit: _InTransit, number: int) -> None:
     """Update ``in_transit`` to match ``state``. Missing messages count as dropped in this step, oldest first."""
     values = dict(zip(model.variables, state, strict=True))
     for name, links in model.networks.items():
         for source, row in zip(links.node, values[name], strict=True):
             for target, queue in zip(links.node, row, strict=True):
                 link = in_transit.get((name, source, target), [])
-                kept, unknown = _kept(links, [arrows[arrow].message.content for arrow in link], list(queue))
+                kept, unknown = _match_contents(links, [arrows[arrow].message.content for arrow in link], list(queue))
                 for k, arrow in enumerate(link):
                     if k not in kept and arrows[arrow].end is None:
-                        arrows[arrow] = replace(arrows[arrow], end=number, fate=Fate.DROPPED)
+                        arrows[arrow] = replace(arrows[arrow], end=number, outcome=MessageOutcome.DROPPED)
                 remaining = [arrow for k, arrow in enumerate(link) if k in kept]
                 for content in unknown:
                     remaining.append(len(arrows))
-                    arrows.append(Arrow(Message(name, source, target, content), number, None, Fate.UNDERWAY))
+                    arrows.append(Arrow(Message(name, source, target, content), number, None, MessageOutcome.UNDERWAY))
                 if remaining or link:
                     in_transit[name, source, target] = remaining
 
 
-def _kept(links: Links, tracked: list[Plain], queue: list[Plain]) -> tuple[set[int], list[Plain]]:
+def _match_contents(links: Links, tracked: list[Plain], queue: list[Plain]) -> tuple[set[int], list[Plain]]:
     """Return the indices of the tracked messages still on a link, matched newest first, and the untracked contents."""
-    if links.forgets_nothing:
+    if links.is_monotonic:
         return {k for k, content in enumerate(tracked) if content in queue}, [c for c in queue if c not in tracked]
     kept: set[int] = set()
     unknown: list[Plain] = []

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from itertools import groupby
 
 from conclave.base.errors import Position
-from conclave.runs.words import place_words
+from conclave.runs.trace_text import format_position
 
-_MOST_SHOWN = 8
+_MAX_SHOWN = 8
 """Maximum number of line ranges in the note."""
 
 
@@ -24,9 +24,9 @@ class UnreachedLines:
 
 def coverage_note(unreached: Sequence[UnreachedLines]) -> str:
     spans = []
-    for file, ranges in groupby(unreached[:_MOST_SHOWN], key=lambda lines: lines.file):
+    for file, ranges in groupby(unreached[:_MAX_SHOWN], key=lambda lines: lines.file):
         for index, lines in enumerate(ranges):
-            start = str(lines.first) if index else place_words(Position(file, lines.first, 1))
+            start = str(lines.first) if index else format_position(Position(file, lines.first, 1))
             spans.append(start if lines.first == lines.last else f"{start}-{lines.last}")
-    more = f" and {len(unreached) - _MOST_SHOWN} more (see --json)" if len(unreached) > _MOST_SHOWN else ""
+    more = f" and {len(unreached) - _MAX_SHOWN} more (see --json)" if len(unreached) > _MAX_SHOWN else ""
     return f"lines that no reachable step ran, and so not checked: {', '.join(spans)}{more}"

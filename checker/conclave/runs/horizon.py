@@ -10,7 +10,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from conclave.language.bound_rules import Action, Rule
+from conclave.language.bound_rules import Rule, RuleAction
 from conclave.language.rules import Fairness, RuleKind
 from conclave.runs.interpreter import Interpreter
 
@@ -19,7 +19,7 @@ HORIZON = Rule(
     RuleKind.RULE,
     Fairness.WEAK,
     (),
-    Action.METHOD,
+    RuleAction.METHOD,
     None,
     None,
     ("", "", ""),

@@ -12,13 +12,13 @@ from dataclasses import dataclass
 from types import FrameType
 from typing import Any
 
-from conclave.language.source_places import LIBRARIES, is_environment, is_tool
+from conclave.language.source_positions import LIBRARY_DIRS, is_checker_file, is_environment_file
 
 _STATEMENTS = (ast.Assign, ast.AugAssign, ast.AnnAssign, ast.Expr, ast.Return)
 _CONDITIONAL = (ast.IfExp, ast.BoolOp, ast.Compare, ast.Lambda)
 """Operands inside these nodes may be undefined before the statement, or are not stored."""
 _ARITHMETIC = (ast.Add, ast.Sub, ast.Mult)
-_PURE = ("max", "min", "len", "abs", "sum", "values")
+_PURE_FUNCTIONS = ("max", "min", "len", "abs", "sum", "values")
 
 
 @dataclass(frozen=True)
@@ -32,19 +32,19 @@ class Increase:
     is_falling: bool
 
 
-class Watcher:
+class OperandTracer:
     """Records the operands of sums, differences and products in each iteration of a loop of steps."""
 
     def __init__(self) -> None:
         self._operands: dict[str, dict[int, list[tuple[int, str]]]] = {}
-        self._rounds: list[dict[tuple[str, int, str], list[int]]] = []
+        self._iterations: list[dict[tuple[str, int, str], list[int]]] = []
 
     @contextmanager
-    def round(self) -> Iterator[None]:
+    def iteration(self) -> Iterator[None]:
         """Trace the steps taken within the block as one iteration."""
-        self._rounds.append(defaultdict(list))
+        self._iterations.append(defaultdict(list))
         previous = sys.gettrace()
-        sys.settrace(self._see)
+        sys.settrace(self._trace)
         try:
             yield
         finally:
@@ -52,17 +52,17 @@ class Watcher:
 
     def increases(self) -> tuple[Increase, ...]:
         """Return, in execution order, the operands whose magnitude grew from the middle iteration to the last."""
-        middle, increases = self._rounds[len(self._rounds) // 2], []
-        for key, values in self._rounds[-1].items():
+        middle, increases = self._iterations[len(self._iterations) // 2], []
+        for key, values in self._iterations[-1].items():
             last = max(values, key=abs)
             if key in middle and abs(last) > max(map(abs, middle[key])):
-                first = next(seen[key][0] for seen in self._rounds if key in seen)
+                first = next(seen[key][0] for seen in self._iterations if key in seen)
                 increases.append(Increase(*key, first, last < 0))
         return tuple(increases)
 
-    def _see(self, frame: FrameType, event: str, _: object) -> Any:
+    def _trace(self, frame: FrameType, event: str, _: object) -> Any:
         file = frame.f_code.co_filename
-        if is_tool(file) or is_environment(file) or file.startswith(LIBRARIES):
+        if is_checker_file(file) or is_environment_file(file) or file.startswith(LIBRARY_DIRS):
             return None
         if file not in self._operands:
             self._operands[file] = _operands_by_line("".join(linecache.getlines(file, frame.f_globals)))
@@ -70,8 +70,8 @@ class Watcher:
             for line, operand in self._operands[file].get(frame.f_lineno, ()):
                 with suppress(Exception):  # Comprehension variables are unbound here.
                     if type(value := eval(operand, frame.f_globals | dict(frame.f_locals))) is int:
-                        self._rounds[-1][frame.f_code.co_name, line, operand].append(value)
-        return self._see
+                        self._iterations[-1][frame.f_code.co_name, line, operand].append(value)
+        return self._trace
 
 
 def _operands_by_line(source: str) -> dict[int, list[tuple[int, str]]]:
@@ -99,4 +99,4 @@ def _operands(node: ast.AST) -> Iterator[ast.expr]:
 def _is_pure(node: ast.expr) -> bool:
     """Return whether the expression can be evaluated again without side effects."""
     calls = (child.func for child in ast.walk(node) if isinstance(child, ast.Call))
-    return all(ast.unparse(callee).rpartition(".")[2] in _PURE for callee in calls)
+    return all(ast.unparse(callee).rpartition(".")[2] in _PURE_FUNCTIONS for callee in calls)

@@ -18,32 +18,32 @@ from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.frontend.core import MOST_WHILE_TURNS, TOO_MANY_TURNS
+from conclave.frontend.core import MAX_WHILE_ITERATIONS, TOO_MANY_ITERATIONS
 from conclave.frontend.library import LOG_LEVELS
 from conclave.frontend.source import CODE_LOCK, FunctionSource, is_foreign, source_of
 from conclave.language.data_types import is_record_class
 from conclave.language.domains import ClassRecord, Domain
 from conclave.language.model import Model
-from conclave.language.names_read import names_in
-from conclave.language.sizes import parts_of
-from conclave.language.source_places import SHIPPED, is_environment
-from conclave.language.values import live
+from conclave.language.referenced_names import names_in
+from conclave.language.sizes import nested_declarations
+from conclave.language.source_positions import SHIPPED_DIRS, is_environment_file
+from conclave.language.values import make_live
 
-_AS_IT_IS = nullcontext()
+_UNINSTRUMENTED = nullcontext()
 _HOOKS = "%hooks"
 """Placeholder constant that is replaced by ``_Hooks`` after compilation."""
 
 
 class _Hooks:
-    live = staticmethod(live)
+    live = staticmethod(make_live)
 
     @staticmethod
     def print(*values: Any, **keywords: Any) -> None: ...
 
     @staticmethod
     def turn(count: int) -> int:
-        if count == MOST_WHILE_TURNS:
-            raise ModelFault(TOO_MANY_TURNS)
+        if count == MAX_WHILE_ITERATIONS:
+            raise ModelFault(TOO_MANY_ITERATIONS)
         return count + 1
 
 
@@ -56,7 +56,7 @@ class Instrumentation:
 
     def applied(self) -> AbstractContextManager[None]:
         """Return a context in which the functions have the replacement code."""
-        return self._applied() if self.codes or self.may_log else _AS_IT_IS
+        return self._applied() if self.codes or self.may_log else _UNINSTRUMENTED
 
     @contextmanager
     def _applied(self) -> Iterator[None]:
@@ -78,40 +78,40 @@ class Instrumentation:
 
     def without_assertions(self, functions: Iterable[FunctionType]) -> Instrumentation:
         """Return a copy that also strips the assertions of ``functions``, except for ``assert False``."""
-        return Instrumentation(self.codes | {f: _compiled(f, False, False) for f in functions}, self.may_log)
+        return Instrumentation(self.codes | {f: _recompile(f, False, False) for f in functions}, self.may_log)
 
 
 def instrumentation(model: type[Model], extra: FunctionType | None = None) -> Instrumentation:
     """Return the instrumentation for a model's functions, and for an ``extra`` one such as a property."""
     cls: Any = model
-    if extra is not None and _adds_nothing(extra, model):
+    if extra is not None and _is_covered(extra, model):
         extra = None
     return _instrumentation(cls, extra)
 
 
-def _adds_nothing(function: FunctionType, model: type[Model]) -> bool:
+def _is_covered(function: FunctionType, model: type[Model]) -> bool:
     """Return whether a function is a method of the model, or a standard election property."""
-    is_shared = is_environment(function.__code__.co_filename) and function.__closure__ is None
+    is_shared = is_environment_file(function.__code__.co_filename) and function.__closure__ is None
     return is_shared or any(vars(base).get(function.__name__) is function for base in model.__mro__)
 
 
 @lru_cache(maxsize=256)
 def _instrumentation(model: type[Model], extra: FunctionType | None) -> Instrumentation:
-    if extra is None and str(getattr(sys.modules.get(model.__module__), "__file__", "")).startswith(SHIPPED):
+    if extra is None and str(getattr(sys.modules.get(model.__module__), "__file__", "")).startswith(SHIPPED_DIRS):
         return Instrumentation({})
     codes, may_log = {}, False
-    for function, is_method in functions_around(model, extra).items():
+    for function, is_method in user_functions(model, extra).items():
         file = function.__code__.co_filename
-        if not file.startswith(SHIPPED) and not is_environment(file):  # Skipping these saves start-up time.
+        if not file.startswith(SHIPPED_DIRS) and not is_environment_file(file):  # Skipping these saves start-up time.
             with suppress(ModelMistake):  # The compiler reports it if the function is used.
                 source = source_of(function)
                 may_log |= any(isinstance(node, ast.Attribute) and node.attr in LOG_LEVELS for node in source.nodes)
-                if _changed(source, is_method) or any(map(_is_changed, source.nodes)):
-                    codes[function] = _compiled(function, is_method, True)
+                if _mutated_names(source, is_method) or any(map(_needs_rewriting, source.nodes)):
+                    codes[function] = _recompile(function, is_method, True)
     return Instrumentation(codes, may_log)
 
 
-def functions_around(model: type[Model], extra: FunctionType | None = None) -> dict[FunctionType, bool]:
+def user_functions(model: type[Model], extra: FunctionType | None = None) -> dict[FunctionType, bool]:
     """Map each user function that the model's methods may call to whether it is itself such a method."""
     methods = {method: True for cls in model.__mro__ for method in _functions_in(vars(cls).values(), methods=True)}
     worklist = [
@@ -141,7 +141,9 @@ def _functions_in(values: Iterable[Any], methods: bool = False) -> Iterator[Func
         if isinstance(value, staticmethod | classmethod) and not methods:
             value = value.__func__
         elif isinstance(value, Domain) and not methods:
-            yield from _functions_in(part.cls for _, part in parts_of(value) if isinstance(part, ClassRecord))
+            yield from _functions_in(
+                part.cls for _, part in nested_declarations(value) if isinstance(part, ClassRecord)
+            )
         value = value.fget if isinstance(value, property) else value
         if isinstance(value, FunctionType):
             yield value
@@ -156,7 +158,7 @@ def function_that_failed(error: AssertionError, model: type[Model]) -> FunctionT
     traceback = error.__traceback__
     while traceback is not None and traceback.tb_next is not None:
         traceback = traceback.tb_next
-    for function in functions_around(model) if traceback is not None else ():
+    for function in user_functions(model) if traceback is not None else ():
         assert traceback is not None
         if function.__code__.co_filename == traceback.tb_frame.f_code.co_filename:
             with suppress(ModelMistake):
@@ -170,11 +172,11 @@ def function_that_failed(error: AssertionError, model: type[Model]) -> FunctionT
     return None
 
 
-def _changed(source: FunctionSource, is_method: bool) -> frozenset[str]:
-    return source.changed_through - set(source.parameters[:is_method])
+def _mutated_names(source: FunctionSource, is_method: bool) -> frozenset[str]:
+    return source.mutated_names - set(source.parameters[:is_method])
 
 
-def _is_changed(node: ast.AST) -> bool:
+def _needs_rewriting(node: ast.AST) -> bool:
     return isinstance(node, ast.While) or (isinstance(node, ast.Name) and node.id == "print")
 
 
@@ -183,10 +185,12 @@ def _may_fail(node: ast.Assert) -> bool:
 
 
 @lru_cache(maxsize=1024)
-def _compiled(function: FunctionType, is_method: bool, keeps_assertions: bool) -> CodeType:
+def _recompile(function: FunctionType, is_method: bool, keeps_assertions: bool) -> CodeType:
     source, original = source_of(function), function.__code__
     is_builtin_print = "print" not in (*source.local_names, *original.co_freevars, *function.__globals__)
-    tree = _Rewriting(_changed(source, is_method), is_builtin_print, keeps_assertions).visit(copy.deepcopy(source.tree))
+    tree = _Instrumenter(_mutated_names(source, is_method), is_builtin_print, keeps_assertions).visit(
+        copy.deepcopy(source.tree)
+    )
     wrapper = ast.parse(f"def around({', '.join(original.co_freevars)}): pass")
     assert isinstance(wrapper.body[0], ast.FunctionDef)
     if isinstance(tree, ast.FunctionDef):
@@ -195,11 +199,11 @@ def _compiled(function: FunctionType, is_method: bool, keeps_assertions: bool) -
     code = compile(ast.fix_missing_locations(wrapper), source.file, "exec", dont_inherit=True)
     for _ in range(2):
         code = [const for const in code.co_consts if isinstance(const, CodeType)][-1]
-    return _hooked(code).replace(co_name=original.co_name, co_qualname=original.co_qualname)
+    return _insert_hooks(code).replace(co_name=original.co_name, co_qualname=original.co_qualname)
 
 
-def _hooked(code: CodeType) -> CodeType:
-    constants = (_hooked(c) if isinstance(c, CodeType) else _Hooks if c == _HOOKS else c for c in code.co_consts)
+def _insert_hooks(code: CodeType) -> CodeType:
+    constants = (_insert_hooks(c) if isinstance(c, CodeType) else _Hooks if c == _HOOKS else c for c in code.co_consts)
     return code.replace(co_consts=tuple(constants))
 
 
@@ -207,7 +211,7 @@ def _hook(name: str) -> ast.expr:
     return ast.Attribute(ast.Constant(_HOOKS), name, ast.Load())
 
 
-class _Rewriting(ast.NodeTransformer):
+class _Instrumenter(ast.NodeTransformer):
     def __init__(self, changed: frozenset[str], silences_print: bool, keeps_assertions: bool) -> None:
         self.changed, self.silences_print, self.keeps_assertions = changed, silences_print, keeps_assertions
 

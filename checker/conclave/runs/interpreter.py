@@ -12,15 +12,15 @@ from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import Beyond, Disabled, ModelFault, ModelMistake
-from conclave.language.beyond import Passed
-from conclave.language.counters import lowest_form
-from conclave.language.model import Action, Model, Rule, State
+from conclave.language.counters import normal_form
+from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import Order
 from conclave.language.rules import Timing
-from conclave.language.source_places import is_tool, place_in
+from conclave.language.source_positions import exception_position, is_checker_file
+from conclave.language.step_limits import LimitRecorder
 from conclave.language.steps import Argument, Step
 from conclave.language.types import Plain
-from conclave.language.values import lift
+from conclave.language.values import to_view
 from conclave.runs.instrumented import Instrumentation, function_that_failed, instrumentation
 
 
@@ -72,7 +72,7 @@ class Interpreter:
             if rule.network is None:
                 yield from choices
                 continue
-            for ends, messages in self._arriving(rule, state):
+            for ends, messages in self._deliverable(rule, state):
                 for chosen in choices:
                     for message in messages:
                         yield Step(rule.name, (*ends, message, *chosen.arguments))
@@ -86,31 +86,31 @@ class Interpreter:
         """Return the outcome of ``step``, or None if it is disabled. Raise ``KeyError`` for an unknown rule."""
         rule = self._rules[step.rule]
         model = self.model
-        if rule.timing is Timing.TICK and self._holds_time(state):
+        if rule.timing is Timing.TICK and self._has_urgent_step(state):
             return None
         obstacle = self.obstacle(state, step)
         if isinstance(obstacle, Disabled):
             return None
         if obstacle is not None:
-            return StepOutcome(step, None, fault_of(obstacle))
-        return StepOutcome(step, lowest_form(model), None, tuple(Message(*message) for message in model._sent))
+            return StepOutcome(step, None, as_model_error(obstacle))
+        return StepOutcome(step, normal_form(model), None, tuple(Message(*message) for message in model._sent))
 
-    def possible(self, state: State) -> list[Step]:
+    def enabled_steps(self, state: State) -> list[Step]:
         """Return the enabled steps, including those that fail or are cut off by a bound."""
-        return [step for step in self.steps(state) if self._is_possible(state, step)]
+        return [step for step in self.steps(state) if self._is_enabled(state, step)]
 
-    def _is_possible(self, state: State, step: Step) -> bool:
-        if self._rules[step.rule].timing is Timing.TICK and self._holds_time(state):
+    def _is_enabled(self, state: State, step: Step) -> bool:
+        if self._rules[step.rule].timing is Timing.TICK and self._has_urgent_step(state):
             return False
         return type(self.obstacle(state, step)) is not Disabled
 
-    def beyond(self, state: State) -> list[Step]:
+    def cut_off_steps(self, state: State) -> list[Step]:
         return [step for step in self.steps(state) if isinstance(self.obstacle(state, step), Beyond)]
 
     def is_at_horizon(self, state: State) -> bool:
         return any(isinstance(self.obstacle(state, step), Beyond) for step in self.steps(state))
 
-    def _holds_time(self, state: State) -> bool:
+    def _has_urgent_step(self, state: State) -> bool:
         """Return whether a prompt step is enabled, even one that fails or is cut off."""
         prompt = [rule for rule in self.model.rules if rule.timing is Timing.PROMPT]
         return any(type(self.obstacle(state, step)) is not Disabled for step in self.steps(state, prompt))
@@ -131,14 +131,14 @@ class Interpreter:
         self.model.load(state)
         self.model._sent.clear()
         last: Exception | None = None
-        with Passed() as limits, code.applied():
+        with LimitRecorder() as limits, code.applied():
             try:
                 self._execute(self._rules[step.rule], step)
             except Disabled as obstacle:  # The common case. Its frames would burden the garbage collector.
                 last = obstacle if self._keeps_frames else obstacle.with_traceback(None)
             except Exception as obstacle:
                 last = obstacle
-            return limits.fault or (Beyond() if limits.is_beyond else last), last
+            return limits.error or (Beyond() if limits.is_beyond else last), last
 
     def _is_disabled_later(self, state: State, step: Step, failed: AssertionError) -> bool:
         """Return whether a guard would disable the step if the failing assertions were skipped."""
@@ -156,15 +156,15 @@ class Interpreter:
         """Evaluate a predicate of the model in ``state``; raise ``ModelFault`` if that fails."""
         self.model.load(state)
         code = self._code
-        if isinstance(predicate, FunctionType) and not is_tool(predicate.__code__.co_filename):
+        if isinstance(predicate, FunctionType) and not is_checker_file(predicate.__code__.co_filename):
             code = instrumentation(type(self.model), predicate)
         try:
             with code.applied():
                 return predicate(self.model)
         except Exception as error:
-            raise fault_of(error) from None
+            raise as_model_error(error) from None
 
-    def _arriving(self, rule: Rule, state: State) -> Iterator[tuple[tuple[Argument, Argument], list[Argument]]]:
+    def _deliverable(self, rule: Rule, state: State) -> Iterator[tuple[tuple[Argument, Argument], list[Argument]]]:
         """Yield the endpoints of each non-empty link, and the messages that can arrive next."""
         assert rule.network is not None
         links = self.model.networks[rule.network]
@@ -189,20 +189,20 @@ class Interpreter:
             view = getattr(model, rule.network).queue(source, target)
             if not view or message not in view.plain:
                 raise Disabled
-            if rule.action is Action.METHOD:
+            if rule.action is RuleAction.METHOD:
                 if not model.is_up(target) or (rule.receivers is not None and target not in rule.receivers):
                     raise Disabled
-                if not links.forgets_nothing:
-                    _take(view, links, message)
+                if not links.is_monotonic:
+                    _remove_message(view, links, message)
             else:
-                self._disturb(rule, view, links, message)
+                self._execute_link_fault(rule, view, links, message)
                 return
-        elif rule.acts and rule.actor is not None and not model.is_up(arguments[rule.actor]):
+        elif rule.is_node_step and rule.actor is not None and not model.is_up(arguments[rule.actor]):
             raise Disabled
-        if rule.acts and rule.actor is not None and _stands_still(model, arguments[rule.actor], rule.may_hang):
+        if rule.is_node_step and rule.actor is not None and _is_suspended(model, arguments[rule.actor], rule.may_hang):
             raise Disabled
         assert rule.function is not None
-        values = [lift(argument.type, argument.value) for argument in step.arguments]
+        values = [to_view(argument.type, argument.value) for argument in step.arguments]
         if rule.counter is None:
             rule.function(model, *values)
             return
@@ -212,16 +212,16 @@ class Interpreter:
         rule.function(model, *values)
         setattr(model, rule.counter, min(getattr(model, rule.counter), budget - 1))
 
-    def _disturb(self, rule: Rule, view: Any, links: Any, message: Plain) -> None:
-        budget, fault = (links.losses, "losses") if rule.action is Action.LOSE else (links.duplicates, "duplicates")
+    def _execute_link_fault(self, rule: Rule, view: Any, links: Any, message: Plain) -> None:
+        budget, fault = (links.losses, "losses") if rule.action is RuleAction.LOSE else (links.duplicates, "duplicates")
         if budget > 0:
             name = f"{rule.network}_{fault}_left"
             remaining = getattr(self.model, name)
             if remaining == 0:
                 raise Disabled
             setattr(self.model, name, remaining - 1)
-        if rule.action is Action.LOSE:
-            _take(view, links, message)
+        if rule.action is RuleAction.LOSE:
+            _remove_message(view, links, message)
             return
         if len(view) >= links.capacity:
             raise links.link.overflow(len(view) + 1) if links.is_open else Disabled
@@ -231,21 +231,21 @@ class Interpreter:
             view.place().write(view.type.canonical((*view.plain, message)))
 
 
-def _stands_still(model: Any, node: Plain, may_hang: bool) -> bool:
+def _is_suspended(model: Any, node: Plain, may_hang: bool) -> bool:
     """Return whether a live node is paused, or hung for this kind of step, in a model that defines these."""
     if hasattr(type(model), "is_paused") and model.is_paused(node):
         return True
     return may_hang and hasattr(type(model), "is_hung") and bool(model.is_hung(node))
 
 
-def _take(view: Any, links: Any, message: Plain) -> None:
+def _remove_message(view: Any, links: Any, message: Plain) -> None:
     k = view.plain.index(message)
     if links.order is Order.FIFO and k != 0:
         raise Disabled
     view.place().write(view.plain[:k] + view.plain[k + 1 :])
 
 
-def fault_of(error: Exception) -> ModelFault:
+def as_model_error(error: Exception) -> ModelFault:
     """Convert an exception from the model's code to a model error with a source position.
 
     A ``ModelMistake`` is re-raised, since it means an invalid model rather than an error in a run.
@@ -254,7 +254,7 @@ def fault_of(error: Exception) -> ModelFault:
         raise error
     if isinstance(error, ModelFault) and error.position is not None:
         return error
-    position = place_in(error)
+    position = exception_position(error)
     if isinstance(error, ModelFault):
         return error.at(position)
     if isinstance(error, AssertionError):

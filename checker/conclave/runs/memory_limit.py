@@ -13,10 +13,10 @@ from conclave.base.cores import control_groups
 from conclave.base.errors import UsageError
 
 _UNITS = {"": 1 << 20, "k": 1 << 10, "m": 1 << 20, "g": 1 << 30, "t": 1 << 40}
-_MOST = 1 << 46
+_MAX_BYTES = 1 << 46
 """More than this cannot even be reserved."""
-_LEAST = 64 << 20
-_SHARE = 0.8
+_MIN_BYTES = 64 << 20
+_DEFAULT_SHARE = 0.8
 """Fraction of the free memory that a search uses by default."""
 
 
@@ -25,16 +25,16 @@ def parse_memory(text: str) -> int:
     match = isinstance(text, str) and re.fullmatch(r"(\d+(?:\.\d+)?)\s*([kmgt]?)(?:i?b)?", text.strip().lower())
     if not match or float(match[1]) <= 0:
         raise UsageError(f"--memory takes a size such as 500M or 2G, not {text}")
-    return int(min(float(match[1]) * _UNITS[match[2]], _MOST))
+    return int(min(float(match[1]) * _UNITS[match[2]], _MAX_BYTES))
 
 
 def default_memory() -> int:
     """Return the default limit in bytes, respecting container and process limits."""
-    limit = max(_LEAST, int(free_memory() * _SHARE))
+    limit = max(_MIN_BYTES, int(free_memory() * _DEFAULT_SHARE))
     return min(limit, searchable_memory() or limit)
 
 
-def more_memory() -> str:
+def memory_remedy() -> str:
     if searchable_memory() is None:
         return "give more with --memory"
     return "allow more address space (ulimit -v)"
@@ -42,10 +42,10 @@ def more_memory() -> str:
 
 # Free memory: of the machine, of this process's control groups, and under its resource limits.
 
-_SEVERAL = 16
+_RESERVATION_FACTOR = 16
 """Bytes of address space that a search reserves per byte of its limit."""
 
-_GROUP_FILES = (
+_CGROUP_FILES = (
     ("memory.max", "memory.current", "inactive_file"),
     ("memory.limit_in_bytes", "memory.usage_in_bytes", "total_inactive_file"),
 )
@@ -54,7 +54,7 @@ _GROUP_FILES = (
 
 def free_memory(root: Path = Path("/")) -> int:
     """Return the free memory in bytes. ``root`` is the directory that contains ``proc`` and ``sys``."""
-    return max(0, min([_free_in_machine(root), *_free_in_groups(root)]))
+    return max(0, min([_free_in_machine(root), *_free_in_cgroups(root)]))
 
 
 def searchable_memory() -> int | None:
@@ -63,12 +63,12 @@ def searchable_memory() -> int | None:
     for limit, used in ((resource.RLIMIT_AS, "VmSize"), (resource.RLIMIT_DATA, "VmData")):
         soft_limit, _ = resource.getrlimit(limit)
         if soft_limit != resource.RLIM_INFINITY:
-            headroom.append(max(0, soft_limit - _in_table(Path("/proc/self/status"), used)))
-    return min(headroom) // _SEVERAL if headroom else None
+            headroom.append(max(0, soft_limit - _read_field(Path("/proc/self/status"), used)))
+    return min(headroom) // _RESERVATION_FACTOR if headroom else None
 
 
 def _free_in_machine(root: Path) -> int:
-    free = _in_table(root / "proc/meminfo", "MemAvailable")
+    free = _read_field(root / "proc/meminfo", "MemAvailable")
     if free:
         return free
     with suppress(OSError, ValueError, AttributeError):
@@ -76,17 +76,17 @@ def _free_in_machine(root: Path) -> int:
     return 2 << 30
 
 
-def _free_in_groups(root: Path) -> Iterator[int]:
+def _free_in_cgroups(root: Path) -> Iterator[int]:
     """Yield the free bytes of each control group of this process, including their ancestors."""
     for group in control_groups("memory", root):
-        for limit, usage, cached in _GROUP_FILES:
+        for limit, usage, cached in _CGROUP_FILES:
             with suppress(OSError, ValueError):  # No such group, or no limit.
                 max_bytes = int((group / limit).read_text())
-                cache = _in_table(group / "memory.stat", cached, unit=1)  # reclaimable
+                cache = _read_field(group / "memory.stat", cached, unit=1)  # reclaimable
                 yield max_bytes - max(0, int((group / usage).read_text()) - cache)
 
 
-def _in_table(path: Path, name: str, unit: int = 1 << 10) -> int:
+def _read_field(path: Path, name: str, unit: int = 1 << 10) -> int:
     """Read a value from a file of "name number" lines, such as ``/proc/meminfo``; 0 if it is missing."""
     with suppress(OSError, ValueError):
         for line in path.read_text().splitlines():

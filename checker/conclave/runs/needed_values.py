@@ -12,10 +12,10 @@ from conclave.language.types import MapType, Plain, Type
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.trace import Trace, TraceStep
 
-_MOST_STEPS = 40
+_MAX_STEPS = 40
 """Number of steps, from the start of the run, that are repeated."""
 
-_OTHERS = 3
+_MAX_ALTERNATIVES = 3
 """Number of alternative values that are tried per variable."""
 
 
@@ -24,21 +24,21 @@ def needed_values(trace: Trace, names: Collection[str]) -> set[str]:
     interpreter = Interpreter(trace.model)
     needed = set()
     for index, (name, typ) in enumerate(trace.model.variables.items()):
-        values = list(islice(_others(typ, trace.initial[index]), _OTHERS)) if name in names else []
-        if any(_matters(interpreter, step, index, value) for step in trace.steps[:_MOST_STEPS] for value in values):
+        values = list(islice(_alternatives(typ, trace.initial[index]), _MAX_ALTERNATIVES)) if name in names else []
+        if any(_affects_step(interpreter, step, index, value) for step in trace.steps[:_MAX_STEPS] for value in values):
             needed.add(name)
     return needed
 
 
-def _others(typ: Type, value: Plain) -> Iterator[Plain]:
+def _alternatives(typ: Type, value: Plain) -> Iterator[Plain]:
     """Yield other values of the type. For a map, every element differs."""
     if isinstance(typ, MapType):
-        yield from zip(*(_others(typ.of, part) for part in value), strict=False)
+        yield from zip(*(_alternatives(typ.element_type, part) for part in value), strict=False)
     else:
         yield from (candidate for candidate in typ.values() if candidate != value)
 
 
-def _matters(interpreter: Interpreter, step: TraceStep, index: int, value: Plain) -> bool:
+def _affects_step(interpreter: Interpreter, step: TraceStep, index: int, value: Plain) -> bool:
     """Return whether the step has another outcome if variable ``index`` is set to ``value``."""
     before = (*step.before[:index], value, *step.before[index + 1 :])
     outcome = interpreter.perform(before, step.step)

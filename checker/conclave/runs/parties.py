@@ -9,7 +9,7 @@ import re
 from enum import Enum, EnumMeta
 from typing import Any
 
-from conclave.language.domains import MOST_KEYS, Domain, declared
+from conclave.language.domains import MAX_KEYS, Domain, as_domain
 from conclave.language.model import Model
 from conclave.language.party import Parties
 from conclave.language.types import IntType, Plain, Type
@@ -20,8 +20,8 @@ def node_type(model: Model) -> Type | None:
     node = getattr(type(model), "Node", None)
     if not isinstance(node, Domain | EnumMeta):
         return None
-    resolved = declared(node).resolve(model.parameters, model)
-    return resolved if resolved.size <= MOST_KEYS else None
+    resolved = as_domain(node).resolve(model.parameters, model)
+    return resolved if resolved.size <= MAX_KEYS else None
 
 
 def parties(model: Model) -> tuple[Plain, ...]:
@@ -35,7 +35,7 @@ def is_same_party(a: object, b: object) -> bool:
     return type(a) is type(b) and a == b
 
 
-def is_one_of(party_type: Type, party: Plain) -> bool:
+def is_party_of(party_type: Type, party: Plain) -> bool:
     return party in party_type and not (isinstance(party_type, IntType) and isinstance(party, Enum))
 
 
@@ -48,11 +48,11 @@ def party_types(model: Model) -> list[tuple[str, Type]]:
         ends: tuple[Domain[Any], ...] = model.declared_variables[name].ends  # type: ignore[attr-defined]
         for end, party_type in zip(ends, links.groups or (links.node,), strict=True):
             if not isinstance(end, Parties):
-                named_types.append((_word(end) or ("node" if nodes is None else "party"), party_type))
+                named_types.append((_noun_for(end) or ("node" if nodes is None else "party"), party_type))
     return named_types
 
 
-def _word(domain: Domain[Any]) -> str:
+def _noun_for(domain: Domain[Any]) -> str:
     """Derive a noun from a type's name, such as ``lock server`` from ``LockServer``; empty if it has no name."""
     name = domain.name or str(getattr(getattr(domain, "of", None), "__name__", ""))
     return re.sub(r"(?<=[a-z0-9])(?=[A-Z])|_+", " ", name).strip().lower()

@@ -6,7 +6,7 @@ from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass
 
-SPAN = 3.0
+RATE_WINDOW_SECONDS = 3.0
 """Minimum length of the sliding window over which the rate is averaged."""
 
 
@@ -29,11 +29,11 @@ class Progress:
     limit: int
     rate: float
     seconds: float
-    makes_room: bool = False
+    is_reclaiming: bool = False
     violated: tuple[str, ...] = ()
     has_all_states: bool = False
     """Whether the search is complete, so that this report is about building the state graph."""
-    doing: str = ""
+    activity: str = ""
     """The current activity of an engine that counts no states."""
     left_out: frozenset[str] = frozenset()
     """The properties that turned out not to be checked in this configuration."""
@@ -41,21 +41,21 @@ class Progress:
     """Whether the engine will probably find a proof."""
 
 
-Watcher = Callable[[Progress], None]
+ProgressCallback = Callable[[Progress], None]
 
 
-class Rate:
+class RateMeter:
     """Measures transitions per second over a sliding window. Times come from ``time.perf_counter``."""
 
     def __init__(self, start: float) -> None:
-        self._seen: deque[tuple[float, int]] = deque([(start, 0)])
+        self._samples: deque[tuple[float, int]] = deque([(start, 0)])
 
-    def at(self, now: float, transitions: int) -> float:
+    def update(self, now: float, transitions: int) -> float:
         """Record the total number of transitions at time ``now``, which must not decrease, and return the rate."""
-        if transitions < self._seen[-1][1]:  # The search was rolled back to a checkpoint.
-            self._seen = deque([(self._seen[-1][0], transitions)])
-        self._seen.append((now, transitions))
-        while len(self._seen) > 2 and now - self._seen[1][0] >= SPAN:
-            self._seen.popleft()
-        then, before = self._seen[0]
+        if transitions < self._samples[-1][1]:  # The search was rolled back to a checkpoint.
+            self._samples = deque([(self._samples[-1][0], transitions)])
+        self._samples.append((now, transitions))
+        while len(self._samples) > 2 and now - self._samples[1][0] >= RATE_WINDOW_SECONDS:
+            self._samples.popleft()
+        then, before = self._samples[0]
         return (transitions - before) / max(now - then, 1e-6)

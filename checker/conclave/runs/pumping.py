@@ -11,23 +11,23 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.language import types
 from conclave.language.model import Model, Rule, State
-from conclave.language.sizes import INT, NEGATIVE, Overflow, Size, open_sizes, resized, roomy
+from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Overflow, Size, open_sizes, resized, with_large_sizes
 from conclave.language.steps import Step
 from conclave.language.types import Plain, Type
-from conclave.runs.increases import Increase, Watcher
+from conclave.runs.increases import Increase, OperandTracer
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.trace import Trace
 
-ROUNDS = 100
+PUMP_ITERATIONS = 100
 """Number of iterations after which a loop is assumed to repeat forever."""
-_FEW_ROUNDS = 8
+_MIN_ITERATIONS = 8
 """Number of iterations that suffices if the loop overflows even the large sizes."""
-_LAST = 48
+_SUFFIX_STEPS = 48
 """Length of the run's suffix that is searched for a loop."""
-_EFFORT = 6000
+_STEP_BUDGET = 6000
 """Total number of steps that the search may execute."""
 
 
@@ -42,91 +42,93 @@ class Pump:
     increases: the statements that compute with growing numbers.
     """
 
-    before: tuple[Step, ...]
+    prefix: tuple[Step, ...]
     loop: tuple[Step, ...]
     size: Size
-    place: str
+    path: str
     rule: Rule
     increases: tuple[Increase, ...]
 
 
 @dataclass
-class Pumped:
+class PumpingResult:
     """Lower bounds on the needed sizes, and a pump if one was found."""
 
     needed: dict[str, int] = field(default_factory=dict)
     pump: Pump | None = None
 
 
-def pumped(trace: Trace, overflow: Overflow) -> Pumped:
+def find_pump(trace: Trace, overflow: Overflow) -> PumpingResult:
     """Repeat the segments of a run that increase the use of the overflowed size, shortest first."""
     model = trace.model
     if not overflow.size.is_in_state:
-        return Pumped()
+        return PumpingResult()
     if not overflow.size.is_open:
         model = resized(model, {overflow.size.name: overflow.needed})
-    return _Pumping(roomy(model)).search(trace, overflow.size.name)
+    return _PumpSearch(with_large_sizes(model)).search(trace, overflow.size.name)
 
 
-class _Pumping:
+class _PumpSearch:
     def __init__(self, model: Model) -> None:
         self._model, self._interpreter = model, Interpreter(model)
         self._rules = {rule.name: rule for rule in model.rules}
-        self._effort = _EFFORT
-        self._found = Pumped()
+        self._steps_left = _STEP_BUDGET
+        self._result = PumpingResult()
 
-    def search(self, trace: Trace, name: str) -> Pumped:
+    def search(self, trace: Trace, name: str) -> PumpingResult:
         steps, states = [entry.step for entry in trace], list(trace.states)
         if len(states) == len(steps):
             last = self._interpreter.perform(states[-1], steps[-1])
             states += [] if last is None or last.state is None else [last.state]
-        first = max(0, len(states) - 1 - _LAST)
-        used = {k: self._used(states[k]) for k in range(first, len(states))}
-        self._note(states[-1])
+        first = max(0, len(states) - 1 - _SUFFIX_STEPS)
+        used = {k: self._usage(states[k]) for k in range(first, len(states))}
+        self._record_usage(states[-1])
         for length in range(1, len(states) - first):
             for start in range(first, len(states) - length):
                 end = start + length
-                if self._effort > 0 and any(size.name == name for size in _grown(used[start], used[end])):
+                if self._steps_left > 0 and any(size.name == name for size in _grown(used[start], used[end])):
                     loop = tuple(steps[start:end])
                     if grown := self._repeat(states[end], loop):
                         size = min(grown, key=lambda s: bool(s.keyword))  # a number may bound all else
-                        raising = [k for k in range(start, end) if _raises(used[k], used[k + 1], size, grown[size])]
+                        raising = [
+                            k for k in range(start, end) if _causes_growth(used[k], used[k + 1], size, grown[size])
+                        ]
                         rule = min(
                             (self._rules[steps[k].rule] for k in raising or [start]), key=lambda r: bool(r.network)
                         )
                         increases = () if size.keyword else self._increases(states[start], loop)
-                        self._found.pump = Pump(tuple(steps[:start]), loop, size, grown[size], rule, increases)
-                        return self._found
-        return self._found
+                        self._result.pump = Pump(tuple(steps[:start]), loop, size, grown[size], rule, increases)
+                        return self._result
+        return self._result
 
     def _repeat(self, state: State, loop: Sequence[Step]) -> dict[Size, str]:
         """Return the parts that grow if ``loop`` can repeat forever; otherwise an empty dict."""
         states = [state]
         try:
-            while len(states) <= ROUNDS and (after := self._round(states[-1], loop)) is not None:
+            while len(states) <= PUMP_ITERATIONS and (after := self._iterate(states[-1], loop)) is not None:
                 states.append(after)
-            is_unbounded = len(states) > ROUNDS and self._goes_on_far_away(states[-2], states[-1], loop)
+            is_unbounded = len(states) > PUMP_ITERATIONS and self._survives_extrapolation(states[-2], states[-1], loop)
         except Overflow:
-            is_unbounded = len(states) > _FEW_ROUNDS
-        self._note(states[-1])
+            is_unbounded = len(states) > _MIN_ITERATIONS
+        self._record_usage(states[-1])
         later = states[len(states) // 2 :]
         if not is_unbounded or self._bounded_part(later[-1]) not in map(self._bounded_part, later[:-1]):
             return {}
-        return _grown(self._used(later[0]), self._used(later[-1]))
+        return _grown(self._usage(later[0]), self._usage(later[-1]))
 
     def _increases(self, state: State, loop: Sequence[Step]) -> tuple[Increase, ...]:
-        tracer = Watcher()
-        for _ in range(_FEW_ROUNDS):
-            with tracer.round():
-                state = self._round(state, loop) or state
+        tracer = OperandTracer()
+        for _ in range(_MIN_ITERATIONS):
+            with tracer.iteration():
+                state = self._iterate(state, loop) or state
         return tracer.increases()
 
-    def _round(self, state: State, loop: Sequence[Step]) -> State | None:
+    def _iterate(self, state: State, loop: Sequence[Step]) -> State | None:
         """Execute ``loop`` once, with whichever messages are deliverable; None if some step is disabled."""
-        keep_going()
+        check_deadlines()
         for step in loop:
-            for variant in self._like(state, step):
-                self._effort -= 1
+            for variant in self._variants(state, step):
+                self._steps_left -= 1
                 outcome = self._interpreter.perform(state, variant)
                 if outcome is not None and isinstance(outcome.fault, Overflow) and outcome.fault.size.is_open:
                     raise outcome.fault
@@ -137,7 +139,7 @@ class _Pumping:
                 return None
         return state
 
-    def _like(self, state: State, step: Step) -> list[Step]:
+    def _variants(self, state: State, step: Step) -> list[Step]:
         """Return the steps that differ from ``step`` at most in the message, an exact match first."""
         rule = self._rules[step.rule]
         if rule.network is None:
@@ -147,34 +149,36 @@ class _Pumping:
         candidates = [(s, values) for s, values in candidates if (values[:2], values[3:]) == (wanted[:2], wanted[3:])]
         return [s for s, values in sorted(candidates, key=lambda pair: pair[1] != wanted)]
 
-    def _goes_on_far_away(self, before: State, state: State, loop: Sequence[Step]) -> bool:
+    def _survives_extrapolation(self, before: State, state: State, loop: Sequence[Step]) -> bool:
         """Return whether the loop stays enabled if its numbers are extrapolated, past guards like ``x < 1000``."""
-        int_size = open_sizes(self._model).get(Size(INT))
+        int_size = open_sizes(self._model).get(Size(INT_SIZE))
         if int_size is None:
             return True
-        used, now = self._used(before), self._used(state)
+        used, now = self._usage(before), self._usage(state)
         rates = [number - used.get(key, 0) for key, number in now.items() if not key[0].keyword]
         times = int_size // 2 // max([1, *rates])
         parts = zip(self._model.variables.values(), before, state, strict=True)
         with suppress(Overflow):
-            return self._round(tuple(_ahead(typ, old, new, times) for typ, old, new in parts), loop) is not None
+            return self._iterate(tuple(_extrapolate(typ, old, new, times) for typ, old, new in parts), loop) is not None
         return True
 
-    def _used(self, state: State) -> dict[tuple[Size, str], int]:
+    def _usage(self, state: State) -> dict[tuple[Size, str], int]:
         """Return how much of each open size each part of a state uses."""
         used: dict[tuple[Size, str], int] = {}
         for (name, typ), value in zip(self._model.variables.items(), state, strict=True):
-            for size, path, number in _taken(typ, value, name):
+            for size, path, number in _size_usage(typ, value, name):
                 used[size, path] = max(number, used.get((size, path), 0))
         return used
 
-    def _note(self, state: State) -> None:
-        needed = self._found.needed
-        for (size, _), number in self._used(state).items():
+    def _record_usage(self, state: State) -> None:
+        needed = self._result.needed
+        for (size, _), number in self._usage(state).items():
             needed[size.name] = max(number, needed.get(size.name, 0))
 
     def _bounded_part(self, state: State) -> list[Plain]:
-        return [_bounded(typ, value) for typ, value in zip(self._model.variables.values(), state, strict=True)]
+        return [
+            _without_open_parts(typ, value) for typ, value in zip(self._model.variables.values(), state, strict=True)
+        ]
 
 
 def _grown(before: dict[tuple[Size, str], int], after: dict[tuple[Size, str], int]) -> dict[Size, str]:
@@ -186,7 +190,9 @@ def _grown(before: dict[tuple[Size, str], int], after: dict[tuple[Size, str], in
     return grown
 
 
-def _raises(before: dict[tuple[Size, str], int], after: dict[tuple[Size, str], int], size: Size, path: str) -> bool:
+def _causes_growth(
+    before: dict[tuple[Size, str], int], after: dict[tuple[Size, str], int], size: Size, path: str
+) -> bool:
     """Return whether a step enlarges this collection; for numbers, any growth counts, since they get copied."""
     return after.get((size, path), 0) > before.get((size, path), 0) if size.keyword else size in _grown(before, after)
 
@@ -199,37 +205,40 @@ def _is_open(typ: Type) -> bool:
 
 def _parts(typ: Type, value: Plain, path: str = "") -> list[tuple[Type, Plain, str]]:
     if isinstance(typ, types.OptionalType):
-        return [] if value is None else [(typ.of, value, path)]
+        return [] if value is None else [(typ.element_type, value, path)]
     if isinstance(typ, types.RecordType):
         return [(part, item, f"{path}.{name}") for (name, part), item in zip(typ.fields, value, strict=True)]
     if isinstance(typ, types.MapType):
-        return [(typ.of, item, f"{path}[{typ.domain.show(key)}]") for key, item in zip(typ.keys, value, strict=True)]
+        return [
+            (typ.element_type, item, f"{path}[{typ.domain.show(key)}]")
+            for key, item in zip(typ.keys, value, strict=True)
+        ]
     if isinstance(typ, types.FifoType | types.BagType | types.SetType):
-        return [(typ.of, item, f"an element of {path}") for item in value]
+        return [(typ.element_type, item, f"an element of {path}") for item in value]
     return []
 
 
-def _taken(typ: Any, value: Plain, path: str) -> Iterator[tuple[Size, str, int]]:
+def _size_usage(typ: Any, value: Plain, path: str) -> Iterator[tuple[Size, str, int]]:
     if _is_open(typ) and isinstance(typ, types.IntType):
-        yield (Size(NEGATIVE), path, -value) if value < 0 else (Size(INT), path, value + 1)
+        yield (Size(NEGATIVE_INT_SIZE), path, -value) if value < 0 else (Size(INT_SIZE), path, value + 1)
     elif _is_open(typ):
         yield typ.bound, path, len(value)
     for part in _parts(typ, value, path):
-        yield from _taken(*part)
+        yield from _size_usage(*part)
 
 
-def _bounded(typ: Type, value: Plain) -> Plain:
-    if _is_open(typ) or (isinstance(typ, types.SetType) and any(_taken(typ, value, ""))):
+def _without_open_parts(typ: Type, value: Plain) -> Plain:
+    if _is_open(typ) or (isinstance(typ, types.SetType) and any(_size_usage(typ, value, ""))):
         return None
-    return [_bounded(part, item) for part, item, _ in _parts(typ, value)] or value
+    return [_without_open_parts(part, item) for part, item, _ in _parts(typ, value)] or value
 
 
-def _ahead(typ: Type, old: Plain, new: Plain, times: int) -> Plain:
+def _extrapolate(typ: Type, old: Plain, new: Plain, times: int) -> Plain:
     """Apply the change from ``old`` to ``new`` another ``times`` times to each number of open size."""
     if _is_open(typ) and isinstance(typ, types.IntType):
         return new + times * (new - old)
     before, after = _parts(typ, old), _parts(typ, new)
     if not after or len(before) != len(after) or isinstance(typ, types.SetType):
         return new
-    parts = tuple(_ahead(part, x, y, times) for (part, x, _), (_, y, _) in zip(before, after, strict=True))
+    parts = tuple(_extrapolate(part, x, y, times) for (part, x, _), (_, y, _) in zip(before, after, strict=True))
     return parts[0] if isinstance(typ, types.OptionalType) else parts

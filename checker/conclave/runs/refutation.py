@@ -5,16 +5,16 @@ from __future__ import annotations
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.language.model import State
-from conclave.language.properties import Property, Scope, is_asked_beside
+from conclave.language.properties import Property, Scope, is_checked_if_enabled
+from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.interpreter import Interpreter
-from conclave.runs.real_numbers import with_real_numbers
 from conclave.runs.replay import ReplayError
 from conclave.runs.step_properties import EveryStep
 from conclave.runs.trace import Trace
-from conclave.runs.verdict import Judge, Outcome, Verdict
+from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder
 
 
-def refuted(builder: Judge, prop: Property, trace: Trace) -> Verdict:
+def confirm_violation(builder: VerdictBuilder, prop: Property, trace: Trace) -> Verdict:
     """Return the verdict for a run whose last state violates ``prop``, or makes its evaluation fail.
 
     Raise ``ReplayError`` if the property holds in that state, or the state is outside its scope.
@@ -22,16 +22,19 @@ def refuted(builder: Judge, prop: Property, trace: Trace) -> Verdict:
     try:
         if isinstance(prop.function, EveryStep):
             trace = prop.function.counterexample(trace)
-            reason, pos = prop.function.told(trace, builder.finds_shortest), trace[-1].position if len(trace) else None
-            return builder.says(prop, Outcome.VIOLATED, reason, trace=trace, position=pos)
+            reason, pos = (
+                prop.function.describe_violation(trace, builder.finds_shortest),
+                trace[-1].position if len(trace) else None,
+            )
+            return builder.build(prop, Outcome.VIOLATED, reason, trace=trace, position=pos)
         holds = holds_at_end(prop, trace)
     except ModelFault as error:
-        return builder.failed(prop, error, trace, "the property cannot be evaluated: ")
+        return builder.model_error(prop, error, trace, "the property cannot be evaluated: ")
     if holds:
         raise ReplayError(f"the {builder.engine} reports a violation of {prop.name} where the interpreter sees none")
     pos = trace.steps[-1].position if trace.steps else None
-    reason = why_refuted(prop, trace, builder.finds_shortest)
-    return builder.says(prop, Outcome.VIOLATED, reason, trace=trace, position=pos)
+    reason = describe_violation(prop, trace, builder.finds_shortest)
+    return builder.build(prop, Outcome.VIOLATED, reason, trace=trace, position=pos)
 
 
 def holds_at_end(prop: Property, trace: Trace) -> bool:
@@ -48,17 +51,17 @@ def _confirm_scope(interpreter: Interpreter, prop: Property, state: State) -> No
     if prop.scope is Scope.ALWAYS:
         return
     rules = {rule.name: rule for rule in interpreter.model.rules}
-    for step in interpreter.possible(state):
-        if not is_asked_beside(rules[step.rule], prop.scope):
+    for step in interpreter.enabled_steps(state):
+        if not is_checked_if_enabled(rules[step.rule], prop.scope):
             raise ReplayError(f"{prop.name} is not asked in a state where {step} is possible")
 
 
-def why_refuted(prop: Property, trace: Trace, is_shortest: bool) -> str:
+def describe_violation(prop: Property, trace: Trace, is_shortest: bool) -> str:
     """Describe the last state of a counterexample, with the property's own describer if it has one."""
     remark = f" (a shortest {'witness' if prop.is_witness else 'counterexample'})" if is_shortest else ""
     when = f"After {plural(len(trace), 'step')}{remark}" if len(trace) else "Initially"
     if prop.told_by is None:
         return f"{when}, the property is {'true' if prop.is_witness else 'false'}."
-    absolute = with_real_numbers(trace)
+    absolute = with_absolute_counters(trace)
     absolute.model.load(absolute.states[-1])
     return f"{when}: {prop.told_by(absolute.model)}."

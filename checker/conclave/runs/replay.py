@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.base.errors import ConclaveError
-from conclave.language.counters import counts_on
+from conclave.language.counters import has_absolute_counters
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step
 from conclave.language.types import Type
@@ -44,7 +44,7 @@ def replay(model: Model, initial: State, steps: Sequence[Step], loop_start: int 
         state = outcome.state
     if loop_start is not None:
         loop_entry = initial if loop_start == 0 else trace_steps[loop_start - 1].state
-        if state != loop_entry and not counts_on(model):
+        if state != loop_entry and not has_absolute_counters(model):
             raise ReplayError("the loop of the run does not close")
     return Trace(model, initial, tuple(trace_steps), loop_start)
 
@@ -55,14 +55,14 @@ def replay_in(model: Model, trace: Trace) -> Trace:
     steps = []
     for old in trace:
         given = {old.name: old.value for old in old.step.arguments}
-        args = taken_by(model, rules[old.step.rule])  # A larger actor model may have more choices.
+        args = rule_signature(model, rules[old.step.rule])  # A larger actor model may have more choices.
         steps.append(Step(old.step.rule, tuple(Argument(name, typ, given.get(name, typ.first)) for name, typ in args)))
     values = zip(model.variables.values(), trace.initial, strict=True)
     initial = tuple(value if value in typ else typ.first for typ, value in values)  # and more timers
     return replace(replay(model, initial, steps, trace.loop_start), remark=trace.remark)
 
 
-def taken_by(model: Model, rule: Rule) -> list[tuple[str, Type]]:
+def rule_signature(model: Model, rule: Rule) -> list[tuple[str, Type]]:
     """Return the names and types of a rule's arguments; for a rule on messages, target, source and message first."""
     declared = [(parameter.name, parameter.type) for parameter in rule.parameters]
     if rule.network is None:

@@ -10,10 +10,10 @@ from typing import Any, Generic, TypeVar
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.language.model import Model
-from conclave.language.parameter_words import title_of
-from conclave.runs.choose import Chosen, choose
+from conclave.language.parameter_text import title_of
 from conclave.runs.memory_limit import default_memory
-from conclave.runs.progress import Watcher
+from conclave.runs.progress import ProgressCallback
+from conclave.runs.property_selection import PropertySelection, select_properties
 from conclave.runs.verdict import Verdict
 
 T = TypeVar("T")
@@ -40,7 +40,7 @@ class Option(Generic[T]):
     def flag(self) -> str:
         return f"--{self.name.replace('_', '-')}"
 
-    def checked(self, value: T) -> T:
+    def validate(self, value: T) -> T:
         """Return ``value``, parsed if it is text; raise ``UsageError`` if it is invalid."""
         if self.parse is not None and value != self.default:
             try:
@@ -72,9 +72,9 @@ class Request:
     deadline: Deadline = field(default_factory=Deadline)
     threads: int | None = None
     options: Mapping[str, Any] = field(default_factory=dict)
-    watcher: Watcher | None = None
+    on_progress: ProgressCallback | None = None
     """Receives progress reports."""
-    tell: Callable[[Verdict], None] | None = None
+    on_verdict: Callable[[Verdict], None] | None = None
     """Receives each violation as soon as it is confirmed. Some engines also report properties that hold."""
     has_company: bool = False
     """Whether other concurrent requests already keep all cores busy."""
@@ -83,7 +83,7 @@ class Request:
     """The depth of the state space, if an exhaustive search has determined it."""
     finds_sizes: bool = True
     """Whether to enlarge an open size and retry after an overflow, rather than report a model error."""
-    most_states: int | None = None
+    max_states: int | None = None
     """Approximate number of states after which the explorer stops."""
 
     def __post_init__(self) -> None:
@@ -91,12 +91,12 @@ class Request:
             raise UsageError(f"--threads takes a number of at least 1, not {self.threads!r}")
 
     def option(self, option: Option[T]) -> T:
-        return option.checked(self.options.get(option.name, option.default))
+        return option.validate(self.options.get(option.name, option.default))
 
     @cached_property
-    def chosen(self) -> Chosen:
+    def selection(self) -> PropertySelection:
         """The properties to check. Raises ``UsageError`` for an unknown name."""
-        return choose(self.model, self.properties)
+        return select_properties(self.model, self.properties)
 
     @property
     def title(self) -> str:

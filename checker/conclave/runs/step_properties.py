@@ -13,20 +13,20 @@ from typing import Any
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.language import types
-from conclave.language.counters import ENDLESS
+from conclave.language.counters import ABSOLUTE_SPREAD
 from conclave.language.expressions import evaluate
 from conclave.language.marks import STEP_PROPERTY, marked_names
-from conclave.language.model import Model, State, nearest
-from conclave.language.names_read import names_reached
+from conclave.language.model import Model, State, did_you_mean
 from conclave.language.properties import Property, Scope
-from conclave.language.sizes import SIZES, Overflow, Size, enlarged, open_sizes, size_of
-from conclave.language.source_places import position_of
+from conclave.language.referenced_names import reachable_names
+from conclave.language.sizes import SIZES, Overflow, Size, open_size, open_sizes, size_overrides
+from conclave.language.source_positions import position_of
 from conclave.language.step_properties import Abstraction, abstractions_of
 from conclave.language.steps import Step
 from conclave.language.types import Plain, Type
-from conclave.language.values import MapView, lift, lower
-from conclave.runs.interpreter import Interpreter, fault_of
-from conclave.runs.real_numbers import that_counts_on, with_real_numbers
+from conclave.language.values import MapView, to_plain, to_view
+from conclave.runs.absolute_counters import absolute_model, with_absolute_counters
+from conclave.runs.interpreter import Interpreter, as_model_error
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import Trace, changes_between
 
@@ -40,7 +40,7 @@ class EveryStep:
 
     def __call__(self, model: Model) -> bool:
         state = model.dump()
-        holds = self.may_start(model, state) and self._forbidden(model, state) is None
+        holds = self.may_start(model, state) and self._forbidden_step(model, state) is None
         model.load(state)
         return holds
 
@@ -61,19 +61,19 @@ class EveryStep:
         if not self.may_start(model, trace.initial):
             return replace(trace, steps=())
         for k, state in enumerate(trace.states):
-            if (step := self._forbidden(model, state)) is not None:
+            if (step := self._forbidden_step(model, state)) is not None:
                 return replay(model, trace.initial, [*(entry.step for entry in trace[:k]), step])
         raise ReplayError(f"a step is said to violate {self.method.__name__}; the interpreter finds none")
 
-    def told(self, trace: Trace, is_shortest: bool) -> str:
-        absolute = with_real_numbers(trace)
+    def describe_violation(self, trace: Trace, is_shortest: bool) -> str:
+        absolute = with_absolute_counters(trace)
         remark = " (a shortest counterexample)" if is_shortest else ""
-        return f"Step {len(absolute)}{remark}, {absolute[-1].step}, {self._wrong_with(absolute)}."
+        return f"Step {len(absolute)}{remark}, {absolute[-1].step}, {self._describe_last_step(absolute)}."
 
-    def _wrong_with(self, trace: Trace) -> str:
+    def _describe_last_step(self, trace: Trace) -> str:
         return "violates the property"
 
-    def _forbidden(self, model: Model, state: State) -> Step | None:
+    def _forbidden_step(self, model: Model, state: State) -> Step | None:
         interpreter = Interpreter(model)
         for outcome in interpreter.outcomes(state):
             if outcome.state is not None:
@@ -93,49 +93,53 @@ class Refinement(EveryStep):
         super().__init__(method)
         self.name = abstraction.model.__name__.lstrip("_")
         self.__doc__ = method.__doc__ or f"Every step is a step of {self.name}, or changes nothing there."
-        self.abstract = self._bound(model, abstraction)
+        self.abstract = self._bind_abstract(model, abstraction)
         for size, value in open_sizes(self.abstract).items():
-            size_of(model, self._here(size).name, value, size.keyword)
+            open_size(model, self._concrete_size(size).name, value, size.keyword)
 
-    def _bound(self, model: Model, abstraction: Abstraction) -> Model:
+    def _bind_abstract(self, model: Model, abstraction: Abstraction) -> Model:
         cls, pos = abstraction.model, position_of(self.method)
-        if "within" in names_reached(cls, cls.rule_names):
+        if "within" in reachable_names(cls, cls.rule_names):
             problem = f"{self.name} has a bound, beyond which its steps are not known"
             raise ModelMistake(problem, f"take within(...) out of {self.name}: only this model is explored", pos)
         parameters = {name: model.parameters[name] for name in cls.declared_parameters.keys() & model.parameters.keys()}
         parameters |= {name: evaluate(value, model.parameters, model) for name, value in abstraction.parameters.items()}
-        sizes = {name: value for name, value in enlarged(model).items() if Size(name).is_in_state}
+        sizes = {name: value for name, value in size_overrides(model).items() if Size(name).is_in_state}
         stem = f"{self.name}."
-        sizes |= {name.removeprefix(stem): value for name, value in enlarged(model).items() if name.startswith(stem)}
+        sizes |= {
+            name.removeprefix(stem): value for name, value in size_overrides(model).items() if name.startswith(stem)
+        }
         try:
             abstract = cls(**parameters, **{SIZES: sizes})
         except UsageError as problem:
             raise ModelMistake(str(problem), f"give the parameter: @refines({self.name}, name=value)", pos) from None
-        return that_counts_on(abstract, ENDLESS) if abstract.counting else abstract
+        return absolute_model(abstract, ABSOLUTE_SPREAD) if abstract.counting else abstract
 
-    def _here(self, size: Size) -> Size:
+    def _concrete_size(self, size: Size) -> Size:
         """Return the concrete model's name for a size of the abstract one. Both share the range of ``int``."""
         return replace(size, name=f"{self.name}.{size.name}") if size.keyword else size
 
     @contextmanager
-    def _about_abstract(self) -> Iterator[None]:
+    def _abstract_errors(self) -> Iterator[None]:
         try:
             yield
         except Overflow as error:
             if not error.size.is_open:
                 raise ModelFault(f"in {self.name}, {error.problem}", position_of(self.method)) from None
-            raise Overflow(error.problem, self._here(error.size), error.needed, position_of(self.method)) from None
+            raise Overflow(
+                error.problem, self._concrete_size(error.size), error.needed, position_of(self.method)
+            ) from None
         except ModelFault as error:
             raise ModelFault(f"in {self.name}, {error.problem}", position_of(self.method)) from None
 
-    def sources(self, model: Model, mapped: Mapping[Any, Any]) -> dict[str, str]:
+    def implicit_sources(self, model: Model, mapped: Mapping[Any, Any]) -> dict[str, str]:
         """Map each variable that the mapping omits to its concrete namesake, or to "" if it has only one value.
 
         Raise ``ModelMistake`` for a name that the abstract model lacks, and for a variable that gets no value.
         """
         variables, pos = self.abstract.variables, position_of(self.method)
         for name in mapped.keys() - variables.keys():
-            problem = f"{self.name} has no variable {name}{nearest(str(name), variables)}"
+            problem = f"{self.name} has no variable {name}{did_you_mean(str(name), variables)}"
             raise ModelMistake(problem, f"its variables: {', '.join(variables)}", pos)
         sources = {}
         for name, typ in variables.items():
@@ -146,7 +150,7 @@ class Refinement(EveryStep):
                 sources[name] = name if typ.size > 1 else ""
         return sources
 
-    def no_dict(self) -> ModelMistake:
+    def not_a_dict_mistake(self) -> ModelMistake:
         name = next(iter(self.abstract.variables), "variable")
         remedy = f'return the variables of {self.name} by name: {{"{name}": ...}}'
         return ModelMistake(f"{self.method.__name__} does not return a dict", remedy, position_of(self.method))
@@ -157,15 +161,17 @@ class Refinement(EveryStep):
         try:
             mapped = self.method(model)
         except Exception as error:
-            raise fault_of(error) from None
+            raise as_model_error(error) from None
         if not isinstance(mapped, Mapping):
-            raise self.no_dict()
+            raise self.not_a_dict_mistake()
         concrete, values = dict(zip(model.variables, state, strict=True)), dict(mapped)
-        sources = self.sources(model, mapped)
-        values |= {name: lift(model.variables[name], concrete[name]) for name, source in sources.items() if source}
-        with self._about_abstract():
+        sources = self.implicit_sources(model, mapped)
+        values |= {name: to_view(model.variables[name], concrete[name]) for name, source in sources.items() if source}
+        with self._abstract_errors():
             variables = self.abstract.variables.items()
-            return tuple(_plain(typ, values[name]) if name in values else typ.first for name, typ in variables)
+            return tuple(
+                _to_abstract_value(typ, values[name]) if name in values else typ.first for name, typ in variables
+            )
 
     def may_start(self, model: Model, state: State) -> bool:
         return not model.is_initial(state) or self.abstract.is_initial(self.image(model, state))
@@ -175,7 +181,7 @@ class Refinement(EveryStep):
         outcomes = [] if start == end else self._interpreter.outcomes(start)
         if start == end or any(outcome.state == end for outcome in outcomes):
             return True
-        with self._about_abstract():
+        with self._abstract_errors():
             for outcome in outcomes:
                 if isinstance(outcome.fault, Overflow) and outcome.fault.size.is_open:
                     raise outcome.fault  # With a larger size, this step might match.
@@ -185,24 +191,24 @@ class Refinement(EveryStep):
     def _interpreter(self) -> Interpreter:
         return Interpreter(self.abstract)
 
-    def told(self, trace: Trace, is_shortest: bool) -> str:
+    def describe_violation(self, trace: Trace, is_shortest: bool) -> str:
         if len(trace):
-            return super().told(trace, is_shortest)
+            return super().describe_violation(trace, is_shortest)
         values = zip(self.abstract.variables.items(), self.image(trace.model, trace.initial), strict=True)
         shown = ", ".join(f"{name} = {typ.show(value)}" for (name, typ), value in values if typ.size > 1)
         return f"An initial state is mapped to one that is not initial in {self.name}: {shown}."
 
-    def _wrong_with(self, trace: Trace) -> str:
+    def _describe_last_step(self, trace: Trace) -> str:
         start, end = (self.image(trace.model, state) for state in trace.states[-2:])
         changes = [f"{c.place} from {c.before} to {c.after}" for c in changes_between(self.abstract, start, end)]
         return f"changes {', '.join(changes) or 'messages in transit'}, which no step of {self.name} does there"
 
 
-def _plain(typ: Type, value: Any) -> Plain:
+def _to_abstract_value(typ: Type, value: Any) -> Plain:
     """Convert a value to an abstract type, elementwise for maps with the same keys."""
     if isinstance(value, MapView) and isinstance(typ, types.MapType) and value.type.keys == typ.keys:
-        return tuple(_plain(typ.of, value[key]) for key in typ.keys)
-    return lower(typ, value)
+        return tuple(_to_abstract_value(typ.element_type, value[key]) for key in typ.keys)
+    return to_plain(typ, value)
 
 
 def step_properties_of(model: Model) -> list[Property]:

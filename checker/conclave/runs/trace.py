@@ -17,9 +17,9 @@ from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
 from conclave.language.types import MapType, Plain, RecordType, Type
+from conclave.runs.display_hooks import render_picture, render_text
 from conclave.runs.interpreter import Message
 from conclave.runs.parties import node_type
-from conclave.runs.pictures import picture, text
 
 
 @dataclass(frozen=True)
@@ -134,10 +134,10 @@ class Trace:
         return f"<run of {len(self)} steps{loop}: {', '.join(self.names)}>"
 
     def __str__(self) -> str:
-        return text(self)
+        return render_text(self)
 
     def _repr_svg_(self) -> str | None:
-        return picture(self)
+        return render_picture(self)
 
 
 def changes_between(model: Model, before: State, after: State) -> tuple[Change, ...]:
@@ -156,7 +156,9 @@ def _differences(typ: Type, old: Plain, new: Plain, path: str, variable: str, ke
         return [
             change
             for key, x, y in zip(typ.keys, old, new, strict=True)
-            for change in _differences(typ.of, x, y, f"{path}[{typ.domain.show(key)}]", variable, (*keys, key))
+            for change in _differences(
+                typ.element_type, x, y, f"{path}[{typ.domain.show(key)}]", variable, (*keys, key)
+            )
         ]
     if isinstance(typ, RecordType) and not isinstance(typ, UnionType):
         return [

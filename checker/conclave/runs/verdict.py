@@ -13,17 +13,17 @@ from typing import TYPE_CHECKING, Any, NoReturn
 from conclave.base.errors import ModelFault, Position, UsageError
 from conclave.base.numerals import plural
 from conclave.language.model import Model
-from conclave.language.parameter_words import titled
+from conclave.language.parameter_text import format_title
 from conclave.language.properties import Property, TemporalProperty
 from conclave.language.sizes import Overflow
 from conclave.language.warnings import ModelWarning
-from conclave.runs.claims import plain
 from conclave.runs.coverage import UnreachedLines, coverage_note
-from conclave.runs.pictures import picture
+from conclave.runs.display_hooks import render_picture
+from conclave.runs.election_properties import normalize_property_name
 from conclave.runs.trace import Trace
 
 if TYPE_CHECKING:
-    from conclave.runs.chances import Chances
+    from conclave.runs.probabilistic_results import Chances
 
 
 class Outcome(Enum):
@@ -48,7 +48,7 @@ class Outcome(Enum):
 _SIGNS = {Outcome.HOLDS: "✓", Outcome.VIOLATED: "✗", Outcome.UNKNOWN: "?", Outcome.MODEL_ERROR: "!"}
 
 
-WHAT = ("messages", "steps", "all messages", "all steps")
+COST_KINDS = ("messages", "steps", "all messages", "all steps")
 """The quantities that can be counted: until agreement on a leader, or ("all") until a run ends."""
 
 
@@ -105,15 +105,15 @@ class Verdict:
         return f"<{self.property}: {self.outcome.value}{length}>"
 
     def _repr_html_(self) -> str | None:
-        return picture(self)
+        return render_picture(self)
 
 
-AT_FIRST = "is true in every initial state"
+TRUE_INITIALLY = "is true in every initial state"
 """The end of the vacuity reason for a property whose goal already holds initially."""
 
 
 @dataclass(frozen=True)
-class Judge:
+class VerdictBuilder:
     """Builds the verdicts of one engine for one configuration, all with the same scope.
 
     finds_shortest: whether the engine's counterexamples are shortest ones.
@@ -125,10 +125,10 @@ class Judge:
     finds_shortest: bool = True
     horizon: str = ""
 
-    def says(self, prop: Property | TemporalProperty, outcome: Outcome, reason: str = "", **evidence: Any) -> Verdict:
+    def build(self, prop: Property | TemporalProperty, outcome: Outcome, reason: str = "", **evidence: Any) -> Verdict:
         """Return the verdict for ``prop``. ``evidence`` sets further fields of it."""
         if isinstance(prop, Property) and prop.is_witness:
-            outcome, reason = self._of_witness(outcome, reason)
+            outcome, reason = self._invert_for_witness(outcome, reason)
         return Verdict(
             prop.name,
             outcome,
@@ -141,7 +141,7 @@ class Judge:
             **evidence,
         )
 
-    def _of_witness(self, outcome: Outcome, reason: str) -> tuple[Outcome, str]:
+    def _invert_for_witness(self, outcome: Outcome, reason: str) -> tuple[Outcome, str]:
         """Convert the result for the invariant "never the goal" to the result for the goal's reachability."""
         if outcome is Outcome.HOLDS and self.horizon:
             return Outcome.UNKNOWN, "not reached before the horizon; widen the bound of the model"
@@ -149,16 +149,18 @@ class Judge:
             return Outcome.VIOLATED, "no run reaches such a state"
         return Outcome.HOLDS if outcome is Outcome.VIOLATED else outcome, reason.replace("no violation", "no witness")
 
-    def failed(self, prop: Property | TemporalProperty, error: ModelFault, trace: Trace, prefix: str = "") -> Verdict:
+    def model_error(
+        self, prop: Property | TemporalProperty, error: ModelFault, trace: Trace, prefix: str = ""
+    ) -> Verdict:
         """Return the verdict for a run that ends in ``error``. ``prefix`` precedes the error message."""
         overflow, reason = error if isinstance(error, Overflow) else None, f"{prefix}{error.problem}"
         if overflow is not None and not overflow.size.is_open:
             reason += f"; leave {overflow.size.keyword}= out, and Conclave finds the room that is needed"
-        return self.says(prop, Outcome.MODEL_ERROR, reason, trace=trace, position=error.position, overflow=overflow)
+        return self.build(prop, Outcome.MODEL_ERROR, reason, trace=trace, position=error.position, overflow=overflow)
 
 
 @dataclass(frozen=True)
-class RuleFigures:
+class RuleStatistics:
     """Counts for one rule: states in which it is ``enabled``, transitions ``taken``, and ``fresh`` states found."""
 
     name: str
@@ -170,7 +172,7 @@ class RuleFigures:
 
 
 @dataclass(frozen=True)
-class Figures:
+class Statistics:
     """The size of an explored state space, and the cost of exploring it.
 
     memory: in bytes.
@@ -248,8 +250,8 @@ class Run:
     parameters: dict[str, str]
     """``n`` and the parameters with non-default values, in command-line syntax."""
     verdicts: tuple[Verdict, ...]
-    figures: Figures | None = None
-    rules: tuple[RuleFigures, ...] = ()
+    figures: Statistics | None = None
+    rules: tuple[RuleStatistics, ...] = ()
     notes: tuple[str, ...] = field(default=())
     """Additional remarks, such as rules that were never enabled."""
     costs: tuple[Cost, ...] = field(default=())
@@ -292,14 +294,14 @@ class Run:
     def verdict(self, name: str) -> Verdict:
         """Return the verdict for a property; raise ``KeyError`` if there is none."""
         for verdict in self.verdicts:
-            if verdict.property == plain(name):
+            if verdict.property == normalize_property_name(name):
                 return verdict
         raise KeyError(f"no verdict about {name}: there are {', '.join(v.property for v in self.verdicts)}")
 
     @property
     def title(self) -> str:
         """The configuration as text: ``bully n=3 crashes=1``."""
-        return titled(self.name, self.parameters)
+        return format_title(self.name, self.parameters)
 
     @property
     def violated(self) -> dict[str, Verdict]:
@@ -318,4 +320,4 @@ class Run:
         return f"<{self.title}: {summary}{warned}>"
 
     def _repr_html_(self) -> str | None:
-        return picture(self)
+        return render_picture(self)

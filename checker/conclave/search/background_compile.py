@@ -5,13 +5,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from conclave.native.compiled import Native
-    from conclave.native.machine_code import CompiledApart
-    from conclave.search.search import Searching
+    from conclave.native.compiled import NativeSystem
+    from conclave.native.jit import SubprocessJitModule
+    from conclave.search.search import SearchDriver
 
 
-_EARLY = 0.25
-_LATE = 5
+_DELAY_IF_ALONE = 0.25
+_DELAY_IF_SHARING = 5
 """Search time, in multiples of the compile time, after which a speedup of 5 to 20 percent is likely to pay off. The
 delay is longer if the compiler takes a core from another search.
 """
@@ -22,25 +22,25 @@ class BackgroundCompile:
 
     def __init__(
         self,
-        native: Native,
-        search: Searching,
-        has_company: bool = False,
+        native: NativeSystem,
+        search: SearchDriver,
+        shares_cores: bool = False,
     ) -> None:
         self._native, self._search = native, search
-        self._after = (_LATE if has_company else _EARLY) * native.optimizing_takes
-        self._made: CompiledApart | None = None
+        self._delay = (_DELAY_IF_SHARING if shares_cores else _DELAY_IF_ALONE) * native.optimization_seconds
+        self._compilation: SubprocessJitModule | None = None
 
-    def if_worthwhile(self, seconds: float) -> None:
+    def poll(self, seconds: float) -> None:
         """Start compiling once the search has run for long enough, and switch to the code when it is ready."""
         if self._native.is_optimized:
             return
-        if self._made is None:
-            if seconds >= self._after:
-                self._made = self._native.compile_well()
-        elif self._made.is_ready:
-            self._native.go_over_to(self._made)
-            self._search.go_over_to(self._native.step, self._native.check)
+        if self._compilation is None:
+            if seconds >= self._delay:
+                self._compilation = self._native.compile_optimized()
+        elif self._compilation.is_ready:
+            self._native.switch_to(self._compilation)
+            self._search.replace_code(self._native.step, self._native.check)
 
     def stop(self) -> None:
-        if self._made is not None and not self._native.is_optimized:
-            self._made.stop()
+        if self._compilation is not None and not self._native.is_optimized:
+            self._compilation.stop()

@@ -9,19 +9,19 @@ from dataclasses import dataclass
 from functools import cache, partial
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import until
+from conclave.base.deadline import interruptible
 from conclave.compiler.compile import compile_model
-from conclave.compiler.feasible import demand_few_initial, feasible
+from conclave.compiler.size_limits import compile_limits, require_enumerable_initial
 from conclave.compiler.system import TransitionSystem
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope
 from conclave.language.steps import Step
 from conclave.language.tables import has_tables
-from conclave.runs.progress import Progress, Rate
+from conclave.runs.progress import Progress, RateMeter
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
 from conclave.runs.trace import Trace
-from conclave.search.search import LongSearch, Search, Searching, Status
+from conclave.search.search import PersistentSearch, Search, SearchDriver, SearchStatus
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -29,14 +29,14 @@ if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-    from conclave.native.compiled import Native
+    from conclave.native.compiled import NativeSystem
     from conclave.search.persistence import OnCluster, Persistence
 
 _FIRST_SLICE = 0.02
 _SLICE = 0.1
 """Seconds between progress reports."""
 
-_SOON = 1_000_000
+_MIN_TRANSITIONS = 1_000_000
 """A smaller search continues after all properties are violated, since exact counts then cost little."""
 
 
@@ -46,12 +46,12 @@ class Exploration:
 
     request: Request
     system: TransitionSystem
-    native: Native
+    native: NativeSystem
     search: Search
     properties: tuple[Property, ...]
     interrupted: bool = False
     seconds: float = 0.0
-    long: LongSearch | None = None
+    persistent: PersistentSearch | None = None
     """The driver of the search, if it uses a disk, a checkpoint or a cluster."""
 
     @property
@@ -64,21 +64,21 @@ class Exploration:
         return self.search.representatives is not None
 
     @property
-    def is_late(self) -> bool:
-        return self.request.deadline.left == 0
+    def is_out_of_time(self) -> bool:
+        return self.request.deadline.remaining == 0
 
     @property
     def is_complete(self) -> bool:
         """Whether all reachable states have been explored."""
-        return self.search.status is Status.DONE
+        return self.search.status is SearchStatus.DONE
 
     @property
     def is_over(self) -> bool:
         """Whether the search has reached a final result."""
-        return self.search.status in (Status.DONE, Status.MODEL_ERROR, Status.DECIDED)
+        return self.search.status in (SearchStatus.DONE, SearchStatus.MODEL_ERROR, SearchStatus.DECIDED)
 
     @property
-    def has_numbers(self) -> bool:
+    def has_random_access(self) -> bool:
         """Whether every state can be looked up by its number, which requires that all are in memory."""
         try:
             self.search.all_in_memory  # noqa: B018
@@ -96,9 +96,9 @@ class Exploration:
 
     def path(self, number: int) -> tuple[State, list[Step]]:
         """Return the initial state and the steps of a shortest run to a state."""
-        return self.told(*self.search.path(number))
+        return self.decode_path(*self.search.path(number))
 
-    def told(self, states: NDArray[np.uint64], labels: NDArray[np.uint32]) -> tuple[State, list[Step]]:
+    def decode_path(self, states: NDArray[np.uint64], labels: NDArray[np.uint32]) -> tuple[State, list[Step]]:
         """Return the initial state and the steps of a run that is given as packed states and labels."""
         cells = [self.native.layout.unpack(row) for row in states]
         steps = [self.system.step(int(label), before) for label, before in zip(labels, cells, strict=False)]
@@ -128,9 +128,9 @@ def explore(
     from conclave.native.compiled import compile_native
 
     model, deadline, has_company = request.model, request.deadline, request.has_company
-    demand_few_initial(model)
-    with until(deadline):
-        with feasible(model, properties, deadline):
+    require_enumerable_initial(model)
+    with interruptible(deadline):
+        with compile_limits(model, properties, deadline):
             system = compile_model(model, list(properties))
         # On the first call in a process, optimization is free: it overlaps with the imports below.
         has_time = not has_company and "conclave.search.memory.memory_search" not in sys.modules
@@ -139,13 +139,13 @@ def explore(
     import numpy as np
 
     from conclave.search.background_compile import BackgroundCompile
-    from conclave.search.memory.questions import situations
+    from conclave.search.memory.checks import situations
     from conclave.search.memory.search_problem import SearchProblem
     from conclave.search.memory.sleep_sets import footprints_of
-    from conclave.search.symmetry.alike_search import AlikeSearch
+    from conclave.search.symmetry.symmetry_reduction import SymmetryReduction
 
     footprints = cache(partial(footprints_of, system))
-    with until(deadline):
+    with interruptible(deadline):
         if native.is_being_compiled:  # otherwise they are computed only if the search grows large
             footprints()
         step = native.step
@@ -163,37 +163,39 @@ def explore(
         masks[Scope.ALWAYS],
         masks[Scope.QUIESCENT],
         masks[Scope.STUCK],
-        np.array(native.relevant(masks[Scope.ALWAYS]), np.uint64),
+        np.array(native.relevant_bits(masks[Scope.ALWAYS]), np.uint64),
     )
-    decided_after = _SOON if stop_when_decided else None
-    driver: Searching
-    persistent: LongSearch | None = None
+    decided_after = _MIN_TRANSITIONS if stop_when_decided else None
+    driver: SearchDriver
+    persistent: PersistentSearch | None = None
     if persistence is not None:
         driver = persistent = persistence.begin(request, properties, native, problem, footprints, decided_after)
     else:
         new_search = partial(problem.search, request.memory, request.threads, footprints, decided_after, for_graph)
         driver = (
-            AlikeSearch(request, native, problem, new_search, decided_after, for_graph) if may_reduce else new_search()
+            SymmetryReduction(request, native, problem, new_search, decided_after, for_graph)
+            if may_reduce
+            else new_search()
         )
-    exploration = Exploration(request, system, native, driver.current, tuple(properties), long=persistent)
+    exploration = Exploration(request, system, native, driver.current, tuple(properties), persistent=persistent)
     started = time.perf_counter()
     optimizer = BackgroundCompile(native, driver, has_company)
     violated: list[str] = []
     witnesses = {prop.name for prop in properties if prop.is_witness}
     try:
-        last, rate = started, Rate(started)
-        while driver.advance(min(_FIRST_SLICE + (last - started), _SLICE)) is Status.RUNNING:
+        last, rate = started, RateMeter(started)
+        while driver.advance(min(_FIRST_SLICE + (last - started), _SLICE)) is SearchStatus.RUNNING:
             search = exploration.search = driver.current
             now = time.perf_counter()
-            optimizer.if_worthwhile(now - started)
+            optimizer.poll(now - started)
             first_violation = search.first_violation
             for k, prop in enumerate(properties):
                 if first_violation[k] >= 0 and prop.name not in violated:
                     violated.append(prop.name)
                     if on_violation is not None:
                         on_violation(exploration, k)
-            if request.watcher is not None:
-                request.watcher(
+            if request.on_progress is not None:
+                request.on_progress(
                     Progress(
                         request.title,
                         search.states,
@@ -202,17 +204,17 @@ def explore(
                         search.frontier,
                         search.memory,
                         request.memory,
-                        rate.at(now, search.transitions),
+                        rate.update(now, search.transitions),
                         deadline.elapsed,
-                        search.is_making_room,
+                        search.is_resizing,
                         tuple(name for name in violated if name not in witnesses),
                     )
                 )
             last = now
-            if exploration.is_late or (request.most_states is not None and search.states > request.most_states):
+            if exploration.is_out_of_time or (request.max_states is not None and search.states > request.max_states):
                 break
     except KeyboardInterrupt:
-        exploration.interrupted = not exploration.is_late
+        exploration.interrupted = not exploration.is_out_of_time
     finally:
         optimizer.stop()
     exploration.search, exploration.seconds = driver.current, time.perf_counter() - started

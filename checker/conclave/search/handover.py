@@ -6,14 +6,14 @@ from collections.abc import Iterable, Iterator, Sequence
 
 import numpy as np
 
-from conclave.search.disk.files import RowFile, Words, rows_of_block
-from conclave.search.disk.level_start import LevelStart, Noted
+from conclave.search.disk.files import RowFile, Words, rows_per_block
+from conclave.search.disk.level_start import LevelStart, RecordedState
 from conclave.search.memory.memory_search import MemorySearch
 
 
-def level_of(search: MemorySearch, level: int) -> Iterator[Words]:
+def level_blocks(search: MemorySearch, level: int) -> Iterator[Words]:
     """Yield the states of a complete level in order, in blocks that share one buffer."""
-    buffer = np.empty((rows_of_block(search.words), search.words), np.uint64)
+    buffer = np.empty((rows_per_block(search.words), search.words), np.uint64)
     starts = search.numbering().starts
     for shard, (start, end) in enumerate(zip(starts[level].tolist(), starts[level + 1].tolist(), strict=True)):
         for begin in range(start, end, len(buffer)):
@@ -23,8 +23,8 @@ def level_of(search: MemorySearch, level: int) -> Iterator[Words]:
             yield buffer[: len(states)]
 
 
-def levels_of(search: MemorySearch) -> Iterator[Iterator[Words]]:
-    return (level_of(search, level) for level in range(search.depth + 1))
+def complete_levels(search: MemorySearch) -> Iterator[Iterator[Words]]:
+    return (level_blocks(search, level) for level in range(search.depth + 1))
 
 
 def level_sizes(search: MemorySearch) -> list[int]:
@@ -32,7 +32,7 @@ def level_sizes(search: MemorySearch) -> list[int]:
     return [int(size) for size in np.diff(search.numbering().starts.sum(axis=1))[: search.depth + 1]]
 
 
-def put_back(search: MemorySearch, levels: Sequence[RowFile], progress: LevelStart) -> None:
+def restore_levels(search: MemorySearch, levels: Sequence[RowFile], progress: LevelStart) -> None:
     """Advance a new search to the point at which ``levels`` and ``progress`` were saved.
 
     Raises ``MemoryError`` if the levels do not fit, and ``ValueError`` if they belong to another search.
@@ -47,23 +47,24 @@ def put_back(search: MemorySearch, levels: Sequence[RowFile], progress: LevelSta
             raise ValueError("a level of the checkpoint has states that are known before")
     counts = progress.counts
     for k, shard in enumerate(search.shards):
-        for counters in (shard.taken, shard.enabled, shard.fresh, shard.mark):
+        for counters in (shard.taken, shard.enabled, shard.fresh, shard.snapshot):
             counters[:] = 0
         shard.violations.clear()
         if k == 0:
             shard.taken[:], shard.enabled[:], shard.fresh[:] = counts.taken, counts.enabled, counts.fresh
             shard.fields.transitions = counts.transitions
             shard.fields.terminal, shard.fields.quiescent = counts.terminal, counts.quiescent
-            shard.mark[:3] = counts.transitions, counts.terminal, counts.quiescent
-            shard.mark[3:] = np.concatenate((counts.taken, counts.enabled, counts.fresh))
+            shard.snapshot[:3] = counts.transitions, counts.terminal, counts.quiescent
+            shard.snapshot[3:] = np.concatenate((counts.taken, counts.enabled, counts.fresh))
     for prop, recorded in progress.violations.items():
-        index, state = search.numbering().place(
-            sum(level.rows for level in levels[: recorded.level]) + _row_of(level_of(search, recorded.level), recorded)
+        index, state = search.numbering().locate(
+            sum(level.rows for level in levels[: recorded.level])
+            + _index_of(level_blocks(search, recorded.level), recorded)
         )
-        search.shards[index].violations.note(prop, state)
+        search.shards[index].violations.record(prop, state)
 
 
-def _row_of(blocks: Iterable[Words], state: Noted) -> int:
+def _index_of(blocks: Iterable[Words], state: RecordedState) -> int:
     offset = 0
     for block in blocks:
         rows = np.flatnonzero((block == np.array(state.words, np.uint64)).all(axis=1))

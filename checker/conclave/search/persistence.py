@@ -12,19 +12,19 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from conclave.language.properties import Property
-    from conclave.native.compiled import Native
+    from conclave.native.compiled import NativeSystem
     from conclave.runs.request import Request
-    from conclave.search.cluster.lasting_search import LastingSearch
+    from conclave.search.cluster.fault_tolerant_search import FaultTolerantSearch
     from conclave.search.memory.search_problem import SearchProblem
     from conclave.search.memory.sleep_sets import Footprint
     from conclave.search.resumable import ResumableSearch
 
-EVERY = 60.0
+CHECKPOINT_SECONDS = 60.0
 """Default interval between checkpoints."""
 
 
 @dataclass(frozen=True)
-class Source:
+class SourceInfo:
     """Facts about a model's source, for validating checkpoints. By default, nothing is known.
 
     digest: hash of the code; empty if the model depends on more than its source.
@@ -47,20 +47,20 @@ class Persistence:
 
     disk: Path | None = None
     checkpoint: Path | None = None
-    every: float = EVERY
-    source: Source = Source()
+    every: float = CHECKPOINT_SECONDS
+    source: SourceInfo = SourceInfo()
 
     def begin(
         self,
         request: Request,
         properties: Sequence[Property],
-        native: Native,
+        native: NativeSystem,
         problem: SearchProblem,
         footprints: Callable[[], Sequence[Footprint]],
         decided_after: int | None,
     ) -> ResumableSearch:
         """Start or resume the search. Raises ``UsageError`` if the directory is unusable or holds something else."""
-        from conclave.search.adoption import checkpoint_of
+        from conclave.search.checkpoint_upgrade import open_checkpoint
         from conclave.search.resumable import ResumableSearch
 
         memory, threads = request.memory, request.threads
@@ -68,7 +68,7 @@ class Persistence:
             return ResumableSearch(
                 problem, memory, self.disk, threads=threads, footprints=footprints, decided_after=decided_after
             )
-        checkpoint = checkpoint_of(self.checkpoint, request.title, properties, native, problem, self.source)
+        checkpoint = open_checkpoint(self.checkpoint, request.title, properties, native, problem, self.source)
         try:
             return ResumableSearch(problem, memory, None, checkpoint, self.every, threads, footprints, decided_after)
         except BaseException:
@@ -76,11 +76,11 @@ class Persistence:
             raise
 
 
-def sizes_kept(directory: Path | str) -> dict[str, int]:
+def checkpoint_sizes(directory: Path | str) -> dict[str, int]:
     """Return the open sizes recorded in the checkpoint in ``directory``, if there is one."""
-    from conclave.search.disk.checkpoint import identity_in
+    from conclave.search.disk.checkpoint import read_identity
 
-    sizes: dict[str, int] = identity_in(Path(directory)).get("sizes", {})
+    sizes: dict[str, int] = read_identity(Path(directory)).get("sizes", {})
     return sizes
 
 
@@ -91,37 +91,37 @@ class OnCluster:
     address: str
     checkpoint: Path | None = None
     every: float = 10.0
-    source: Source = Source()
+    source: SourceInfo = SourceInfo()
 
     def begin(
         self,
         request: Request,
         properties: Sequence[Property],
-        native: Native,
+        native: NativeSystem,
         problem: SearchProblem,
         footprints: Callable[[], Sequence[Footprint]],
         decided_after: int | None,
-    ) -> LastingSearch:
+    ) -> FaultTolerantSearch:
         """Start or resume the search. Raises ``UsageError`` if the cluster or the checkpoint is unusable."""
-        from conclave.base.machines import machines, own_digest
-        from conclave.search.adoption import checkpoint_of
-        from conclave.search.cluster.lasting_search import LastingSearch
-        from conclave.search.cluster.ray_crew import PartedProblem, RayCrew
+        from conclave.base.ray_cluster import open_cluster, version_digest
+        from conclave.search.checkpoint_upgrade import open_checkpoint
+        from conclave.search.cluster.fault_tolerant_search import FaultTolerantSearch
+        from conclave.search.cluster.ray_workers import RayWorkers, RemoteProblem
 
-        remote = PartedProblem(native.assembly, replace(problem, step=0, check=0), footprints(), own_digest())
+        remote = RemoteProblem(native.assembly, replace(problem, step=0, check=0), footprints(), version_digest())
         with ExitStack() as resources:
-            cluster = resources.enter_context(machines(self.address, {}, request.deadline))
+            cluster = resources.enter_context(open_cluster(self.address, {}, request.deadline))
             directory = self.checkpoint or Path(
                 resources.enter_context(tempfile.TemporaryDirectory(prefix="conclave-"))
             )
-            checkpoint = checkpoint_of(directory, request.title, properties, native, problem, self.source)
+            checkpoint = open_checkpoint(directory, request.title, properties, native, problem, self.source)
             resources.callback(checkpoint.close)
 
-            def start_workers() -> RayCrew:
-                return RayCrew(cluster, remote, request.threads, request.memory, request.deadline)
+            def start_workers() -> RayWorkers:
+                return RayWorkers(cluster, remote, request.threads, request.memory, request.deadline)
 
-            search = LastingSearch(
+            search = FaultTolerantSearch(
                 problem, start_workers, checkpoint, self.checkpoint is not None, self.every, decided_after
             )
-            search.held = resources.pop_all()
+            search.resources = resources.pop_all()
             return search

@@ -9,20 +9,20 @@ from collections.abc import Callable, Sequence
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.language.properties import Property, Scope
 from conclave.language.rules import RuleKind
 from conclave.native.kernels.fields import Struct, Structs
 from conclave.native.kernels.kernel_language import Bytes, Halves, Kernel, Longs, Word
-from conclave.native.kernels.kernel_machine import call_step, fold, load, store
-from conclave.native.kernels.structs import EVERY_STATE, GROUP_BITS, STUCK, Questions, Violations
+from conclave.native.kernels.kernel_machine import call_step, folded_multiply, load, store
+from conclave.native.kernels.structs import EVERY_STATE, GROUP_BITS, TERMINAL, Checks, Violations
 from conclave.search.memory.kernels_check import check_state
 
 if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-    from conclave.native.compiled import Native
+    from conclave.native.compiled import NativeSystem
     from conclave.native.kernels.load_kernels import Kernels
 
     Words = NDArray[np.uint64]
@@ -30,12 +30,12 @@ if TYPE_CHECKING:
 
 _SLICE = 20_000
 """Maximum number of steps between two checks of the clock."""
-_RATHER = 4
+_NON_FAULT_WEIGHT = 4
 """A fault has the weight 1. With equal weights, the fault budget is spent too early and fewer bugs are found."""
 
 # Return codes of ``go_on``.
-_GOES_ON = 0
-_OVER = 1
+_PAUSED = 0
+_ENDED = 1
 _FAILED = 2
 
 
@@ -43,7 +43,7 @@ class RandomWalk(Struct):
     """A run in progress. It is random, or follows a plan and skips the steps that are not enabled."""
 
     step: int  # address of the step function
-    questions: Questions
+    checks: Checks
     violations: Structs[Violations]  # states are identified by their position in the run
     words: int  # words per state
     kinds: Halves  # by label: its rule, shifted by GROUP_BITS
@@ -64,25 +64,25 @@ class RandomWalk(Struct):
 def go_on(walk: RandomWalk, end: int) -> int:
     """Take steps until the run has the length ``end`` or cannot continue."""
     while True:
-        check_state(walk.questions, EVERY_STATE, walk.state, walk.violations, walk.length)
+        check_state(walk.checks, EVERY_STATE, walk.state, walk.violations, walk.length)
         count = call_step(walk.step, walk.state, walk.successors, int(walk.labels), 0, int(walk.kinds))
         if count < 0:
             return _FAILED
         total = 0
-        situation = STUCK
+        situation = TERMINAL
         for i in range(count):
             rule = walk.kinds[walk.labels[i]] >> GROUP_BITS
             total += walk.weights[rule]
             situation = min(situation, int(walk.situation_of[rule]))
         if situation != EVERY_STATE:
-            check_state(walk.questions, situation, walk.state, walk.violations, walk.length)
+            check_state(walk.checks, situation, walk.state, walk.violations, walk.length)
         if count == 0:
-            return _OVER
+            return _ENDED
         if walk.length == end:
-            return _GOES_ON
-        chosen = next_step(walk, count, total)
+            return _PAUSED
+        chosen = choose_successor(walk, count, total)
         if chosen < 0:
-            return _OVER
+            return _ENDED
         label = walk.labels[chosen]
         walk.path[walk.length] = label
         walk.length += 1
@@ -92,12 +92,12 @@ def go_on(walk: RandomWalk, end: int) -> int:
             store(walk.state + 8 * k, load(source + 8 * k))
 
 
-def next_step(walk: RandomWalk, count: int, total: int) -> int:
+def choose_successor(walk: RandomWalk, count: int, total: int) -> int:
     """Return the index of the next successor, by the plan or at random by weight; -1 at the end of the plan."""
     if walk.planned >= 0:
-        return planned_step(walk, count)
+        return planned_successor(walk, count)
     walk.random += 0xA0761D6478BD642F
-    remaining = int(fold(walk.random, walk.random ^ 0xE7037ED1A0B428DB) >> 32) * total >> 32
+    remaining = int(folded_multiply(walk.random, walk.random ^ 0xE7037ED1A0B428DB) >> 32) * total >> 32
     chosen = 0
     while True:
         remaining -= walk.weights[walk.kinds[walk.labels[chosen]] >> GROUP_BITS]
@@ -106,7 +106,7 @@ def next_step(walk: RandomWalk, count: int, total: int) -> int:
         chosen += 1
 
 
-def planned_step(walk: RandomWalk, count: int) -> int:
+def planned_successor(walk: RandomWalk, count: int) -> int:
     """Return the successor for the next enabled step of the plan, or -1."""
     while walk.next < walk.planned:
         wanted = walk.plan[walk.next]
@@ -119,34 +119,38 @@ def planned_step(walk: RandomWalk, count: int) -> int:
 
 @cache
 def _kernels() -> Kernels:
-    from conclave.native.kernels.kernel_compiler import assembly
-    from conclave.native.kernels.load_kernels import Kernels, machine_code
+    from conclave.native.kernels.kernel_compiler import compile_kernels
+    from conclave.native.kernels.load_kernels import Kernels, compile_object
 
-    helpers = [Kernel(function) for function in (check_state, next_step, planned_step)]
-    return Kernels(machine_code(assembly([*helpers, Kernel(go_on, is_exported=True)])))
+    helpers = [Kernel(function) for function in (check_state, choose_successor, planned_successor)]
+    return Kernels(compile_object(compile_kernels([*helpers, Kernel(go_on, is_exported=True)])))
 
 
 class Walker:
     """Simulates runs of at most ``steps`` steps. ``pause`` is called before each run and periodically during it."""
 
     def __init__(
-        self, native: Native, properties: Sequence[Property], steps: int, pause: Callable[[], None] = keep_going
+        self,
+        native: NativeSystem,
+        properties: Sequence[Property],
+        steps: int,
+        pause: Callable[[], None] = check_deadlines,
     ) -> None:
         import numpy as np
 
-        from conclave.search.memory.label_kinds import Kinds
-        from conclave.search.memory.questions import Questions, Violations, situations
+        from conclave.search.memory.checks import FirstViolations, PropertyChecks, situations
+        from conclave.search.memory.label_kinds import LabelKinds
 
         rules, masks = native.system.rules, dict.fromkeys(Scope, 0)
         for k, prop in enumerate(properties):
             masks[prop.scope] |= 1 << k
         self._native, self._steps, self._pause = native, steps, pause
-        self._questions = Questions(native.check, masks[Scope.ALWAYS], masks[Scope.QUIESCENT], masks[Scope.STUCK])
-        self.seen = Violations(self._questions.parts)
+        self._checks = PropertyChecks(native.check, masks[Scope.ALWAYS], masks[Scope.QUIESCENT], masks[Scope.STUCK])
+        self.violations = FirstViolations(self._checks.parts)
         self._arrays: dict[str, NDArray[Any]] = {
-            "violations": self.seen.rows,
-            "kinds": Kinds(np.array(native.system.rule_start, np.uint32)).of,
-            "weights": np.array([1 if rule.kind is RuleKind.FAULT else _RATHER for rule in rules], np.int64),
+            "violations": self.violations.rows,
+            "kinds": LabelKinds(np.array(native.system.rule_start, np.uint32)).by_label,
+            "weights": np.array([1 if rule.kind is RuleKind.FAULT else _NON_FAULT_WEIGHT for rule in rules], np.int64),
             "situation_of": situations(rules),
             "taken": np.zeros(len(rules), np.int64),
             "state": np.zeros(native.words, np.uint64),
@@ -155,7 +159,7 @@ class Walker:
             "path": np.empty(steps, np.uint32),
         }
         self._walk = RandomWalk.new(
-            step=native.step, questions=self._questions.fields, words=native.words, planned=-1, **self._arrays
+            step=native.step, checks=self._checks.fields, words=native.words, planned=-1, **self._arrays
         )
 
     @property
@@ -172,24 +176,24 @@ class Walker:
         """By rule, the number of steps taken in all runs."""
         return list(map(int, self._arrays["taken"]))
 
-    def at_random(self, start: Words, seed: int) -> bool:
+    def walk_randomly(self, start: Words, seed: int) -> bool:
         """Return whether a random run ends in a model error. Properties violated earlier are not checked again."""
-        self.seen.rows[:, 1:] = -1
+        self.violations.rows[:, 1:] = -1
         self._walk.random = seed
-        return self._go(start)
+        return self._simulate(start)
 
-    def along(self, start: Words, plan: Labels) -> bool:
+    def follow(self, start: Words, plan: Labels) -> bool:
         """Take the enabled steps of ``plan``, and return whether the run ends in a model error."""
-        self.seen.clear()
+        self.violations.clear()
         self._walk.set(plan=plan, planned=len(plan), next=0)
-        return self._go(start)
+        return self._simulate(start)
 
-    def _go(self, start: Words) -> bool:
+    def _simulate(self, start: Words) -> bool:
         self._arrays["state"][:] = start
         self._walk.length = end = 0
         while True:
             self._pause()
             end = min(self._steps, end + _SLICE)
             outcome = _kernels().go_on(self._walk, end)
-            if outcome != _GOES_ON or end == self._steps or self.seen.first.max() >= 0:
+            if outcome != _PAUSED or end == self._steps or self.violations.first.max() >= 0:
                 return outcome == _FAILED

@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.errors import UsageError
 from conclave.search.disk.checkpoint import Checkpoint
 from conclave.search.disk.disk_search import DiskSearch
-from conclave.search.disk.files import RowFile, Store
-from conclave.search.disk.level_start import LevelStart, progress_of
-from conclave.search.handover import level_of, level_sizes, levels_of, put_back
+from conclave.search.disk.files import FileStore, RowFile
+from conclave.search.disk.level_start import LevelStart, level_start_of
+from conclave.search.handover import complete_levels, level_blocks, level_sizes, restore_levels
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.search import Search, Status
+from conclave.search.search import Search, SearchStatus
 
 if TYPE_CHECKING:
     from conclave.search.memory.sleep_sets import Footprint
@@ -41,18 +41,18 @@ class ResumableSearch:
         footprints: Callable[[], Sequence[Footprint]] | None = None,
         decided_after: int | None = None,
     ) -> None:
-        self._subject, self._memory, self._threads, self._footprints = problem, memory, threads, footprints
+        self._problem, self._memory, self._threads, self._footprints = problem, memory, threads, footprints
         self._checkpoint, self._every, self._decided_after = checkpoint, every, decided_after
         self._directory = disk
-        self._temporary = _directory_in(disk) if disk is not None else None
+        self._temporary = _temporary_directory(disk) if disk is not None else None
         self._levels: list[RowFile] = []
         """The levels saved in the checkpoint, while the search is in memory."""
         self._saved_at = time.perf_counter()
-        self._saving_takes = 0.0
+        self._save_seconds = 0.0
         self.resumed: int | None = None
-        self.problem = ""
+        self.disk_error = ""
         self.notes: list[str] = [] if checkpoint is None else checkpoint.notes
-        self.unsaved = ""
+        self.save_error = ""
         self._in_memory: MemorySearch | None = None
         self._on_disk: DiskSearch | None = None
         self._begin()
@@ -63,32 +63,32 @@ class ResumableSearch:
         assert search is not None
         return search
 
-    def advance(self, seconds: float) -> Status:
+    def advance(self, seconds: float) -> SearchStatus:
         try:
             status = self.current.advance(seconds)
-            if status is Status.OUT_OF_MEMORY and self._in_memory is not None:
-                self._leave_memory(self._in_memory)
+            if status is SearchStatus.OUT_OF_MEMORY and self._in_memory is not None:
+                self._move_to_disk(self._in_memory)
                 status = self.current.status
         except OSError as error:
-            self.problem = str(error)
-            return Status.OUT_OF_DISK
-        if self._checkpoint is not None and self._checkpoint.is_in_doubt:
+            self.disk_error = str(error)
+            return SearchStatus.OUT_OF_DISK
+        if self._checkpoint is not None and self._checkpoint.is_unconfirmed:
             self._confirm(self._checkpoint, status)
         # Spend at most a tenth of the time on saving.
-        wait = max(self._every, 10 * self._saving_takes)
-        if status is Status.RUNNING and time.perf_counter() - self._saved_at >= wait:
+        wait = max(self._every, 10 * self._save_seconds)
+        if status is SearchStatus.RUNNING and time.perf_counter() - self._saved_at >= wait:
             try:
                 self._save()
             except OSError as error:
                 if self._on_disk is not None:
-                    self.problem = str(error)
-                    return Status.OUT_OF_DISK
-                self.unsaved, self._saved_at = str(error), time.perf_counter()
+                    self.disk_error = str(error)
+                    return SearchStatus.OUT_OF_DISK
+                self.save_error, self._saved_at = str(error), time.perf_counter()
         return status
 
-    def go_over_to(self, step: int, check: int) -> None:
-        self._subject = replace(self._subject, step=step, check=check)
-        self.current.go_over_to(step, check)
+    def replace_code(self, step: int, check: int) -> None:
+        self._problem = replace(self._problem, step=step, check=check)
+        self.current.replace_code(step, check)
 
     def close(self, is_done: bool) -> None:
         if self._on_disk is not None:
@@ -105,7 +105,7 @@ class ResumableSearch:
         return self._checkpoint.directory if self._checkpoint is not None else self._directory
 
     @property
-    def is_kept(self) -> bool:
+    def has_checkpoint(self) -> bool:
         return self._checkpoint is not None and self._checkpoint.exists
 
     # Internals
@@ -113,7 +113,7 @@ class ResumableSearch:
     def _begin(self) -> None:
         content = self._checkpoint.content if self._checkpoint is not None else None
         if content is not None:
-            self._go_on(content)
+            self._resume(content)
             return
         try:
             self._in_memory = self._memory_search()
@@ -122,33 +122,33 @@ class ResumableSearch:
             self._on_disk.begin()
 
     def _memory_search(self) -> MemorySearch:
-        return self._subject.search(
-            self._memory - _kept_free(self._memory), self._threads, self._footprints, self._decided_after
+        return self._problem.search(
+            self._memory - _reserved_bytes(self._memory), self._threads, self._footprints, self._decided_after
         )
 
     def _disk_search(self, memory: int) -> DiskSearch:
-        return DiskSearch(self._subject, memory, self._store(), self._footprints, self._decided_after is not None)
+        return DiskSearch(self._problem, memory, self._store(), self._footprints, self._decided_after is not None)
 
-    def _store(self) -> Store:
+    def _store(self) -> FileStore:
         if self._temporary is not None:
-            return Store(Path(self._temporary.name), durable=False)
+            return FileStore(Path(self._temporary.name), durable=False)
         assert self._checkpoint is not None
         return self._checkpoint.store
 
-    def _leave_memory(self, search: MemorySearch) -> None:
-        on_disk = self._disk_search(_kept_free(self._memory))
-        on_disk.take_over(levels_of(search), progress_of(search))
-        self._give_up_levels()
+    def _move_to_disk(self, search: MemorySearch) -> None:
+        on_disk = self._disk_search(_reserved_bytes(self._memory))
+        on_disk.take_over(complete_levels(search), level_start_of(search))
+        self._drop_saved_levels()
         self._on_disk, self._in_memory = on_disk, None
-        on_disk.allow(self._memory)
+        on_disk.set_memory_limit(self._memory)
 
-    def _give_up_levels(self) -> None:
+    def _drop_saved_levels(self) -> None:
         if self._checkpoint is not None:
             for level in self._levels:
                 self._checkpoint.store.drop(level)
         self._levels = []
 
-    def _go_on(self, content: dict[str, Any]) -> None:
+    def _resume(self, content: dict[str, Any]) -> None:
         assert self._checkpoint is not None
         files = self._checkpoint.files
         if content["kind"] == "disk":
@@ -156,47 +156,47 @@ class ResumableSearch:
             self._on_disk.restore(content["search"], files)
         else:
             self._levels = [files[name] for name in content["levels"]]
-            progress = LevelStart.of_dict(content["progress"])
+            progress = LevelStart.from_dict(content["progress"])
             try:
                 search = self._memory_search()
-                put_back(search, self._levels, progress)
+                restore_levels(search, self._levels, progress)
                 self._in_memory = search
             except MemoryError:
                 self._on_disk = self._disk_search(self._memory)
                 self._on_disk.take_over((level.blocks() for level in self._levels), progress)
-                self._give_up_levels()
+                self._drop_saved_levels()
         self.resumed = self.current.states
 
-    def _confirm(self, checkpoint: Checkpoint, status: Status) -> None:
+    def _confirm(self, checkpoint: Checkpoint, status: SearchStatus) -> None:
         """Compare level sizes with an unconfirmed checkpoint. Raises ``UsageError`` if they differ."""
         search = self.current
         sizes = search.level_sizes if isinstance(search, DiskSearch) else level_sizes(search.all_in_memory)
         try:
-            self.resumed = checkpoint.confirm(sizes, status is Status.DONE)
+            self.resumed = checkpoint.confirm(sizes, status is SearchStatus.DONE)
         except UsageError:
             self.close(is_done=False)
             raise
 
     def _save(self) -> None:
         """Write a checkpoint, if one was requested and the search can resume from this point."""
-        if self._checkpoint is None or self._checkpoint.is_in_doubt:
+        if self._checkpoint is None or self._checkpoint.is_unconfirmed:
             return
         started = time.perf_counter()
         if self._in_memory is not None:
             search = self._in_memory
             for level in range(len(self._levels), search.depth + 1):
-                self._levels.append(self._checkpoint.store.write(search.words, level_of(search, level)))
-            self._checkpoint.commit_levels(self._levels, progress_of(search).as_dict())
-        elif self._on_disk is not None and self._on_disk.may_save:
-            saved = self._on_disk.saved()
+                self._levels.append(self._checkpoint.store.write(search.words, level_blocks(search, level)))
+            self._checkpoint.commit_levels(self._levels, level_start_of(search).as_dict())
+        elif self._on_disk is not None and self._on_disk.can_save:
+            saved = self._on_disk.snapshot()
             self._checkpoint.commit({"kind": "disk", "search": saved}, self._on_disk.files)
         else:
             return
         self._saved_at = time.perf_counter()
-        self._saving_takes = self._saved_at - started
+        self._save_seconds = self._saved_at - started
 
 
-def _directory_in(disk: Path) -> tempfile.TemporaryDirectory[str]:
+def _temporary_directory(disk: Path) -> tempfile.TemporaryDirectory[str]:
     """Create the directory up front, so that an unusable disk is reported early."""
     try:
         disk.mkdir(parents=True, exist_ok=True)
@@ -205,6 +205,6 @@ def _directory_in(disk: Path) -> tempfile.TemporaryDirectory[str]:
         raise UsageError(f"--disk {disk} cannot be used: {error}") from None
 
 
-def _kept_free(memory: int) -> int:
+def _reserved_bytes(memory: int) -> int:
     """Return the memory set aside for the move to disk."""
     return max(memory // 16, min(memory // 4, 16 << 20))

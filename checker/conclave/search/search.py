@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from conclave.search.memory.memory_search import MemorySearch
 
 
-class Status(Enum):
+class SearchStatus(Enum):
     """State of a search. Only RUNNING can be continued."""
 
     RUNNING = "running"
@@ -37,7 +37,7 @@ class Search(ABC):
     # Defaults that only some searches override.
 
     @property
-    def is_making_room(self) -> bool:
+    def is_resizing(self) -> bool:
         """Whether tables must grow or be rebuilt before exploration continues."""
         return False
 
@@ -73,16 +73,16 @@ class Search(ABC):
         return self
 
     @abstractmethod
-    def advance(self, seconds: float) -> Status:
+    def advance(self, seconds: float) -> SearchStatus:
         """Explore for about ``seconds`` and return the status."""
 
     @abstractmethod
-    def go_over_to(self, step: int, check: int) -> None:
+    def replace_code(self, step: int, check: int) -> None:
         """Switch to equivalent step and check functions. This is allowed at any time."""
 
     @property
     @abstractmethod
-    def status(self) -> Status:
+    def status(self) -> SearchStatus:
         """The current status."""
 
     @property
@@ -91,7 +91,7 @@ class Search(ABC):
         raise MemoryError("the states are on disk, and what runs do is decided in memory only")
 
     @property
-    def nearest(self) -> MemorySearch | None:
+    def unreduced(self) -> MemorySearch | None:
         """An in-memory search of the first levels without symmetry reduction, if there is one."""
         return None
 
@@ -172,26 +172,26 @@ class Search(ABC):
         """Return the states and the labels of a shortest path from an initial state."""
 
 
-class Searching(Protocol):
+class SearchDriver(Protocol):
     """Advances a search and may replace it: to move to disk, to recover from a lost worker, or to use symmetry."""
 
     @property
     def current(self) -> Search:
         """The search that is active now."""
 
-    def advance(self, seconds: float) -> Status:
+    def advance(self, seconds: float) -> SearchStatus:
         """Explore for about ``seconds`` and return the status."""
 
-    def go_over_to(self, step: int, check: int) -> None:
+    def replace_code(self, step: int, check: int) -> None:
         """Switch to equivalent step and check functions. This is allowed at any time."""
 
 
-class LongSearch(Searching, Protocol):
+class PersistentSearch(SearchDriver, Protocol):
     """A driver that survives the exhaustion of memory, or the loss of a process or machine. It must be closed."""
 
-    problem: str
+    disk_error: str
     """The operating system's message, if a disk error ended the search."""
-    unsaved: str
+    save_error: str
     """The operating system's message, if a checkpoint could not be written. The search continues without it."""
     resumed: int | None
     """Number of states taken from the checkpoint, if the search was resumed."""
@@ -203,7 +203,7 @@ class LongSearch(Searching, Protocol):
         """The directory that holds the files."""
 
     @property
-    def is_kept(self) -> bool:
+    def has_checkpoint(self) -> bool:
         """Whether there is a checkpoint to resume from."""
 
     def close(self, is_done: bool) -> None:

@@ -13,8 +13,8 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.deadline import keep_going
-from conclave.compiler.expr import Expr, Kind, Op, descend
+from conclave.base.deadline import check_deadlines
+from conclave.compiler.expr import Expr, Op, Sort, postorder
 from conclave.compiler.system import CellState, Instance, TransitionSystem
 from conclave.language.types import FifoLeaf
 
@@ -25,14 +25,14 @@ Column = NDArray[Any]
 
 
 @dataclass(frozen=True)
-class Queues:
+class QueueColumn:
     """One queue per state. ``length`` has shape (states,), and ``items`` (states, capacity)."""
 
     length: Column
     items: NDArray[np.int64]
 
 
-class Batches:
+class BatchEvaluator:
     """The column layout of a system, and the vectorized evaluation of its expressions."""
 
     def __init__(self, system: TransitionSystem) -> None:
@@ -74,35 +74,35 @@ class Batches:
     def evaluate(self, roots: Sequence[Expr], rows: Rows) -> list[Column]:
         """Evaluate Boolean and integer expressions in each state. Raise ``ValueError`` for a queue."""
         values = self._evaluate(roots, rows)
-        if any(isinstance(value, Queues) for value in values):
+        if any(isinstance(value, QueueColumn) for value in values):
             raise ValueError("a queue is no column")
         return values
 
     def _evaluate(self, roots: Sequence[Expr], rows: Rows) -> list[Any]:
         values: dict[Expr, Any] = {}
-        for expr in descend(roots):
-            keep_going()
+        for expr in postorder(roots):
+            check_deadlines()
             values[expr] = self._value(expr, [values[arg] for arg in expr.args], rows)
         return [values[root] for root in roots]
 
     def _value(self, expr: Expr, args: list[Any], rows: Rows) -> Any:
         if expr.op is Op.CELL:
             column = rows[:, self.columns[expr.data].start]
-            return column != 0 if expr.kind is Kind.BOOL else column
+            return column != 0 if expr.kind is Sort.BOOL else column
         if expr.op is Op.FIFO_CELL:
             columns = self.columns[expr.data[0]]
-            return Queues(rows[:, columns.start], rows[:, columns.start + 1 : columns.stop])
-        if expr.kind is Kind.FIFO:
+            return QueueColumn(rows[:, columns.start], rows[:, columns.start + 1 : columns.stop])
+        if expr.kind is Sort.FIFO:
             return _queue(expr, args, len(rows))
         return _scalar(expr, args)
 
-    def after(self, instance: Instance, rows: Rows) -> Rows:
+    def successors(self, instance: Instance, rows: Rows) -> Rows:
         """Apply ``instance``, which must be enabled, to each state."""
         numbers = list(instance.updates)
         result = rows.copy()
         for number, value in zip(numbers, self._evaluate([instance.updates[n] for n in numbers], rows), strict=True):
             columns = self.columns[number]
-            if isinstance(value, Queues):
+            if isinstance(value, QueueColumn):
                 result[:, columns.start] = value.length
                 result[:, columns.start + 1 : columns.stop] = value.items
             else:
@@ -111,14 +111,14 @@ class Batches:
 
     def enabled(self, instance: Instance, rows: Rows) -> NDArray[np.bool_]:
         """Return the mask of the states in which ``instance`` is enabled and has no model error."""
-        guard, error = self.evaluate([instance.guard, instance.fault], rows)
+        guard, error = self.evaluate([instance.guard, instance.error], rows)
         return np.broadcast_to(guard & ~np.asarray(error), len(rows))
 
 
 def _scalar(expr: Expr, args: list[Any]) -> Any:
     op = expr.op
     if op is Op.CONST:
-        return np.bool_(bool(expr.data)) if expr.kind is Kind.BOOL else np.int64(expr.data)
+        return np.bool_(bool(expr.data)) if expr.kind is Sort.BOOL else np.int64(expr.data)
     if op is Op.NOT:
         return ~args[0]
     if op in (Op.AND, Op.OR):
@@ -186,35 +186,35 @@ def _pick(index: Column, items: list[Any]) -> Column:
     return picked
 
 
-def _item(queue: Queues, index: Any) -> Column:
+def _item(queue: QueueColumn, index: Any) -> Column:
     capacity = queue.items.shape[1]
     slot = np.broadcast_to(np.clip(index, 0, capacity - 1), len(queue.items))
     return np.take_along_axis(queue.items, slot[:, None], axis=1)[:, 0]
 
 
-def _queue(expr: Expr, args: list[Any], count: int) -> Queues:
+def _queue(expr: Expr, args: list[Any], count: int) -> QueueColumn:
     op = expr.op
     if op is Op.FIFO_EMPTY:
-        return Queues(np.zeros(count, np.int64), np.zeros((count, expr.data[1]), np.int64))
+        return QueueColumn(np.zeros(count, np.int64), np.zeros((count, expr.data[1]), np.int64))
     if op is Op.ITE:
         condition = np.broadcast_to(args[0], count)
-        return Queues(
+        return QueueColumn(
             np.where(condition, args[1].length, args[2].length),
             np.where(condition[:, None], args[1].items, args[2].items),
         )
-    queue: Queues = args[0]
+    queue: QueueColumn = args[0]
     items = np.zeros_like(queue.items)
     if op is Op.POP:
         items[:, :-1] = queue.items[:, 1:]
-        return Queues(np.maximum(queue.length - 1, 0), items)
+        return QueueColumn(np.maximum(queue.length - 1, 0), items)
     if op is Op.PREPEND:
         items[:, 1:] = queue.items[:, :-1]
         items[:, 0] = args[1]
-        return Queues(np.minimum(queue.length + 1, items.shape[1]), items)
+        return QueueColumn(np.minimum(queue.length + 1, items.shape[1]), items)
     if op is Op.PUSH:
         items[:] = queue.items
         is_open = queue.length < items.shape[1]
         open_rows = np.arange(count)[is_open]
         items[open_rows, queue.length[is_open]] = np.broadcast_to(args[1], count)[is_open]
-        return Queues(np.minimum(queue.length + 1, items.shape[1]), items)
+        return QueueColumn(np.minimum(queue.length + 1, items.shape[1]), items)
     raise AssertionError(op)

@@ -13,19 +13,19 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from conclave.base.deadline import GaveUp, Interrupted
-from conclave.base.numerals import grouped
+from conclave.base.numerals import format_count
 from conclave.runs.verdict import Outcome
 from conclave.smt import sat
 from conclave.smt.effort import Effort
-from conclave.smt.goal import Goal
-from conclave.smt.levels import Levels, can_be_listed
-from conclave.smt.limits import NO_LIMIT, Limits, TooHard
-from conclave.smt.result import SymbolicResult, run_to
-from conclave.smt.rounds import Rounds
-from conclave.smt.shortening import shortened, with_fewest_steps
+from conclave.smt.enumeration import StateEnumerator, can_enumerate
+from conclave.smt.goal import SafetyGoal
+from conclave.smt.limits import NO_LIMIT, ConflictLimitReached, Limits
+from conclave.smt.result import SymbolicResult, failure_result
+from conclave.smt.rounds import RoundUnrolling
+from conclave.smt.shortening import minimize_run, shrink_run
 
-MOST_LISTED = 200_000
-FEW = 20_000
+MAX_ENUMERATED = 200_000
+MAX_FINAL_ENUMERATED = 20_000
 """Number of states enumerated at the depth limit, since rounds alone prove nothing about infinite runs."""
 
 
@@ -38,22 +38,24 @@ class BoundedSearch:
 
     def __init__(
         self,
-        goal: Goal,
-        rounds: Rounds,
+        goal: SafetyGoal,
+        rounds: RoundUnrolling,
         limits: Limits,
         effort: Effort,
-        listed: Callable[[], Goal] | None = None,
-        most_conflicts: int | None = None,
+        listed: Callable[[], SafetyGoal] | None = None,
+        max_conflicts: int | None = None,
     ) -> None:
         self._goal = goal
         self._rounds = rounds
         self._limits = limits
         self._known_depth = effort.known_depth
-        self._goal_of_list = listed or (lambda: goal)
-        self._may_list = not effort.rounds_only and can_be_listed(goal)
-        self._most_conflicts = most_conflicts or (sat.HARD if self._may_list or effort.rounds_only else NO_LIMIT)
-        self._clean = -1
-        self._listed = 0
+        self._enumeration_goal = listed or (lambda: goal)
+        self._can_enumerate = not effort.rounds_only and can_enumerate(goal)
+        self._max_conflicts = max_conflicts or (
+            sat.HARD_CONFLICTS if self._can_enumerate or effort.rounds_only else NO_LIMIT
+        )
+        self._safe_depth = -1
+        self._enumerated = 0
         rounds.clauses.solver.limits = limits
 
     def search(self, depth: int) -> SymbolicResult:
@@ -61,76 +63,76 @@ class BoundedSearch:
         try:
             return self._search(depth)
         except GaveUp as error:
-            progress = "" if self._clean < 0 else f", no violation within {self._clean} steps"
+            progress = "" if self._safe_depth < 0 else f", no violation within {self._safe_depth} steps"
             return self._unknown(f"{error}{progress}", isinstance(error, Interrupted))
 
     def _search(self, depth: int) -> SymbolicResult:
         rounds = self._rounds
-        rounds.clauses.solver.most = self._most_conflicts
+        rounds.clauses.solver.max_conflicts = self._max_conflicts
         while True:
             try:
-                result = self._look() or self._at_the_end(depth)
+                result = self._check_last_round() or self._conclude(depth)
                 if result is not None:
                     return result
                 if not rounds.extend():
                     return self._proved(f"no run has more than {len(rounds)} rounds, and all have been searched")
-            except TooHard:
-                if not self._may_list:
+            except ConflictLimitReached:
+                if not self._can_enumerate:
                     raise
-                rounds.clauses.solver.most = NO_LIMIT
-                result = self._list(MOST_LISTED)
+                rounds.clauses.solver.max_conflicts = NO_LIMIT
+                result = self._enumerate(MAX_ENUMERATED)
                 if result is not None:
                     return result
 
-    def _look(self) -> SymbolicResult | None:
+    def _check_last_round(self) -> SymbolicResult | None:
         """Look for a violation or a model error in the state after the last round."""
         rounds, goal = self._rounds, self._goal
-        failures = rounds.at_end(rounds.system.part(goal.violated, goal.undefined, goal.fault))
+        failures = rounds.at_end(rounds.system.cone(goal.violated, goal.undefined, goal.error))
         bad = rounds.circuit.any_of(failures)
-        fresh = rounds.last_is_used if self._clean == len(rounds) - 1 else []
-        if not rounds.clauses.holds(bad, *fresh):
-            rounds.clauses.demand(bad ^ 1, *[used ^ 1 for used in fresh])
-            self._clean = max(self._clean, len(rounds))
+        fresh = rounds.last_round_used if self._safe_depth == len(rounds) - 1 else []
+        if not rounds.clauses.is_sat(bad, *fresh):
+            rounds.clauses.add_clause(bad ^ 1, *[used ^ 1 for used in fresh])
+            self._safe_depth = max(self._safe_depth, len(rounds))
             return None
         for literal in failures:  # in order of priority
-            if rounds.clauses.holds(literal):
-                start, run = rounds.run()
-                failure = shortened(goal, start, run)
+            if rounds.clauses.is_sat(literal):
+                start, run = rounds.decode_run()
+                failure = shrink_run(goal, start, run)
                 assert failure is not None, "nothing is wrong at the end of a run that was to show it"
-                failure, is_shortest = with_fewest_steps(goal, rounds, failure, self._clean)
-                return run_to(goal.encoding, failure, self._clean, is_shortest)
+                failure, is_shortest = minimize_run(goal, rounds, failure, self._safe_depth)
+                return failure_result(goal.encoding, failure, self._safe_depth, is_shortest)
         raise AssertionError("a disjunction is satisfiable, but none of its parts")
 
-    def _at_the_end(self, depth: int) -> SymbolicResult | None:
+    def _conclude(self, depth: int) -> SymbolicResult | None:
         """Return the final result if the search is complete or has reached ``depth``."""
-        if self._rounds.is_over and self._clean >= len(self._rounds):
+        if self._rounds.is_complete and self._safe_depth >= len(self._rounds):
             return self._proved(f"no run has more than {len(self._rounds)} rounds, and all have been searched")
-        if self._known_depth is not None and self._clean >= self._known_depth:
+        if self._known_depth is not None and self._safe_depth >= self._known_depth:
             return self._proved(f"no state is more than {self._known_depth} steps away")
-        if self._clean < depth:
+        if self._safe_depth < depth:
             return None
-        result = None if self._listed or not self._may_list else self._list(FEW)
+        result = None if self._enumerated or not self._can_enumerate else self._enumerate(MAX_FINAL_ENUMERATED)
         return result or self._unknown(f"no violation within {depth} steps")
 
-    def _list(self, max_states: int) -> SymbolicResult | None:
+    def _enumerate(self, max_states: int) -> SymbolicResult | None:
         """Enumerate the nearest states, and return a result if they decide the property."""
-        goal = self._goal_of_list()
-        levels = Levels(goal, self._limits, max_states)
+        goal = self._enumeration_goal()
+        levels = StateEnumerator(goal, self._limits, max_states)
         while not levels.is_full:
             failure = levels.advance()
-            self._listed = len(levels)
+            self._enumerated = len(levels)
             if failure is not None:
-                result = run_to(goal.encoding, failure, self._clean, is_shortest=True)
-                return replace(result, listed=self._listed)
+                result = failure_result(goal.encoding, failure, self._safe_depth, is_shortest=True)
+                return replace(result, listed=self._enumerated)
             if levels.is_complete:
-                result = self._proved(f"all {grouped(len(levels))} reachable states are listed")
-                return replace(result, listed=self._listed)
-            self._clean = max(self._clean, levels.clean)
+                result = self._proved(f"all {format_count(len(levels))} reachable states are listed")
+                return replace(result, listed=self._enumerated)
+            self._safe_depth = max(self._safe_depth, levels.safe_depth)
         return None
 
     @property
     def _depth(self) -> int | None:
-        return self._clean if self._clean >= 0 else None
+        return self._safe_depth if self._safe_depth >= 0 else None
 
     def _proved(self, reason: str) -> SymbolicResult:
         return SymbolicResult(Outcome.HOLDS, reason, self._depth)
@@ -140,6 +142,6 @@ class BoundedSearch:
             Outcome.UNKNOWN,
             reason,
             self._depth,
-            listed=self._listed,
+            listed=self._enumerated,
             interrupted=interrupted,
         )

@@ -14,9 +14,9 @@ from dataclasses import dataclass
 import z3
 
 from conclave.base.errors import UsageError
-from conclave.smt.goal import Goal
+from conclave.smt.goal import SafetyGoal
 from conclave.smt.numbers import Term, simplified
-from conclave.smt.obligations import name_of
+from conclave.smt.obligations import instance_name
 from conclave.smt.script import Obligation, ProofScript
 from conclave.smt.smtlib import sort_of, symbol
 from conclave.smt.state_conditions import well_typed
@@ -26,7 +26,7 @@ TITLE = "; Conclave certificate, form 1: an inductive invariant"
 
 
 @dataclass(frozen=True)
-class Origin:
+class CertificateSubject:
     """The subject of a certificate: a model's name or path, its ``name=value`` parameters, and a property."""
 
     model: str
@@ -34,20 +34,20 @@ class Origin:
     property: str
 
 
-def certificate(goal: Goal, lemmas: Sequence[Term], origin: Origin) -> str:
+def certificate(goal: SafetyGoal, lemmas: Sequence[Term], origin: CertificateSubject) -> str:
     """Return the text of a certificate."""
-    return script_of(goal, lemmas).text(header(TITLE, origin))
+    return invariant_script(goal, lemmas).text(header(TITLE, origin))
 
 
-def script_of(goal: Goal, lemmas: Sequence[Term]) -> ProofScript:
+def invariant_script(goal: SafetyGoal, lemmas: Sequence[Term]) -> ProofScript:
     """Build the script that shows that the goal and the lemmas together are an inductive invariant."""
     encoding = goal.encoding
     now, after = encoding.now, encoding.vector("'")
-    steps = [name_of(goal, instance) for instance in encoding.instances]
-    return ProofScript([*_preamble(goal, lemmas, now, after)], questions_about(steps, symbols(now), symbols(after)))
+    steps = [instance_name(goal, instance) for instance in encoding.instances]
+    return ProofScript([*_preamble(goal, lemmas, now, after)], script_obligations(steps, symbols(now), symbols(after)))
 
 
-def _preamble(goal: Goal, lemmas: Sequence[Term], now: StateVector, after: StateVector) -> Iterator[str]:
+def _preamble(goal: SafetyGoal, lemmas: Sequence[Term], now: StateVector, after: StateVector) -> Iterator[str]:
     encoding = goal.encoding
     yield "; Numbers are held as their distance from the least value of their type."
     yield "(set-logic QF_BV)"
@@ -58,26 +58,26 @@ def _preamble(goal: Goal, lemmas: Sequence[Term], now: StateVector, after: State
     yield "\n; what the model says"
     yield from definition("initial", [now], [encoding.initial])
     for instance in encoding.instances:
-        yield from definition(name_of(goal, instance), [now, after], [encoding.relation(instance, after)])
+        yield from definition(instance_name(goal, instance), [now, after], [encoding.relation(instance, after)])
     yield "\n; the property where it is asked, and no step is a fault of the model"
     yield from definition("good", [now], [simplified(z3.Not(goal.bad))])
     yield "\n; type-correct states, the property, and what else holds in all reachable states"
-    parts = [*well_typed(now), applied("good", symbols(now)), *lemmas]
+    parts = [*well_typed(now), application("good", symbols(now)), *lemmas]
     yield from definition("invariant", [now], parts)
     yield "\n; what is to be shown: unsat throughout"
 
 
-def questions_about(steps: Sequence[str], now: Sequence[str], after: Sequence[str]) -> list[Obligation]:
+def script_obligations(steps: Sequence[str], now: Sequence[str], after: Sequence[str]) -> list[Obligation]:
     """Return initiation, consecution and safety, given the step names and the symbols of two states."""
-    before, broken = applied("invariant", now), f"(not {applied('invariant', after)})"
+    before, broken = application("invariant", now), f"(not {application('invariant', after)})"
     return [
-        Obligation("initiation", (applied("initial", now), f"(not {before})")),
-        *(Obligation(f"consecution of {name}", (before, applied(name, [*now, *after]), broken)) for name in steps),
-        Obligation("safety", (before, f"(not {applied('good', now)})")),
+        Obligation("initiation", (application("initial", now), f"(not {before})")),
+        *(Obligation(f"consecution of {name}", (before, application(name, [*now, *after]), broken)) for name in steps),
+        Obligation("safety", (before, f"(not {application('good', now)})")),
     ]
 
 
-def header(title: str, origin: Origin) -> list[str]:
+def header(title: str, origin: CertificateSubject) -> list[str]:
     """Return the comment lines with which a certificate starts."""
     fields = {"model": origin.model, "parameters": shlex.join(origin.parameters), "property": origin.property}
     return [title, *(f"; {name}: {value}" for name, value in fields.items())]
@@ -94,7 +94,7 @@ def definition(name: str, vectors: Sequence[StateVector], parts: Sequence[Term |
     yield "  ))"
 
 
-def applied(name: str, arguments: Sequence[str]) -> str:
+def application(name: str, arguments: Sequence[str]) -> str:
     """Format the application of a defined function to symbols."""
     return f"({symbol(name)} {' '.join(arguments)})" if arguments else symbol(name)
 
@@ -103,7 +103,7 @@ def symbols(vector: StateVector) -> list[str]:
     return [symbol(str(term)) for term in vector.terms]
 
 
-def origin_in(text: str, title: str = TITLE) -> Origin:
+def parse_subject(text: str, title: str = TITLE) -> CertificateSubject:
     """Parse the header of a certificate. Raise ``UsageError`` if it is malformed."""
     lines = text.splitlines()
     if not lines or lines[0] != title:
@@ -116,6 +116,6 @@ def origin_in(text: str, title: str = TITLE) -> Origin:
     if fields.keys() != {"model", "parameters", "property"}:
         raise UsageError("this certificate does not say what it is about: model, parameters and property are missing")
     try:
-        return Origin(fields["model"], tuple(shlex.split(fields["parameters"])), fields["property"])
+        return CertificateSubject(fields["model"], tuple(shlex.split(fields["parameters"])), fields["property"])
     except ValueError as error:
         raise UsageError(f"the parameters in this certificate cannot be read: {error}") from None

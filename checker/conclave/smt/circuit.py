@@ -20,7 +20,7 @@ class Circuit:
 
     def __init__(self) -> None:
         self.gates: dict[int, tuple[Literal, Literal]] = {}
-        self._known: dict[tuple[Literal, Literal], Literal] = {}
+        self._unique: dict[tuple[Literal, Literal], Literal] = {}
         self._last = 0
 
     def __len__(self) -> int:
@@ -32,7 +32,7 @@ class Circuit:
         self._last += 1
         return 2 * self._last
 
-    def both(self, a: Literal, b: Literal) -> Literal:
+    def and_(self, a: Literal, b: Literal) -> Literal:
         if a > b:
             a, b = b, a
         if a <= TRUE:
@@ -41,28 +41,28 @@ class Circuit:
             return a
         if a ^ b == 1:
             return FALSE
-        gate = self._known.get((a, b))
+        gate = self._unique.get((a, b))
         if gate is None:
             self._last += 1
-            gate = self._known[a, b] = 2 * self._last
+            gate = self._unique[a, b] = 2 * self._last
             self.gates[self._last] = a, b
         return gate
 
-    def either(self, a: Literal, b: Literal) -> Literal:
-        return self.both(a ^ 1, b ^ 1) ^ 1
+    def or_(self, a: Literal, b: Literal) -> Literal:
+        return self.and_(a ^ 1, b ^ 1) ^ 1
 
-    def choose(self, condition: Literal, a: Literal, b: Literal) -> Literal:
-        return a if a == b else self.either(self.both(condition, a), self.both(condition ^ 1, b))
+    def ite(self, condition: Literal, a: Literal, b: Literal) -> Literal:
+        return a if a == b else self.or_(self.and_(condition, a), self.and_(condition ^ 1, b))
 
-    def differ(self, a: Literal, b: Literal) -> Literal:
-        return self.choose(a, b ^ 1, b)
+    def xor(self, a: Literal, b: Literal) -> Literal:
+        return self.ite(a, b ^ 1, b)
 
     def all_of(self, literals: Iterable[Literal]) -> Literal:
         """Return the conjunction, as a balanced tree."""
         level = list(literals) or [TRUE]
         while len(level) > 1:
             odd = level[len(level) & ~1 :]
-            level = [self.both(a, b) for a, b in zip(level[::2], level[1::2], strict=False)] + odd
+            level = [self.and_(a, b) for a, b in zip(level[::2], level[1::2], strict=False)] + odd
         return level[0]
 
     def any_of(self, literals: Iterable[Literal]) -> Literal:
@@ -82,7 +82,7 @@ class Circuit:
 
 
 @dataclass(frozen=True)
-class Part:
+class Cone:
     """The fan-in cone of some literals, which can be instantiated over other inputs.
 
     inputs: the numbers of the primary inputs in the cone.
@@ -94,7 +94,7 @@ class Part:
     outputs: tuple[Literal, ...]
 
 
-def part_of(circuit: Circuit, outputs: Sequence[Literal]) -> Part:
+def cone_of(circuit: Circuit, outputs: Sequence[Literal]) -> Cone:
     seen, inputs = {0}, []
     gates: list[tuple[int, Literal, Literal]] = []
     stack = [literal >> 1 for literal in outputs]
@@ -110,15 +110,15 @@ def part_of(circuit: Circuit, outputs: Sequence[Literal]) -> Part:
                 stack += (-number, a >> 1, b >> 1)
             else:
                 inputs.append(number)
-    return Part(tuple(sorted(inputs)), tuple(gates), tuple(outputs))
+    return Cone(tuple(sorted(inputs)), tuple(gates), tuple(outputs))
 
 
-def rebuild(cone: Part, inputs: Sequence[Literal], circuit: Circuit) -> list[Literal]:
+def instantiate(cone: Cone, inputs: Sequence[Literal], circuit: Circuit) -> list[Literal]:
     """Copy ``cone`` into ``circuit`` with ``inputs[k]`` in place of input k, and return its outputs."""
     value: dict[int, Literal] = {0: FALSE}
     for number in cone.inputs:
         value[number] = inputs[number]
-    and_ = circuit.both
+    and_ = circuit.and_
     for number, a, b in cone.gates:
         value[number] = and_(value[a >> 1] ^ (a & 1), value[b >> 1] ^ (b & 1))
     return [value[literal >> 1] ^ (literal & 1) for literal in cone.outputs]

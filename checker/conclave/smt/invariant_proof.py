@@ -16,46 +16,52 @@ import numpy as np
 import z3
 from numpy.typing import NDArray
 
-from conclave.base.deadline import keep_going
-from conclave.base.numerals import grouped
+from conclave.base.deadline import check_deadlines
+from conclave.base.numerals import format_count
 from conclave.runs.verdict import Outcome
-from conclave.smt.batch import Batches, Rows
+from conclave.smt.batch import BatchEvaluator, Rows
 from conclave.smt.encoding import Encoding
-from conclave.smt.goal import Goal
-from conclave.smt.levels import Levels, can_be_listed
+from conclave.smt.enumeration import StateEnumerator, can_enumerate
+from conclave.smt.goal import SafetyGoal
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Number, Term
-from conclave.smt.obligations import demand_inductive
-from conclave.smt.queue_slots import Queue
-from conclave.smt.result import SymbolicResult, run_to
+from conclave.smt.obligations import verify_inductive
+from conclave.smt.queue_slots import SlotQueue
+from conclave.smt.result import SymbolicResult, failure_result
 
-MOST_LISTED = 300_000
+MAX_INVARIANT_STATES = 300_000
 
 
-def prove_by_listing(
-    goal: Goal, limits: Limits, levels: Levels | None = None, states: int = MOST_LISTED, depth: int = MOST_LISTED
+def prove_by_enumeration(
+    goal: SafetyGoal,
+    limits: Limits,
+    levels: StateEnumerator | None = None,
+    states: int = MAX_INVARIANT_STATES,
+    depth: int = MAX_INVARIANT_STATES,
 ) -> SymbolicResult | None:
     """Decide the goal by enumeration, resuming ``levels`` if given. May raise ``GaveUp``.
 
     Return None if there are more than ``states`` states, or any beyond ``depth``.
     """
-    if not can_be_listed(goal):
+    if not can_enumerate(goal):
         return None
     if levels is None:
-        levels = Levels(goal, limits, MOST_LISTED)
+        levels = StateEnumerator(goal, limits, MAX_INVARIANT_STATES)
     while not levels.is_complete:
-        if levels.is_full or len(levels) > states or levels.clean >= depth:
+        if levels.is_full or len(levels) > states or levels.safe_depth >= depth:
             return None
         failure = levels.advance()
         if failure is not None:
-            return run_to(goal.encoding, failure, levels.clean, is_shortest=True).by("a list of the nearest states")
-    parts, size = closed_set(goal.encoding, levels.batches, levels.rows)
-    demand_inductive(goal, parts, limits)
-    reason = f"every step keeps the set of all {grouped(len(levels))} reachable states"
+            return failure_result(goal.encoding, failure, levels.safe_depth, is_shortest=True).with_method(
+                "a list of the nearest states"
+            )
+    parts, size = encode_state_set(goal.encoding, levels.batches, levels.rows)
+    verify_inductive(goal, parts, limits)
+    reason = f"every step keeps the set of all {format_count(len(levels))} reachable states"
     return SymbolicResult(
         Outcome.HOLDS,
-        f"{reason}, in a diagram of {grouped(size)} nodes",
-        levels.clean,
+        f"{reason}, in a diagram of {format_count(size)} nodes",
+        levels.safe_depth,
         invariant=tuple(parts),
         listed=len(levels),
     )
@@ -63,70 +69,70 @@ def prove_by_listing(
 
 # The decision diagram.
 
-Node = tuple[tuple[int, int], ...]
+MddNode = tuple[tuple[int, int], ...]
 """The edges of a diagram node: ascending values, each with the index of a child in the level below."""
 
 
 @dataclass(frozen=True)
-class Diagram:
+class Mdd:
     """A decision diagram, stored bottom up. Level 0 points to the terminal *true*; the last level is the root."""
 
-    levels: tuple[tuple[Node, ...], ...]
+    levels: tuple[tuple[MddNode, ...], ...]
 
     @property
     def size(self) -> int:
         return sum(len(level) for level in self.levels)
 
 
-def diagram(table: NDArray[np.int64]) -> Diagram:
+def build_mdd(table: NDArray[np.int64]) -> Mdd:
     """Build the diagram of a table's rows, with one variable per column."""
     rows = np.unique(table, axis=0)
     children = np.zeros(len(rows), np.int64)
     levels = []
     for column in reversed(range(table.shape[1])):
-        keep_going()
+        check_deadlines()
         starts_group = np.ones(len(rows), bool)
         starts_group[1:] = (rows[1:, :column] != rows[:-1, :column]).any(axis=1)
         starts = np.flatnonzero(starts_group)
-        level, children = _merged(rows[:, column], children, starts)
+        level, children = _share_nodes(rows[:, column], children, starts)
         rows = rows[starts]
         levels.append(level)
-    return Diagram(tuple(levels))
+    return Mdd(tuple(levels))
 
 
-def _merged(
+def _share_nodes(
     values: NDArray[np.int64], children: NDArray[np.int64], starts: NDArray[np.int64]
-) -> tuple[tuple[Node, ...], NDArray[np.int64]]:
+) -> tuple[tuple[MddNode, ...], NDArray[np.int64]]:
     """Return the distinct nodes among the groups of edges that begin at ``starts``, and the index of each group."""
     pairs = list(zip(values.tolist(), children.tolist(), strict=True))
-    numbers: dict[Node, int] = {}
+    numbers: dict[MddNode, int] = {}
     indices = []
     for start, end in zip(starts.tolist(), [*starts[1:].tolist(), len(pairs)], strict=True):
         indices.append(numbers.setdefault(tuple(pairs[start:end]), len(numbers)))
     return tuple(numbers), np.array(indices, np.int64)
 
 
-def closed_set(encoding: Encoding, batches: Batches, rows: Rows) -> tuple[list[Term], int]:
+def encode_state_set(encoding: Encoding, batches: BatchEvaluator, rows: Rows) -> tuple[list[Term], int]:
     """Return conditions over ``now`` that hold in exactly these states, and the size of their diagram."""
     if not batches.columns:
         return [], 0
     constants, columns = zip(*_columns(encoding, batches, rows), strict=True)
     varying = [k for k, column in enumerate(columns) if (column != column[0]).any()]
-    fixed = [_is(constants[k], int(columns[k][0])) for k in range(len(columns)) if k not in set(varying)]
+    fixed = [_equals(constants[k], int(columns[k][0])) for k in range(len(columns)) if k not in set(varying)]
     if not varying:
         return fixed, 0
-    mdd = diagram(np.stack([columns[k] for k in varying], axis=1))
-    return [*fixed, _term(mdd, [constants[k] for k in varying])], mdd.size
+    mdd = build_mdd(np.stack([columns[k] for k in varying], axis=1))
+    return [*fixed, _mdd_term(mdd, [constants[k] for k in varying])], mdd.size
 
 
-def _columns(encoding: Encoding, batches: Batches, rows: Rows) -> Iterator[tuple[Term, NDArray[np.int64]]]:
+def _columns(encoding: Encoding, batches: BatchEvaluator, rows: Rows) -> Iterator[tuple[Term, NDArray[np.int64]]]:
     """Yield each Z3 constant with its value in each row, grouped by process to keep the diagram small."""
     cells = encoding.system.cells
     for number in sorted(batches.columns, key=lambda number: _first_index(cells[number].name)):
         columns = batches.columns[number]
         value: Any = encoding.now.values[number]
         first = rows[:, columns.start]
-        if isinstance(value, Queue):
+        if isinstance(value, SlotQueue):
             for k, used in enumerate(value.used):
                 yield used, (first > k).astype(np.int64)
                 if value.items:
@@ -144,22 +150,22 @@ def _first_index(name: str) -> str:
     return match[1] if match else ""
 
 
-def _is(constant: Term, value: int) -> Term:
+def _equals(constant: Term, value: int) -> Term:
     if z3.is_bool(constant):
         return constant if value else z3.Not(constant)
     return constant == value
 
 
-def _term(mdd: Diagram, constants: Sequence[Term]) -> Term:
+def _mdd_term(mdd: Mdd, constants: Sequence[Term]) -> Term:
     below = [z3.BoolVal(True)]
     for constant, level in zip(reversed(constants), mdd.levels, strict=True):
-        below = [_node(constant, node, below) for node in level]
+        below = [_node_term(constant, node, below) for node in level]
     return below[0]
 
 
-def _node(constant: Term, node: Node, below: Sequence[Term]) -> Term:
-    keep_going()
+def _node_term(constant: Term, node: MddNode, below: Sequence[Term]) -> Term:
+    check_deadlines()
     by_target: dict[int, list[Term]] = {}
     for value, target in node:
-        by_target.setdefault(target, []).append(_is(constant, value))
+        by_target.setdefault(target, []).append(_equals(constant, value))
     return z3.Or([z3.And(z3.Or(values), below[target]) for target, values in by_target.items()])

@@ -7,7 +7,7 @@ from typing import Any
 
 import z3
 
-from conclave.base.deadline import Deadline, GaveUp, Interrupted, within
+from conclave.base.deadline import Deadline, GaveUp, Interrupted, deadline_scope
 from conclave.smt.numbers import Term
 from conclave.smt.solvers import check
 
@@ -15,13 +15,13 @@ SEED = 0
 """The seed of all solvers, for reproducible results."""
 
 
-NO_MORE = "sat.max.conflicts"
+CONFLICT_LIMIT_REASON = "sat.max.conflicts"
 """Z3's ``reason_unknown`` when a query reaches its conflict limit."""
 NO_LIMIT = 2**32 - 1
 """The value that disables a limit in Z3."""
 
 
-class TooHard(GaveUp):
+class ConflictLimitReached(GaveUp):
     """A query reached its conflict limit. Another method may do better."""
 
 
@@ -31,49 +31,49 @@ class Limits(Deadline):
 
     memory: int | None = None
 
-    def demand_room(self) -> None:
+    def check_memory(self) -> None:
         """Raise ``GaveUp`` if Z3 is already at the limit, since it may crash when memory runs out in a constructor."""
         if self.memory is not None and z3.Z3_get_estimated_alloc_size() >= self.memory << 20:
-            raise GaveUp(self.in_words("memory"))
+            raise GaveUp(self.describe("memory"))
 
     def solver(self) -> Any:
         """Create an incremental solver for Booleans and bit-vectors."""
-        return self._obeying(z3.SolverFor("QF_FD"))
+        return self._seeded(z3.SolverFor("QF_FD"))
 
     def plain_solver(self) -> Any:
         """Create a solver for a single query, of another kind than the engines use."""
-        return self._obeying(z3.SolverFor("QF_BV"))
+        return self._seeded(z3.SolverFor("QF_BV"))
 
-    def _obeying(self, solver: Any) -> Any:
+    def _seeded(self, solver: Any) -> Any:
         solver.set("random_seed", SEED)
         return solver
 
-    def holds(self, solver: Any, *assumptions: Term) -> bool:
+    def is_sat(self, solver: Any, *assumptions: Term) -> bool:
         """Return whether the solver is satisfiable under ``assumptions``. Raise ``GaveUp`` if that is unknown."""
         # A solver outlives a query, and would keep the previous limit.
         solver.set("max_memory", NO_LIMIT if self.memory is None else self.memory)
         try:
-            with within(self):
+            with deadline_scope(self):
                 result = check(solver, *assumptions)
         except z3.Z3Exception as error:
-            raise self.problem(str(error)) from None
+            raise self.exception_for(str(error)) from None
         if result == z3.unknown:
-            raise self.problem(solver.reason_unknown())
+            raise self.exception_for(solver.reason_unknown())
         return bool(result == z3.sat)
 
-    def problem(self, reason: str) -> GaveUp:
+    def exception_for(self, reason: str) -> GaveUp:
         """Translate Z3's reason for ``unknown`` to an exception."""
-        if reason == NO_MORE:
-            return TooHard(self.in_words(reason))
+        if reason == CONFLICT_LIMIT_REASON:
+            return ConflictLimitReached(self.describe(reason))
         is_late = self.seconds is not None and self.elapsed >= self.seconds
         if "timeout" in reason or ("canceled" in reason and is_late):
             return GaveUp(f"out of time after {self.elapsed:.0f} s")
         if "interrupted" in reason or "canceled" in reason:
-            self.is_told = True
+            self.is_reported = True
             return Interrupted(f"interrupted after {self.elapsed:.0f} s")
-        return GaveUp(self.in_words(reason))
+        return GaveUp(self.describe(reason))
 
-    def in_words(self, reason: object) -> str:
+    def describe(self, reason: object) -> str:
         """Translate Z3's reason for stopping to a message for the user."""
         text = str(reason)
         if "memory" in text:

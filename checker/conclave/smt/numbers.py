@@ -54,7 +54,7 @@ def rebase(number: Number, low: int, width: int) -> Term:
     return term + shift if shift % (1 << width) else term
 
 
-def _built(term_of_width: Any, low: int, high: int) -> Number:
+def _build(term_of_width: Any, low: int, high: int) -> Number:
     """Build a number from ``term_of_width(width)``, which is not called for a constant."""
     width = width_of(low, high)
     return Number(term_of_width(width) if width else None, low, high)
@@ -64,30 +64,30 @@ def rebound(number: Number, low: int, high: int) -> Number:
     """Change the bounds of ``number``. The result is unspecified if the value lies outside them."""
     if (number.low, number.high) == (low, high):
         return number
-    return _built(lambda width: rebase(number, low, width), low, high)
+    return _build(lambda width: rebase(number, low, width), low, high)
 
 
 def choose(condition: Term, a: Number, b: Number, low: int, high: int) -> Number:
     """Return ``a if condition else b``."""
-    return _built(lambda width: z3.If(condition, rebase(a, low, width), rebase(b, low, width)), low, high)
+    return _build(lambda width: z3.If(condition, rebase(a, low, width), rebase(b, low, width)), low, high)
 
 
 def equal(a: Number, b: Number) -> Term:
-    x, y = _side_by_side(a, b)
+    x, y = _align(a, b)
     return x == y
 
 
 def less(a: Number, b: Number) -> Term:
-    x, y = _side_by_side(a, b)
+    x, y = _align(a, b)
     return z3.ULT(x, y)
 
 
 def at_most(a: Number, b: Number) -> Term:
-    x, y = _side_by_side(a, b)
+    x, y = _align(a, b)
     return z3.ULE(x, y)
 
 
-def _side_by_side(a: Number, b: Number) -> tuple[Term, Term]:
+def _align(a: Number, b: Number) -> tuple[Term, Term]:
     low = min(a.low, b.low)
     width = max(1, width_of(low, max(a.high, b.high)))
     return rebase(a, low, width), rebase(b, low, width)
@@ -98,36 +98,36 @@ def add(a: Number, b: Number, low: int, high: int) -> Number:
         return Number(a.term, a.low + b.low, a.high + b.low)
     if a.term is None:
         return Number(b.term, b.low + a.low, b.high + a.low)
-    return _built(lambda width: rebase(a, 0, width) + rebase(b, low, width), low, high)
+    return _build(lambda width: rebase(a, 0, width) + rebase(b, low, width), low, high)
 
 
 def subtract(a: Number, b: Number, low: int, high: int) -> Number:
     if b.term is None:
         return Number(a.term, a.low - b.low, a.high - b.low)
-    return _built(lambda width: rebase(a, low, width) - rebase(b, 0, width), low, high)
+    return _build(lambda width: rebase(a, low, width) - rebase(b, 0, width), low, high)
 
 
 def multiply(a: Number, b: Number, low: int, high: int) -> Number:
-    return _built(lambda width: rebase(a, 0, width) * rebase(b, 0, width) - low, low, high)
+    return _build(lambda width: rebase(a, 0, width) * rebase(b, 0, width) - low, low, high)
 
 
 def divide(a: Number, b: Number, low: int, high: int) -> Number:
     """Divide, rounding toward minus infinity. The result is unspecified if ``b`` is 0."""
-    return _built(lambda width: _cut(_divided(a, b, width)[0] - low, width), low, high)
+    return _build(lambda width: _truncate(_divmod(a, b, width)[0] - low, width), low, high)
 
 
 def modulo(a: Number, b: Number, low: int, high: int) -> Number:
     """Return the remainder, with the sign of ``b``. The result is unspecified if ``b`` is 0."""
-    return _built(lambda width: _cut(_divided(a, b, width)[1] - low, width), low, high)
+    return _build(lambda width: _truncate(_divmod(a, b, width)[1] - low, width), low, high)
 
 
-def _divided(a: Number, b: Number, width: int) -> tuple[Term, Term]:
+def _divmod(a: Number, b: Number, width: int) -> tuple[Term, Term]:
     """Return quotient and remainder, at least ``width`` bits wide."""
     if a.low >= 0 and b.low >= 0:
         wide = max(_unsigned_bits(a, b), width)
-        return divided(rebase(a, 0, wide), rebase(b, 0, wide))
+        return unsigned_divmod(rebase(a, 0, wide), rebase(b, 0, wide))
     wide = max(_signed_bits(a, b), width)
-    return divided_down(rebase(a, 0, wide), rebase(b, 0, wide))
+    return floor_divmod(rebase(a, 0, wide), rebase(b, 0, wide))
 
 
 def _unsigned_bits(a: Number, b: Number) -> int:
@@ -139,7 +139,7 @@ def _signed_bits(a: Number, b: Number) -> int:
     return 2 + max(abs(bound).bit_length() for number in (a, b) for bound in (number.low, number.high))
 
 
-def _cut(term: Term, width: int) -> Term:
+def _truncate(term: Term, width: int) -> Term:
     return z3.Extract(width - 1, 0, term) if width < term.size() else term
 
 
@@ -148,16 +148,16 @@ def bit_at(position: Number, low: int, high: int) -> Number:
 
     def term(width: int) -> Term:
         wide = max(high.bit_length(), position.high.bit_length(), 1)
-        return _cut((z3.BitVecVal(1, wide) << rebase(position, 0, wide)) - low, width)
+        return _truncate((z3.BitVecVal(1, wide) << rebase(position, 0, wide)) - low, width)
 
-    return _built(term, low, high)
+    return _build(term, low, high)
 
 
 def combine_masks(operator: Any, a: Number, b: Number, low: int, high: int) -> Number:
     """Apply a bitwise operator to two non-negative numbers."""
     wide = _unsigned_bits(a, b)
-    return _built(
-        lambda width: _cut(operator(rebase(a, 0, max(wide, width)), rebase(b, 0, max(wide, width))) - low, width),
+    return _build(
+        lambda width: _truncate(operator(rebase(a, 0, max(wide, width)), rebase(b, 0, max(wide, width))) - low, width),
         low,
         high,
     )
@@ -175,7 +175,7 @@ def count_bits(a: Number, low: int, high: int) -> Number:
             total = total + (z3.ZeroExt(width - 1, bit) if width > 1 else bit)
         return total
 
-    return _built(term, low, high)
+    return _build(term, low, high)
 
 
 def extract(a: Number, shift: int, width: int) -> Number:
@@ -198,7 +198,7 @@ Bits = Any
 # encode long division.
 
 
-def divided(dividend: Bits, divisor: Bits) -> tuple[Bits, Bits]:
+def unsigned_divmod(dividend: Bits, divisor: Bits) -> tuple[Bits, Bits]:
     """Divide unsigned bit-vectors of equal width. The result is unspecified if the divisor is 0."""
     width = dividend.size()
     wide = z3.ZeroExt(1, divisor)
@@ -212,13 +212,13 @@ def divided(dividend: Bits, divisor: Bits) -> tuple[Bits, Bits]:
     return z3.Concat(*quotient) if width > 1 else quotient[0], z3.Extract(width - 1, 0, rest)
 
 
-def divided_down(dividend: Bits, divisor: Bits) -> tuple[Bits, Bits]:
+def floor_divmod(dividend: Bits, divisor: Bits) -> tuple[Bits, Bits]:
     """Compute Python's ``divmod`` in two's complement. The result is unspecified if the divisor is 0.
 
     The width must be enough to negate each operand.
     """
     minus, minus_divisor = dividend < 0, divisor < 0
-    quotient, rest = divided(z3.If(minus, -dividend, dividend), z3.If(minus_divisor, -divisor, divisor))
+    quotient, rest = unsigned_divmod(z3.If(minus, -dividend, dividend), z3.If(minus_divisor, -divisor, divisor))
     signed = z3.If(minus, -rest, rest)
     exact = rest == 0
     unit = z3.BitVecVal(1, dividend.size())

@@ -16,21 +16,21 @@ import z3
 
 from conclave.base.deadline import GaveUp
 from conclave.smt.encoding import EncodedInstance
-from conclave.smt.goal import Goal
+from conclave.smt.goal import SafetyGoal
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Term
 from conclave.smt.variables import StateVector
 
 
 @dataclass(frozen=True)
-class Obligation:
+class Z3Obligation:
     """A named formula that must be unsatisfiable."""
 
     name: str
     formula: Term
 
 
-def name_of(goal: Goal, instance: EncodedInstance) -> str:
+def instance_name(goal: SafetyGoal, instance: EncodedInstance) -> str:
     """Return a name such as ``stand(i=0)``, plus the slot for a delivery from an unordered link."""
     system = goal.encoding.system
     step = instance.instance
@@ -41,35 +41,37 @@ def name_of(goal: Goal, instance: EncodedInstance) -> str:
     return name if len(slots) == 1 else f"{name} slot {next(k for k, slot in enumerate(slots) if slot is instance)}"
 
 
-def invariant_of(goal: Goal, lemmas: Sequence[Term]) -> Term:
+def full_invariant(goal: SafetyGoal, lemmas: Sequence[Term]) -> Term:
     """Return the conjunction of type correctness, the goal and the lemmas."""
     return z3.And(goal.encoding.well_typed, z3.Not(goal.bad), *lemmas)
 
 
-def obligations(goal: Goal, invariant: Term, after: StateVector) -> list[Obligation]:
+def obligations(goal: SafetyGoal, invariant: Term, after: StateVector) -> list[Z3Obligation]:
     """Return all obligations of an invariant over ``now``, in a fixed order."""
     encoding = goal.encoding
     primed = encoding.at(invariant, after)
-    result = [Obligation("initiation", z3.And(encoding.initial, z3.Not(invariant)))]
+    result = [Z3Obligation("initiation", z3.And(encoding.initial, z3.Not(invariant)))]
     for instance in encoding.instances:
         step = encoding.relation(instance, after)
-        result.append(Obligation(f"consecution of {name_of(goal, instance)}", z3.And(invariant, step, z3.Not(primed))))
-    result.append(Obligation("safety", z3.And(invariant, goal.bad)))
+        result.append(
+            Z3Obligation(f"consecution of {instance_name(goal, instance)}", z3.And(invariant, step, z3.Not(primed)))
+        )
+    result.append(Z3Obligation("safety", z3.And(invariant, goal.bad)))
     return result
 
 
-def first_unmet(pending: Sequence[Obligation], limits: Limits) -> str | None:
+def first_unmet(pending: Sequence[Z3Obligation], limits: Limits) -> str | None:
     """Return the name of the first obligation that fails, or None. Each gets a fresh solver. May raise ``GaveUp``."""
     for obligation in pending:
         solver = limits.plain_solver()
         solver.add(obligation.formula)
-        if limits.holds(solver):
+        if limits.is_sat(solver):
             return obligation.name
     return None
 
 
-def demand_inductive(goal: Goal, parts: Sequence[Term], limits: Limits) -> None:
+def verify_inductive(goal: SafetyGoal, parts: Sequence[Term], limits: Limits) -> None:
     """Raise ``GaveUp`` unless fresh solvers confirm the invariant that ``parts`` strengthen."""
-    unmet = first_unmet(obligations(goal, invariant_of(goal, parts), goal.encoding.vector("'")), limits)
+    unmet = first_unmet(obligations(goal, full_invariant(goal, parts), goal.encoding.vector("'")), limits)
     if unmet is not None:
         raise GaveUp(f"a second look refutes the invariant that was found: {unmet}")

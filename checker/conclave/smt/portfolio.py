@@ -18,26 +18,26 @@ from conclave.runs.verdict import Outcome
 from conclave.smt import sat
 from conclave.smt.bmc import BoundedSearch
 from conclave.smt.effort import Effort
-from conclave.smt.goal import Goal
-from conclave.smt.induction import Induction
-from conclave.smt.invariant_proof import MOST_LISTED, prove_by_listing
-from conclave.smt.levels import Levels, can_be_listed
+from conclave.smt.enumeration import StateEnumerator, can_enumerate
+from conclave.smt.goal import SafetyGoal
+from conclave.smt.invariant_proof import MAX_INVARIANT_STATES, prove_by_enumeration
+from conclave.smt.k_induction import KInduction
 from conclave.smt.limits import NO_LIMIT, Limits
 from conclave.smt.result import SymbolicResult
-from conclave.smt.rounds import Rounds
+from conclave.smt.rounds import RoundUnrolling
 from conclave.smt.spacer import Spacer
 
 ANY_DEPTH = 10**9
 FIRST_K, CONFLICTS = 3, 5_000
 """The initial depth of k-induction, and its initial conflict limit per query."""
-WORK = 1_000_000
+FIRST_RLIMIT = 1_000_000
 """Spacer's initial resource limit, about a quarter of a second."""
-FEW_STATES, FEW_LEVELS = 20_000, 200
+FIRST_STATES, FIRST_LEVELS = 20_000, 200
 """The initial limits of enumeration."""
 FIRST_ROUNDS = 5
 GROWTH = 4
 """The factor by which budgets grow in each iteration."""
-SOON = 5
+INVARIANT_ATTEMPTS = 5
 """Enough attempts for every method to try once to find an invariant."""
 
 Attempts = Iterator[SymbolicResult | None]
@@ -48,28 +48,28 @@ class Portfolio:
 
     def __init__(
         self,
-        goal: Goal,
+        goal: SafetyGoal,
         effort: Effort,
         limits: Limits,
-        rounds: Callable[[Limits], Rounds],
+        rounds: Callable[[Limits], RoundUnrolling],
         lemmas: Callable[[], Sequence[Predicate]],
     ) -> None:
         self._goal, self._effort, self._limits = goal, effort, limits
         self._rounds, self._lemmas = rounds, lemmas
         self._spacer = Spacer(goal, limits)
-        self._clean: int | None = None
+        self._safe_depth: int | None = None
 
     def by_induction(self) -> SymbolicResult:
         """Run the portfolio, starting with k-induction."""
         if not self._effort.use_lemmas:
-            return self._first_of(self._without_lemmas())
-        return self._first_of(self._in_turn(self._induct, self._reach))
+            return self._first_result(self._without_lemmas())
+        return self._first_result(self._alternate(self._try_induction, self._try_pdr))
 
     def by_pdr(self) -> SymbolicResult:
         """Run the portfolio, starting with Spacer."""
-        return self._first_of(self._in_turn(self._reach, self._induct))
+        return self._first_result(self._alternate(self._try_pdr, self._try_induction))
 
-    def _first_of(self, attempts: Attempts) -> SymbolicResult:
+    def _first_result(self, attempts: Attempts) -> SymbolicResult:
         """Return the first result. If an invariant is wanted, accept a proof without one only after more attempts."""
         proved: SymbolicResult | None = None
         try:
@@ -79,74 +79,74 @@ class Portfolio:
                     if not (lacks_invariant and self._effort.wants_invariant):
                         return result
                     proved = proved or result
-                if proved is not None and number >= SOON:
+                if proved is not None and number >= INVARIANT_ATTEMPTS:
                     break
         except GaveUp as error:
-            progress = "" if self._clean is None else f", no violation within {self._clean} steps"
+            progress = "" if self._safe_depth is None else f", no violation within {self._safe_depth} steps"
             is_interrupted = isinstance(error, Interrupted)
             return proved or SymbolicResult(
-                Outcome.UNKNOWN, f"{error}{progress}", self._clean, interrupted=is_interrupted
+                Outcome.UNKNOWN, f"{error}{progress}", self._safe_depth, interrupted=is_interrupted
             )
         return proved or SymbolicResult(Outcome.UNKNOWN, "no short proof found")
 
     def _without_lemmas(self) -> Attempts:
         yield self._induction.prove(min(FIRST_K, self._effort.depth), CONFLICTS)
-        yield from self._searches(1)
+        yield from self._try_bmc(1)
         yield self._induction.prove(self._effort.depth, CONFLICTS * GROWTH)
         search = BoundedSearch(self._goal, self._rounds(self._limits), self._limits, self._effort)
-        yield search.search(ANY_DEPTH).by("bounded model checking")
+        yield search.search(ANY_DEPTH).with_method("bounded model checking")
 
-    def _in_turn(self, *provers: Callable[[int], SymbolicResult | None]) -> Attempts:
+    def _alternate(self, *provers: Callable[[int], SymbolicResult | None]) -> Attempts:
         first, second = provers
         yield first(1)
         if not self._effort.is_quick:
-            yield self._list(FEW_STATES, FEW_LEVELS)
+            yield self._try_enumeration(FIRST_STATES, FIRST_LEVELS)
         yield second(1)
         if self._effort.is_quick:
             return
         for iteration in count(1):
             scale = GROWTH**iteration
-            yield self._list(MOST_LISTED, FEW_LEVELS * scale)
-            yield from self._searches(scale // GROWTH)
+            yield self._try_enumeration(MAX_INVARIANT_STATES, FIRST_LEVELS * scale)
+            yield from self._try_bmc(scale // GROWTH)
             yield first(scale)
             yield second(scale)
 
     # The methods.
 
     @cached_property
-    def _induction(self) -> Induction:
-        return Induction(self._goal, self._limits, self._lemmas() if self._effort.use_lemmas else ())
+    def _induction(self) -> KInduction:
+        return KInduction(self._goal, self._limits, self._lemmas() if self._effort.use_lemmas else ())
 
-    def _induct(self, scale: int) -> SymbolicResult | None:
+    def _try_induction(self, scale: int) -> SymbolicResult | None:
         if self._spacer.is_refuted and scale > 1:
             return None
         return self._induction.prove(min(FIRST_K * scale, max(1, self._effort.depth)), min(CONFLICTS * scale, NO_LIMIT))
 
-    def _reach(self, scale: int) -> SymbolicResult | None:
-        return None if self._spacer.is_refuted else self._spacer.prove(WORK * scale)
+    def _try_pdr(self, scale: int) -> SymbolicResult | None:
+        return None if self._spacer.is_refuted else self._spacer.prove(FIRST_RLIMIT * scale)
 
     @cached_property
-    def _levels(self) -> Levels | None:
-        return Levels(self._goal, self._limits, MOST_LISTED) if can_be_listed(self._goal) else None
+    def _enumerator(self) -> StateEnumerator | None:
+        return StateEnumerator(self._goal, self._limits, MAX_INVARIANT_STATES) if can_enumerate(self._goal) else None
 
-    def _list(self, states: int, depth: int) -> SymbolicResult | None:
-        enumerator = self._levels
+    def _try_enumeration(self, states: int, depth: int) -> SymbolicResult | None:
+        enumerator = self._enumerator
         if enumerator is None:
             return None
         try:
-            return prove_by_listing(self._goal, self._limits, enumerator, states, depth)
+            return prove_by_enumeration(self._goal, self._limits, enumerator, states, depth)
         finally:
-            self._note(enumerator.clean)
+            self._record_depth(enumerator.safe_depth)
 
-    def _searches(self, scale: int) -> Attempts:
-        effort, conflicts = replace(self._effort, rounds_only=True), min(sat.HARD * scale, NO_LIMIT)
-        search = BoundedSearch(self._goal, self._rounds(self._limits), self._limits, effort, most_conflicts=conflicts)
+    def _try_bmc(self, scale: int) -> Attempts:
+        effort, conflicts = replace(self._effort, rounds_only=True), min(sat.HARD_CONFLICTS * scale, NO_LIMIT)
+        search = BoundedSearch(self._goal, self._rounds(self._limits), self._limits, effort, max_conflicts=conflicts)
         result = search.search(FIRST_ROUNDS * scale)
-        self._note(result.depth)
+        self._record_depth(result.depth)
         if result.outcome is not Outcome.UNKNOWN or result.interrupted or result.reason.startswith("out of memory"):
-            yield result.by("bounded model checking")
+            yield result.with_method("bounded model checking")
         self._limits.check_time()
 
-    def _note(self, depth: int | None) -> None:
+    def _record_depth(self, depth: int | None) -> None:
         if depth is not None and depth >= 0:
-            self._clean = max(depth, self._clean or 0)
+            self._safe_depth = max(depth, self._safe_depth or 0)

@@ -11,7 +11,7 @@ from conclave.smt.numbers import Number, Term, choose, constant, equal, rebase
 
 
 @dataclass(frozen=True)
-class Queue:
+class SlotQueue:
     """A symbolic queue whose elements are ``bits`` wide. ``items`` is empty if ``bits`` is 0."""
 
     bits: int
@@ -23,18 +23,18 @@ class Queue:
         return len(self.used)
 
 
-def empty(bits: int, capacity: int) -> Queue:
+def empty(bits: int, capacity: int) -> SlotQueue:
     return literal(bits, capacity, ())
 
 
-def literal(bits: int, capacity: int, elements: Sequence[int]) -> Queue:
+def literal(bits: int, capacity: int, elements: Sequence[int]) -> SlotQueue:
     """Return the constant queue with these packed elements, head first."""
     used = tuple(z3.BoolVal(k < len(elements)) for k in range(capacity))
     padded = [*elements, *[0] * (capacity - len(elements))]
-    return Queue(bits, used, tuple(z3.BitVecVal(element, bits) for element in padded) if bits else ())
+    return SlotQueue(bits, used, tuple(z3.BitVecVal(element, bits) for element in padded) if bits else ())
 
 
-def push(queue: Queue, element: Number) -> Queue:
+def push(queue: SlotQueue, element: Number) -> SlotQueue:
     """Append an element. A full queue is unchanged."""
     if not queue.used:
         return queue
@@ -45,47 +45,47 @@ def push(queue: Queue, element: Number) -> Queue:
         for k, item in enumerate(queue.items):
             otherwise = z3.If(queue.used[k - 1], new, item) if k else new
             items.append(z3.If(queue.used[k], item, otherwise))
-    return Queue(queue.bits, tuple(used), tuple(items))
+    return SlotQueue(queue.bits, tuple(used), tuple(items))
 
 
-def prepend(queue: Queue, element: Number) -> Queue:
+def prepend(queue: SlotQueue, element: Number) -> SlotQueue:
     """Insert an element at the head. A full queue loses its last element."""
     if not queue.used:
         return queue
     used = (z3.BoolVal(True), *queue.used[:-1])
     items = (rebase(element, 0, queue.bits), *queue.items[:-1]) if queue.bits else ()
-    return Queue(queue.bits, used, items)
+    return SlotQueue(queue.bits, used, items)
 
 
-def pop(queue: Queue) -> Queue:
+def pop(queue: SlotQueue) -> SlotQueue:
     """Remove the head."""
     if not queue.used:
         return queue
     zero = z3.BitVecVal(0, queue.bits or 1)
-    return Queue(
+    return SlotQueue(
         queue.bits,
         (*queue.used[1:], z3.BoolVal(False)),
         (*queue.items[1:], zero) if queue.bits else (),
     )
 
 
-def select(condition: Term, a: Queue, b: Queue) -> Queue:
+def select(condition: Term, a: SlotQueue, b: SlotQueue) -> SlotQueue:
     """Return ``a if condition else b``."""
-    return Queue(
+    return SlotQueue(
         a.bits,
         tuple(z3.If(condition, x, y) for x, y in zip(a.used, b.used, strict=True)),
         tuple(z3.If(condition, x, y) for x, y in zip(a.items, b.items, strict=True)),
     )
 
 
-def length(queue: Queue) -> Number:
+def length(queue: SlotQueue) -> Number:
     count = constant(0)
     for k, used in enumerate(queue.used, start=1):
         count = choose(used, constant(k), count, 0, k)
     return count
 
 
-def item(queue: Queue, index: Number) -> Number:
+def item(queue: SlotQueue, index: Number) -> Number:
     """Return the element at ``index``. The result is unspecified if there is none."""
     if not queue.items:
         return constant(0)
@@ -99,7 +99,7 @@ def item(queue: Queue, index: Number) -> Number:
     return Number(element, 0, high)
 
 
-def at_least(queue: Queue, count: int) -> Term:
+def at_least(queue: SlotQueue, count: int) -> Term:
     """Return the condition that the queue has at least ``count`` elements."""
     if count <= 0:
         return z3.BoolVal(True)

@@ -8,7 +8,7 @@ from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.runs.verdict import Outcome
 from conclave.smt.encoding import Encoding
-from conclave.smt.goal import SAID, Mistake
+from conclave.smt.goal import FAILURE_KINDS, FailingRun
 from conclave.smt.numbers import Term
 
 
@@ -40,18 +40,20 @@ class SymbolicResult:
     listed: int = 0
     interrupted: bool = False
     method: str = ""
-    is_lowered: bool = False
+    is_normalized: bool = False
 
-    def by(self, method: str) -> SymbolicResult:
+    def with_method(self, method: str) -> SymbolicResult:
         """Attribute the result to ``method``. For a proof, the method becomes part of the reason."""
         if self.outcome is Outcome.HOLDS:
             return replace(self, reason=f"by {method}; {self.reason}")
         return replace(self, method=method)
 
 
-def run_to(encoding: Encoding, failure: Mistake, safe_depth: int, is_shortest: bool = False) -> SymbolicResult:
+def failure_result(
+    encoding: Encoding, failure: FailingRun, safe_depth: int, is_shortest: bool = False
+) -> SymbolicResult:
     """Convert a failing run to a result. ``safe_depth`` is the depth known to be free of failures, or -1."""
-    outcome, reason = SAID[failure.what]
+    outcome, reason = FAILURE_KINDS[failure.kind]
     states = failure.cells[: len(failure.instances)]
     steps = tuple(encoding.step(k, cells) for k, cells in zip(failure.instances, states, strict=True))
     initial = encoding.system.decode(failure.cells[0])

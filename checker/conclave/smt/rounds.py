@@ -19,17 +19,17 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.compiler.system import CellState, count_initial
-from conclave.smt.circuit import FALSE, TRUE, Circuit, Literal, Part
-from conclave.smt.independence import ordered_pairs
-from conclave.smt.limits import TooHard
-from conclave.smt.sat import HARD, Clauses, SatSolver
+from conclave.smt.circuit import FALSE, TRUE, Circuit, Cone, Literal
+from conclave.smt.independence import dependent_steps
+from conclave.smt.limits import ConflictLimitReached
+from conclave.smt.sat import HARD_CONFLICTS, SatSolver, TseitinEncoder
 from conclave.smt.system_circuit import SystemCircuit
 
-LONG = 4
+MIN_ROUNDS_FOR_CONSTANTS = 4
 """In earlier rounds, detecting constant bits costs more than it saves."""
-MOST_BITS = 300
+MAX_BITS_FOR_CONSTANTS = 300
 """In larger states, detecting constant bits costs more than it saves."""
 
 
@@ -43,14 +43,14 @@ class _Round:
     any_taken: Literal
 
 
-class Rounds:
+class RoundUnrolling:
     """All runs of up to ``len(self)`` rounds, in one solver. ``is_complete`` means that no run has another round."""
 
     def __init__(self, system: SystemCircuit, solver: SatSolver) -> None:
         self.system = system
         self.circuit = Circuit()
-        self.clauses = Clauses(self.circuit, solver)
-        self.is_over = False
+        self.clauses = TseitinEncoder(self.circuit, solver)
+        self.is_complete = False
         self._rounds: list[_Round] = []
         self._initial = self._initial_state()
         self._unchanged = {bit: value for bit, value in enumerate(self._initial) if value in (FALSE, TRUE)}
@@ -68,17 +68,17 @@ class Rounds:
         if count_initial(encoding.system.model) == 1:
             return self.system.bits_of(next(encoding.system.initial_states()))
         state = [self.circuit.input() for _ in range(self.system.bits)]
-        cone = self.system.part(encoding.initial, encoding.well_typed)
+        cone = self.system.cone(encoding.initial, encoding.well_typed)
         for literal in self.system.at(cone, state, self.circuit):
-            self.clauses.demand(literal)
+            self.clauses.add_clause(literal)
         return state
 
-    def at_end(self, cone: Part) -> list[Literal]:
+    def at_end(self, cone: Cone) -> list[Literal]:
         """Instantiate ``cone`` in the state after the last round."""
         return self.system.at(cone, self._rounds[-1].state if self._rounds else self._initial, self.circuit)
 
     @property
-    def last_is_used(self) -> list[Literal]:
+    def last_round_used(self) -> list[Literal]:
         """Assumptions that the last round takes a step, which excludes runs with fewer rounds."""
         return [self._rounds[-1].any_taken] if self._rounds else []
 
@@ -87,41 +87,41 @@ class Rounds:
         return self._rounds[number].taken
 
     @cached_property
-    def _ordered(self) -> list[list[int]]:
-        return ordered_pairs(self.system)
+    def _dependent(self) -> list[list[int]]:
+        return dependent_steps(self.system)
 
     def extend(self) -> bool:
         """Add a round if any run has one, and return whether it did. May raise ``GaveUp``."""
-        if self.is_over:
+        if self.is_complete:
             return False
         previous = self._rounds[-1] if self._rounds else None
         state = list(previous.state if previous else self._initial)
-        steps = self.system.moves
+        steps = self.system.steps
         enabled = [FALSE] * len(steps)
         taken = [FALSE] * len(steps)
         circuit = self.circuit
         for j, step in enumerate(steps):
-            keep_going()
-            is_enabled, *after = self.system.at(step.part, state, circuit)
+            check_deadlines()
+            is_enabled, *after = self.system.at(step.cone, state, circuit)
             fires = is_enabled
             if fires != FALSE:
-                fires = circuit.both(is_enabled, circuit.input())
+                fires = circuit.and_(is_enabled, circuit.input())
             if previous is not None and fires != FALSE and previous.enabled[j] != FALSE:
-                since = [(previous.taken if k >= j else taken)[k] for k in self._ordered[j]]
-                is_late = circuit.both(previous.enabled[j], circuit.any_of(since) ^ 1)
-                fires = circuit.both(fires, is_late ^ 1)
+                since = [(previous.taken if k >= j else taken)[k] for k in self._dependent[j]]
+                is_late = circuit.and_(previous.enabled[j], circuit.any_of(since) ^ 1)
+                fires = circuit.and_(fires, is_late ^ 1)
             enabled[j] = is_enabled
             taken[j] = fires
             if fires != FALSE:
                 for bit, value in zip(step.writes, after, strict=True):
-                    state[bit] = circuit.choose(fires, value, state[bit])
+                    state[bit] = circuit.ite(fires, value, state[bit])
         any_taken = circuit.any_of(taken)
-        if not self.clauses.holds(any_taken):
-            self.is_over = True
+        if not self.clauses.is_sat(any_taken):
+            self.is_complete = True
             return False
         if previous is not None:
-            self.clauses.demand(any_taken ^ 1, previous.any_taken)
-        if len(self) + 1 >= LONG and self.system.bits <= MOST_BITS:
+            self.clauses.add_clause(any_taken ^ 1, previous.any_taken)
+        if len(self) + 1 >= MIN_ROUNDS_FOR_CONSTANTS and self.system.bits <= MAX_BITS_FOR_CONSTANTS:
             state = self._with_constants(state)
         self._rounds.append(_Round(enabled, taken, state, any_taken))
         return True
@@ -129,28 +129,28 @@ class Rounds:
     def _with_constants(self, state: Sequence[Literal]) -> list[Literal]:
         """Replace each bit of ``state`` that no run has changed so far by its initial value."""
         solver, circuit, unchanged = self.clauses.solver, self.circuit, self._unchanged
-        saved_limit, solver.most = solver.most, min(solver.most, HARD)
+        saved_limit, solver.max_conflicts = solver.max_conflicts, min(solver.max_conflicts, HARD_CONFLICTS)
         try:
             while True:
                 changed = circuit.any_of(state[bit] ^ value for bit, value in unchanged.items())
-                if not self.clauses.holds(changed):
-                    self.clauses.demand(changed ^ 1)
+                if not self.clauses.is_sat(changed):
+                    self.clauses.add_clause(changed ^ 1)
                     break
                 values = self._values()
                 for reached in (state, *(past.state for past in self._rounds)):
                     for bit in [bit for bit, value in unchanged.items() if _is_true(values, reached[bit] ^ value)]:
                         del unchanged[bit]
-        except TooHard:
+        except ConflictLimitReached:
             unchanged.clear()
         finally:
-            solver.most = saved_limit
+            solver.max_conflicts = saved_limit
         return [unchanged.get(bit, literal) for bit, literal in enumerate(state)]
 
-    def run(self) -> tuple[CellState, list[int]]:
+    def decode_run(self) -> tuple[CellState, list[int]]:
         """Return the initial state and the instances taken in the solver's last model."""
         values = self._values()
         taken = [
-            self.system.moves[k].instance
+            self.system.steps[k].instance
             for round_ in self._rounds
             for k, literal in enumerate(round_.taken)
             if _is_true(values, literal)

@@ -13,14 +13,14 @@ from typing import Any, ClassVar
 import z3
 from z3 import z3core
 
-from conclave.base.apart import Apart
-from conclave.base.deadline import keep_going, within
+from conclave.base.deadline import check_deadlines, deadline_scope
+from conclave.base.subprocess_worker import SubprocessWorker
 from conclave.smt.cadical import Cadical
 from conclave.smt.circuit import FALSE, TRUE, Circuit, Literal
-from conclave.smt.limits import NO_LIMIT, Limits, TooHard
+from conclave.smt.limits import NO_LIMIT, ConflictLimitReached, Limits
 from conclave.smt.solvers import stoppable
 
-HARD = 20_000
+HARD_CONFLICTS = 20_000
 """A query that needs this many conflicts counts as hard."""
 
 
@@ -32,14 +32,14 @@ class SatSolver(ABC):
     """
 
     limits: Limits
-    most: int = NO_LIMIT
+    max_conflicts: int = NO_LIMIT
 
     @abstractmethod
     def add(self, clause: Sequence[int]) -> None:
         """Add a clause."""
 
     @abstractmethod
-    def holds(self, assumptions: Sequence[int]) -> bool:
+    def is_sat(self, assumptions: Sequence[int]) -> bool:
         """Return whether the clauses are satisfiable under ``assumptions``. Raise ``GaveUp`` if that is unknown."""
 
     @abstractmethod
@@ -79,11 +79,11 @@ class Z3Solver(SatSolver):
         disjunction = literals[0] if count == 1 else z3core.Z3_mk_or(self._context, count, literals)
         z3core.Z3_solver_assert(self._context, self._solver.solver, disjunction)
 
-    def holds(self, assumptions: Sequence[int]) -> bool:
+    def is_sat(self, assumptions: Sequence[int]) -> bool:
         for literal in assumptions:
             self._literal(literal)
-        self._solver.set("max_conflicts", self.most)
-        is_sat = self.limits.holds(self._solver, *(self._terms[literal] for literal in assumptions))
+        self._solver.set("max_conflicts", self.max_conflicts)
+        is_sat = self.limits.is_sat(self._solver, *(self._terms[literal] for literal in assumptions))
         self._model = self._solver.model() if is_sat else None
         return is_sat
 
@@ -91,7 +91,7 @@ class Z3Solver(SatSolver):
         return bool(z3.is_true(self._model.eval(self._terms[variable])))
 
 
-CONFLICTS = 10_000
+CONFLICTS_PER_CALL = 10_000
 """CaDiCaL returns after this many conflicts, and is then resumed."""
 QUICK_CONFLICTS, QUICK_CLAUSES = 3_000, 200_000
 """Within these limits, CaDiCaL returns in half a second."""
@@ -100,12 +100,12 @@ QUICK_CONFLICTS, QUICK_CLAUSES = 3_000, 200_000
 class CadicalSolver(SatSolver):
     """CaDiCaL. It cannot be interrupted, so it moves to a killable child process once a query may take long."""
 
-    may_move: ClassVar[bool] = True
+    may_use_child: ClassVar[bool] = True
     """False in a process that is itself killed at the deadline."""
 
     def __init__(self, limits: Limits) -> None:
         self.limits = limits
-        self._solver: Cadical | Apart = Cadical()
+        self._solver: Cadical | SubprocessWorker = Cadical()
         self._clauses: list[tuple[int, ...]] = []
         self._added = 0
         self._model: list[int] = []
@@ -113,15 +113,15 @@ class CadicalSolver(SatSolver):
     def add(self, clause: Sequence[int]) -> None:
         self._clauses.append(tuple(clause))
 
-    def holds(self, assumptions: Sequence[int]) -> bool:
+    def is_sat(self, assumptions: Sequence[int]) -> bool:
         spent = 0
-        with within(self.limits):
+        with deadline_scope(self.limits):
             while True:
-                keep_going()
-                if spent >= self.most:
-                    raise TooHard("a question has become hard")
+                check_deadlines()
+                if spent >= self.max_conflicts:
+                    raise ConflictLimitReached("a question has become hard")
                 is_slow = spent > 0 or len(self._clauses) > QUICK_CLAUSES
-                conflicts = min(CONFLICTS if is_slow else QUICK_CONFLICTS, self.most - spent)
+                conflicts = min(CONFLICTS_PER_CALL if is_slow else QUICK_CONFLICTS, self.max_conflicts - spent)
                 result, self._model = self._solve(assumptions, conflicts, is_slow)
                 if result is not None:
                     return result
@@ -129,12 +129,12 @@ class CadicalSolver(SatSolver):
 
     def _solve(self, assumptions: Sequence[int], conflicts: int, is_slow: bool) -> tuple[bool | None, list[int]]:
         is_local = isinstance(self._solver, Cadical)
-        if (is_local and is_slow and self.may_move) or not self._solver.close.alive:
+        if (is_local and is_slow and self.may_use_child) or not self._solver.close.alive:
             self.close()
             memory = self.limits.memory
-            self._solver, self._added = Apart(Cadical, None if memory is None else memory << 20), 0
+            self._solver, self._added = SubprocessWorker(Cadical, None if memory is None else memory << 20), 0
         solver, new = self._solver, self._clauses[self._added :]
-        if isinstance(solver, Apart):
+        if isinstance(solver, SubprocessWorker):
             result: tuple[bool | None, list[int]] = solver.call("solve", new, assumptions, conflicts)
         else:
             result = stoppable(lambda: solver.solve(new, assumptions, conflicts), stop=lambda: None)
@@ -153,7 +153,7 @@ def sat_solver(limits: Limits) -> SatSolver:
     return CadicalSolver(limits) if find_spec("pysat") is not None else Z3Solver(limits)
 
 
-class Clauses:
+class TseitinEncoder:
     """Encodes the gates of a circuit in a solver, lazily, as queries need them.
 
     Each gate is a variable defined by three clauses (G. Tseitin, *On the Complexity of Derivation in Propositional
@@ -163,27 +163,27 @@ class Clauses:
     def __init__(self, circuit: Circuit, solver: SatSolver) -> None:
         self.circuit = circuit
         self.solver = solver
-        self._known = {0}
+        self._encoded = {0}
         solver.add([-1])  # gate 0 is false; variables begin at 1
 
-    def demand(self, *literals: Literal) -> None:
+    def add_clause(self, *literals: Literal) -> None:
         if TRUE not in literals:
-            self.solver.add([self._variable(literal) for literal in literals if literal != FALSE])
+            self.solver.add([self._encode(literal) for literal in literals if literal != FALSE])
 
-    def holds(self, *literals: Literal) -> bool:
+    def is_sat(self, *literals: Literal) -> bool:
         """Return whether all ``literals`` can be true together. Raise ``GaveUp`` if that is unknown."""
         if FALSE in literals:
             return False
-        return self.solver.holds([self._variable(literal) for literal in literals if literal != TRUE])
+        return self.solver.is_sat([self._encode(literal) for literal in literals if literal != TRUE])
 
     def values(self, inputs: Iterable[Literal]) -> dict[int, bool]:
         """Return the value of each input in the last model, by gate number."""
-        encoded = self._known
+        encoded = self._encoded
         return {lit >> 1: lit >> 1 in encoded and self.solver.value((lit >> 1) + 1) for lit in inputs}
 
-    def _variable(self, literal: Literal) -> int:
+    def _encode(self, literal: Literal) -> int:
         """Encode the cone of ``literal``, and return its DIMACS literal."""
-        stack, encoded, gates, add = [literal >> 1], self._known, self.circuit.gates, self.solver.add
+        stack, encoded, gates, add = [literal >> 1], self._encoded, self.circuit.gates, self.solver.add
         while stack:
             number = stack.pop()
             if number in encoded:
@@ -191,13 +191,13 @@ class Clauses:
             encoded.add(number)
             if number in gates:
                 a, b = gates[number]
-                out, x, y = number + 1, _signed(a), _signed(b)
+                out, x, y = number + 1, _dimacs(a), _dimacs(b)
                 add([-out, x])
                 add([-out, y])
                 add([out, -x, -y])
                 stack += (a >> 1, b >> 1)
-        return _signed(literal)
+        return _dimacs(literal)
 
 
-def _signed(literal: Literal) -> int:
+def _dimacs(literal: Literal) -> int:
     return -((literal >> 1) + 1) if literal & 1 else (literal >> 1) + 1

@@ -10,8 +10,8 @@ from typing import ParamSpec
 
 import z3
 
-from conclave.base.apart import Apart
-from conclave.base.deadline import Deadline, GaveUp, within
+from conclave.base.deadline import Deadline, GaveUp, deadline_scope
+from conclave.base.subprocess_worker import SubprocessWorker
 from conclave.smt.cvc5_solver import Cvc5
 from conclave.smt.smtlib import NotSmtLib, commands
 
@@ -82,9 +82,9 @@ class ProofScript:
         proved = f"{len(self.obligations)} obligations proved by Z3"
         if find_spec("cvc5") is None:
             return f"{proved}; cvc5 is not installed"
-        cvc5 = Apart(Cvc5)
+        cvc5 = SubprocessWorker(Cvc5)
         try:
-            with within(deadline):
+            with deadline_scope(deadline):
                 for obligation in self.obligations:
                     query = "\n".join([*self.preamble, *obligation.assertions, "(check-sat)"])
                     if (output := cvc5.call("answer", query, options)) != "unsat":

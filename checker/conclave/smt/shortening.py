@@ -8,48 +8,48 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from conclave.base.deadline import GaveUp, Interrupted, keep_going
+from conclave.base.deadline import GaveUp, Interrupted, check_deadlines
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.system import CellState
 from conclave.language.properties import Scope
 from conclave.smt.circuit import FALSE, TRUE, Literal
-from conclave.smt.goal import SAID, Goal, Mistake
-from conclave.smt.rounds import Rounds
+from conclave.smt.goal import FAILURE_KINDS, FailingRun, SafetyGoal
+from conclave.smt.rounds import RoundUnrolling
 
-AT_ONCE = (8, 4, 2, 1)
+DELETION_SIZES = (8, 4, 2, 1)
 """Numbers of consecutive steps to try deleting."""
 
 
-def shortened(goal: Goal, start: CellState, run: Sequence[int]) -> Mistake | None:
+def shrink_run(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> FailingRun | None:
     """Delete steps from ``run`` while it fails in the same way. Return None if its last state does not fail."""
-    best, states = _followed(goal, start, run)
-    kind = _wrong(goal, states[-1])
+    best, states = _replay(goal, start, run)
+    kind = _failure_kind(goal, states[-1])
     if kind is None:
         return None
     is_shorter = True
     while is_shorter:
         is_shorter = False
-        for size in AT_ONCE:
+        for size in DELETION_SIZES:
             k = 0
             while k + size <= len(best):
-                rest, rest_states = _followed(goal, states[k], best[k + size :])
-                if _is(goal, rest_states[-1], kind):
+                rest, rest_states = _replay(goal, states[k], best[k + size :])
+                if _fails_as(goal, rest_states[-1], kind):
                     best, states, is_shorter = best[:k] + rest, states[:k] + rest_states, True
                 else:
                     k += 1
     if kind == "fault":
-        errors = evaluate([instance.fault for instance in goal.encoding.system.instances], states[-1])
+        errors = evaluate([instance.error for instance in goal.encoding.system.instances], states[-1])
         best.append(next(k for k, error in enumerate(errors) if error))
-    return Mistake(kind, tuple(states), tuple(best))
+    return FailingRun(kind, tuple(states), tuple(best))
 
 
-def _followed(goal: Goal, start: CellState, run: Sequence[int]) -> tuple[list[int], list[CellState]]:
+def _replay(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> tuple[list[int], list[CellState]]:
     """Execute ``run``, skipping disabled steps. Return the steps taken and the states visited."""
     states, taken = [start], list[int]()
     for index in run:
-        keep_going()
+        check_deadlines()
         instance, cells = goal.encoding.system.instances[index], states[-1]
-        guard, error, *values = evaluate([instance.guard, instance.fault, *instance.updates.values()], cells)
+        guard, error, *values = evaluate([instance.guard, instance.error, *instance.updates.values()], cells)
         if guard and not error:
             after = list(cells)
             for number, value in zip(instance.updates, values, strict=True):
@@ -59,48 +59,50 @@ def _followed(goal: Goal, start: CellState, run: Sequence[int]) -> tuple[list[in
     return taken, states
 
 
-def _wrong(goal: Goal, cells: CellState) -> str | None:
+def _failure_kind(goal: SafetyGoal, cells: CellState) -> str | None:
     """Return the first key of ``FAILURE_KINDS`` that applies to a state, or None."""
-    return next((kind for kind in SAID if _is(goal, cells, kind)), None)
+    return next((kind for kind in FAILURE_KINDS if _fails_as(goal, cells, kind)), None)
 
 
-def _is(goal: Goal, cells: CellState, kind: str) -> bool:
+def _fails_as(goal: SafetyGoal, cells: CellState, kind: str) -> bool:
     instances = goal.encoding.system.instances
     if kind != "fault":
-        value, error = evaluate([goal.predicate.value, goal.predicate.fault], cells)
+        value, error = evaluate([goal.predicate.value, goal.predicate.error], cells)
         if not error if kind == "undefined" else error or value:
             return False
         if goal.scope is Scope.ALWAYS:
             return True
-    has_step_error = any(evaluate([step.fault for step in instances], cells))
+    has_step_error = any(evaluate([step.error for step in instances], cells))
     if kind == "fault" or has_step_error:
         return kind == "fault" and has_step_error
-    guards = [step.instance.guard for step in goal.encoding.instances if goal.scope not in step.beside]
+    guards = [step.instance.guard for step in goal.encoding.instances if goal.scope not in step.checked_scopes]
     return not any(evaluate(guards, cells))
 
 
 # Shortest runs.
 
-CONFLICTS = 5_000
+MAX_CONFLICTS = 5_000
 """If a query needs more conflicts, the run is reported without the guarantee of being shortest."""
-MOST_GATES = 100_000
+MAX_GATES = 100_000
 
 
-def with_fewest_steps(goal: Goal, rounds: Rounds, best: Mistake, safe_depth: int) -> tuple[Mistake, bool]:
+def minimize_run(
+    goal: SafetyGoal, rounds: RoundUnrolling, best: FailingRun, safe_depth: int
+) -> tuple[FailingRun, bool]:
     """Search for a shorter failing run. Return the best one, and whether it is proved to be shortest.
 
     ``safe_depth`` is the depth known to be free of failures. May raise ``Interrupted``.
     """
-    counter = _Count(rounds, len(best.cells) - 1)
-    saved_limit, rounds.clauses.solver.most = rounds.clauses.solver.most, CONFLICTS
+    counter = _StepCounter(rounds, len(best.cells) - 1)
+    saved_limit, rounds.clauses.solver.max_conflicts = rounds.clauses.solver.max_conflicts, MAX_CONFLICTS
     try:
         while len(best.cells) - 1 > safe_depth + 1:
             steps = len(best.cells) - 1
-            if len(rounds) and rounds.size * steps > MOST_GATES * len(rounds):
+            if len(rounds) and rounds.size * steps > MAX_GATES * len(rounds):
                 return best, False
-            failures = rounds.at_end(rounds.system.part(goal.violated, goal.undefined, goal.fault))
-            if rounds.clauses.holds(failures[list(SAID).index(best.what)], counter.is_less_than(steps)):
-                shorter = shortened(goal, *rounds.run())
+            failures = rounds.at_end(rounds.system.cone(goal.violated, goal.undefined, goal.error))
+            if rounds.clauses.is_sat(failures[list(FAILURE_KINDS).index(best.kind)], counter.is_less_than(steps)):
+                shorter = shrink_run(goal, *rounds.decode_run())
                 assert shorter is not None
                 best = shorter
             elif len(rounds) >= steps - 1 or not rounds.extend():
@@ -110,14 +112,14 @@ def with_fewest_steps(goal: Goal, rounds: Rounds, best: Mistake, safe_depth: int
     except GaveUp:
         return best, False
     finally:
-        rounds.clauses.solver.most = saved_limit
+        rounds.clauses.solver.max_conflicts = saved_limit
     return best, True
 
 
-class _Count:
+class _StepCounter:
     """A unary (sequential) counter of the steps taken in the unrolling, up to ``max_steps``."""
 
-    def __init__(self, rounds: Rounds, max_steps: int) -> None:
+    def __init__(self, rounds: RoundUnrolling, max_steps: int) -> None:
         self._rounds = rounds
         self._counted = 0
         self._at_least: Sequence[Literal] = [FALSE] * max_steps
@@ -129,6 +131,6 @@ class _Count:
             for taken in self._rounds.taken_in(number):
                 one_less = [TRUE, *self._at_least[:-1]]
                 pairs = zip(self._at_least, one_less, strict=True)
-                self._at_least = [circuit.either(reached, circuit.both(taken, less)) for reached, less in pairs]
+                self._at_least = [circuit.or_(reached, circuit.and_(taken, less)) for reached, less in pairs]
         self._counted = len(self._rounds)
         return self._at_least[count - 1] ^ 1

@@ -43,13 +43,13 @@ def commands(text: str) -> Iterator[tuple[str, str]]:
                 raise NotSmtLib(") without (")
             if depth == 0:
                 command = text[start:end]
-                yield _name(command), command
+                yield _keyword(command), command
         position = end
     if depth:
         raise NotSmtLib("( is never closed")
 
 
-def words(command: str) -> list[str]:
+def tokenize(command: str) -> list[str]:
     """Split a command into tokens, dropping whitespace and comments outside of quoted symbols and strings."""
     tokens, position = [], 0
     while position < len(command):
@@ -67,7 +67,7 @@ def words(command: str) -> list[str]:
     return tokens
 
 
-def _name(command: str) -> str:
+def _keyword(command: str) -> str:
     match = re.match(r"\(\s*([^\s()|;\"]+)", command)
     if match is None:
         raise NotSmtLib(f"a command without a name: {command[:20]}")
@@ -93,7 +93,7 @@ def sort_of(term: Term) -> str:
     return str(term.sort().sexpr())
 
 
-def text_of(formula: Term) -> str:
+def format_term(formula: Term) -> str:
     """Format a large formula. This is thirty times faster than ``sexpr``, which pretty-prints."""
     script = z3.Z3_benchmark_to_smtlib_string(formula.ctx.ref(), "", "", "", "", 0, None, formula.as_ast())
     asserted = str(script).partition("\n(assert")[2].rpartition("(check-sat)")[0].strip()

@@ -19,15 +19,15 @@ from typing import Any, TypeVar
 
 import z3
 
-from conclave.base.deadline import keep_going
-from conclave.base.turns import Turns
-from conclave.base.waiting import result_of
+from conclave.base.deadline import check_deadlines
+from conclave.base.locks import ForkSafeLock
+from conclave.base.waiting import await_result
 
 T = TypeVar("T")
 
-_turns = Turns()
+_z3_access = ForkSafeLock()
 _in_session = ContextVar("in_session", default=False)
-_limited: ContextVar[list[Any] | None] = ContextVar("limited", default=None)
+_pinned_contexts: ContextVar[list[Any] | None] = ContextVar("limited", default=None)
 """The contexts created under the current memory limit, which must not be freed until it is lifted."""
 
 
@@ -37,7 +37,7 @@ def session() -> Iterator[None]:
     if _in_session.get():
         yield
         return
-    with _turns.lock:
+    with _z3_access.lock:
         _main_context()
         token = _in_session.set(True)
         try:
@@ -58,9 +58,9 @@ def _threads(count: int, process: int) -> ThreadPoolExecutor:
 
 def new_context() -> Any:
     """Create a Z3 context, whose results are independent of queries in other contexts."""
-    pinned = _limited.get()
+    pinned = _pinned_contexts.get()
     with memory_limit(None):  # Z3 crashes if memory runs out while it creates or frees a context
-        context = _freed_safely(z3.Context())
+        context = _allow_concurrent_free(z3.Context())
     if pinned is not None:
         pinned.append(context)
     return context
@@ -68,10 +68,10 @@ def new_context() -> Any:
 
 @cache
 def _main_context() -> Any:
-    return _freed_safely(z3.main_ctx())
+    return _allow_concurrent_free(z3.main_ctx())
 
 
-def _freed_safely(context: Any) -> Any:
+def _allow_concurrent_free(context: Any) -> Any:
     """Let the garbage collector free terms from any thread, even while a solver is running."""
     z3.Z3_enable_concurrent_dec_ref(context.ref())
     return context
@@ -82,13 +82,13 @@ def memory_limit(megabytes: int | None) -> Iterator[None]:
     """Open a session in which Z3's total memory is limited to ``megabytes`` (None for no limit)."""
     with session():
         previous, contexts = z3.get_param("memory_max_size"), list[Any]()
-        token = _limited.set(contexts if megabytes else None)
+        token = _pinned_contexts.set(contexts if megabytes else None)
         z3.set_param("memory_max_size", megabytes or 0)
         try:
             yield
         finally:
             z3.set_param("memory_max_size", previous)
-            _limited.reset(token)
+            _pinned_contexts.reset(token)
 
 
 def check(solver: Any, *assumptions: Any) -> Any:
@@ -102,6 +102,6 @@ def check(solver: Any, *assumptions: Any) -> Any:
 
 def stoppable(work: Callable[[], T], stop: Callable[[], object]) -> T:
     """Run a long solver call in the worker thread. ``stop`` makes it return early. Exceptions are as for ``check``."""
-    keep_going()
+    check_deadlines()
     with session():
-        return result_of(solver_threads(1).submit(work), stop)
+        return await_result(solver_threads(1).submit(work), stop)

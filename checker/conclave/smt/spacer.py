@@ -11,24 +11,24 @@ from typing import Any
 
 import z3
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import plural
 from conclave.runs.verdict import Outcome
-from conclave.smt.goal import Goal
+from conclave.smt.goal import SafetyGoal
 from conclave.smt.limits import NO_LIMIT, Limits
 from conclave.smt.numbers import Term, simplified
-from conclave.smt.obligations import first_unmet, invariant_of, obligations
+from conclave.smt.obligations import first_unmet, full_invariant, obligations
 from conclave.smt.result import SymbolicResult
 from conclave.smt.solvers import new_context, stoppable
 
-_KEEP_THE_RELATION = ("xform.slice", "xform.inline_linear", "xform.inline_eager")
+_DISABLED_TRANSFORMS = ("xform.slice", "xform.inline_linear", "xform.inline_eager")
 """These transformations would replace the relation whose invariant we need."""
 
 
 class Spacer:
     """PDR for one property. ``is_refuted`` is set once Spacer finds that a bad state is reachable."""
 
-    def __init__(self, goal: Goal, limits: Limits) -> None:
+    def __init__(self, goal: SafetyGoal, limits: Limits) -> None:
         self._goal, self._limits = goal, limits
         self.is_refuted = False
 
@@ -40,7 +40,7 @@ class Spacer:
     def prove(self, rlimit: int) -> SymbolicResult | None:
         """Return a proof if Spacer finds one within Z3's resource limit ``rlimit``. May raise ``GaveUp``."""
         context = self._context
-        engine, reachable, bad = self._clauses(context)
+        engine, reachable, bad = self._horn_clauses(context)
         engine.set("rlimit", min(rlimit, NO_LIMIT))
         try:
             result = stoppable(lambda: engine.query(bad), context.interrupt)
@@ -53,15 +53,15 @@ class Spacer:
             return None
         goal, encoding = self._goal, self._goal.encoding
         cover = engine.get_cover_delta(-1, reachable).translate(z3.main_ctx())
-        invariant = _standard(simplified(z3.substitute_vars(cover, *encoding.now.terms)), {})
+        invariant = _to_standard_ops(simplified(z3.substitute_vars(cover, *encoding.now.terms)), {})
         parts = [] if z3.is_true(invariant) else invariant.children() if z3.is_and(invariant) else [invariant]
-        if first_unmet(obligations(goal, invariant_of(goal, parts), encoding.vector("'")), self._limits) is not None:
+        if first_unmet(obligations(goal, full_invariant(goal, parts), encoding.vector("'")), self._limits) is not None:
             return None
         learned = f" and {plural(len(parts), 'learned clause')}" if parts else ""
         reason = f"every step preserves the property{learned}"
-        return SymbolicResult(Outcome.HOLDS, reason, invariant=tuple(parts)).by("PDR (Z3's Spacer)")
+        return SymbolicResult(Outcome.HOLDS, reason, invariant=tuple(parts)).with_method("PDR (Z3's Spacer)")
 
-    def _clauses(self, context: Any) -> tuple[Any, Any, Term]:
+    def _horn_clauses(self, context: Any) -> tuple[Any, Any, Term]:
         """Return the fixedpoint engine, the reachability relation and the query."""
         encoding, after = self._goal.encoding, self._goal.encoding.vector("'")
         now, primed = ([term.translate(context) for term in state.terms] for state in (encoding.now, after))
@@ -71,7 +71,7 @@ class Spacer:
         engine = z3.Fixedpoint(ctx=context)
         engine.set("engine", "spacer")
         engine.set("ctrl_c", False)
-        for name in _KEEP_THE_RELATION:
+        for name in _DISABLED_TRANSFORMS:
             engine.set(name, False)
         truth = z3.BoolSort(context)
         reachable = z3.Function("is reachable", *(term.sort() for term in now), truth)
@@ -82,16 +82,16 @@ class Spacer:
         engine.rule(error(), [reachable(*now), typed, bad])
         steps = [z3.BoolVal(False)]
         for instance in encoding.instances:
-            keep_going()
+            check_deadlines()
             steps.append(encoding.relation(instance, after))
         engine.rule(reachable(*primed), [reachable(*now), typed, z3.Not(bad), z3.Or(steps).translate(context)])
         return engine, reachable, error()
 
 
-def _standard(term: Term, cache: dict[int, Term]) -> Term:
+def _to_standard_ops(term: Term, cache: dict[int, Term]) -> Term:
     """Rewrite Z3's internal bit operators, which other solvers would reject in a certificate."""
     if term.get_id() not in cache:
-        parts = [_standard(part, cache) for part in term.children()]
+        parts = [_to_standard_ops(part, cache) for part in term.children()]
         name = term.decl().name() if z3.is_app(term) and parts else ""
         if name == "bit2bool":
             (bit,) = term.decl().params()

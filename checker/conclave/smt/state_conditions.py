@@ -12,7 +12,7 @@ from typing import Any
 
 import z3
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.compiler.symbolic_values import bool_leaves
 from conclave.compiler.system import TransitionSystem
 from conclave.language import types
@@ -21,40 +21,53 @@ from conclave.language.model import InitialKind, InitialValues
 from conclave.language.types import Type
 from conclave.smt import numbers, queue_slots
 from conclave.smt.numbers import Number, Term, simplified
-from conclave.smt.queue_slots import Queue
+from conclave.smt.queue_slots import SlotQueue
 from conclave.smt.translate import Translated
 from conclave.smt.variables import StateVector
 
 
 def well_typed(state: StateVector) -> list[Term]:
     """Return the conjuncts of the type invariant."""
-    return [term for term in (simplified(part) for part in _parts(state.system, state)) if not z3.is_true(term)]
-
-
-def _parts(system: TransitionSystem, state: StateVector) -> list[Term]:
-    cells = state.complete
     return [
-        part for declared, indices in system.places.values() for part in typed(declared, [cells[n] for n in indices])
+        term
+        for term in (simplified(part) for part in _variable_constraints(state.system, state))
+        if not z3.is_true(term)
     ]
 
 
-def typed(type_: Type, leaves: Sequence[Translated]) -> list[Term]:
+def _variable_constraints(system: TransitionSystem, state: StateVector) -> list[Term]:
+    cells = state.all_values
+    return [
+        part
+        for declared, indices in system.places.values()
+        for part in type_constraints(declared, [cells[n] for n in indices])
+    ]
+
+
+def type_constraints(type_: Type, leaves: Sequence[Translated]) -> list[Term]:
     """Return the conditions under which ``leaves`` encode a value of the type."""
-    keep_going()
+    check_deadlines()
     if isinstance(type_, types.RecordType):
         fields = [leaves[start:end] for start, end in pairwise(type_.starts)]
-        parts = [p for part, field in zip(type_.types, fields, strict=True) for p in typed(part, field)]
+        parts = [p for part, field in zip(type_.types, fields, strict=True) for p in type_constraints(part, field)]
         return parts + _typed_union(type_, fields) if isinstance(type_, UnionType) else parts
     if isinstance(type_, types.MapType):
-        width = len(type_.of.leaves)
-        return [p for k in range(len(type_.keys)) for p in typed(type_.of, leaves[k * width : (k + 1) * width])]
+        width = len(type_.element_type.leaves)
+        return [
+            p
+            for k in range(len(type_.keys))
+            for p in type_constraints(type_.element_type, leaves[k * width : (k + 1) * width])
+        ]
     if isinstance(type_, types.OptionalType) and not type_.is_scalar:
-        blank = [equals(leaf, value) for leaf, value in zip(leaves[1:], type_.of.split(type_.of.first), strict=True)]
-        return [z3.Or(leaves[0], z3.And(blank)), *typed(type_.of, leaves[1:])]
+        blank = [
+            equals(leaf, value)
+            for leaf, value in zip(leaves[1:], type_.element_type.split(type_.element_type.first), strict=True)
+        ]
+        return [z3.Or(leaves[0], z3.And(blank)), *type_constraints(type_.element_type, leaves[1:])]
     if isinstance(type_, types.BagType):
         return _typed_bag(type_, leaves)
     if isinstance(type_, types.FifoType):
-        assert isinstance(leaves[0], Queue)
+        assert isinstance(leaves[0], SlotQueue)
         return _typed_queue(type_, leaves[0])
     leaf = leaves[0]
     if not isinstance(leaf, Number):
@@ -70,7 +83,7 @@ def typed(type_: Type, leaves: Sequence[Translated]) -> list[Term]:
 def _typed_union(value_type: UnionType, fields: Sequence[Sequence[Translated]]) -> list[Term]:
     """Require that a union value has exactly the fields of its variant."""
     parts = []
-    for k, (variant, indices) in enumerate(zip(value_type.variants, value_type.places, strict=True)):
+    for k, (variant, indices) in enumerate(zip(value_type.variants, value_type.field_indices, strict=True)):
         field_types = dict(zip(indices, variant.types, strict=True))
         conditions = [z3.Not(equals(fields[i][0], 0)) for i in indices if field_types[i] != value_type.types[i]]
         for i, part in enumerate(value_type.types[1:], start=1):
@@ -91,13 +104,13 @@ def _typed_bag(value_type: types.BagType, slots: Sequence[Translated]) -> list[T
             parts.append(z3.ULE(slot.term, slot.high - slot.low))
         element = numbers.rebound(slot, 1, slot.high) if slot.high > 1 else numbers.constant(1)
         packed = numbers.add(element, numbers.constant(-1), 0, max(slot.high, 1) - 1)
-        conditions = _typed_element(value_type.of, packed)
+        conditions = _typed_element(value_type.element_type, packed)
         if conditions:
             parts.append(z3.Or(numbers.equal(slot, numbers.constant(0)), z3.And(conditions)))
     return parts
 
 
-def _typed_queue(value_type: types.FifoType, queue: Queue) -> list[Term]:
+def _typed_queue(value_type: types.FifoType, queue: SlotQueue) -> list[Term]:
     parts: list[Term] = []
     for k, used in enumerate(queue.used):
         if k:
@@ -105,7 +118,7 @@ def _typed_queue(value_type: types.FifoType, queue: Queue) -> list[Term]:
         if queue.bits:
             packed = Number(queue.items[k], 0, (1 << queue.bits) - 1)
             parts.append(z3.Or(used, queue.items[k] == 0))
-            conditions = _typed_element(value_type.of, packed)
+            conditions = _typed_element(value_type.element_type, packed)
             if conditions:
                 parts.append(z3.Implies(used, z3.And(conditions)))
     return parts
@@ -122,20 +135,20 @@ def _typed_element(value_type: Type, packed: Number) -> list[Term]:
         shift += bounds.bits
     lengths: list[Term] = []
 
-    def queue(leaf: types.FifoLeaf, length: Number, slots: list[Number]) -> Queue:
+    def queue(leaf: types.FifoLeaf, length: Number, slots: list[Number]) -> SlotQueue:
         lengths.append(numbers.at_most(length, numbers.constant(leaf.capacity)))
         used = tuple(numbers.at_most(numbers.constant(k + 1), length) for k in range(leaf.capacity))
-        return Queue(leaf.bits, used, tuple(slot.term for slot in slots) if leaf.bits else ())
+        return SlotQueue(leaf.bits, used, tuple(slot.term for slot in slots) if leaf.bits else ())
 
-    pairs = zip(value_type.gathered(scalars, queue), bool_leaves(value_type), strict=True)
-    return lengths + typed(
+    pairs = zip(value_type.unflatten(scalars, queue), bool_leaves(value_type), strict=True)
+    return lengths + type_constraints(
         value_type, [numbers.equal(leaf, numbers.constant(1)) if is_bool else leaf for leaf, is_bool in pairs]
     )
 
 
 def equals(leaf: Translated, value: Any) -> Term:
     """Return the condition that ``leaf`` has the concrete ``value``."""
-    if isinstance(leaf, Queue):
+    if isinstance(leaf, SlotQueue):
         constant = queue_slots.literal(leaf.bits, leaf.capacity, value)
         pairs = zip((*leaf.used, *leaf.items), (*constant.used, *constant.items), strict=True)
         return z3.And([x == y for x, y in pairs])
@@ -150,7 +163,7 @@ def equals(leaf: Translated, value: Any) -> Term:
 def initial_conditions(state: StateVector) -> list[Term]:
     """Return the conjuncts of the initial condition."""
     system = state.system
-    cells = state.complete
+    cells = state.all_values
     parts = well_typed(state)
     for name, (_, indices) in system.places.items():
         if all(n in system.constants for n in indices):
@@ -165,25 +178,25 @@ def _initial(values: InitialValues, leaves: Sequence[Translated]) -> Term:
         return z3.BoolVal(True)
     if values.kind is InitialKind.PERMUTATIONS:
         assert isinstance(values.type, types.MapType)
-        width = len(values.type.of.leaves)
+        width = len(values.type.element_type.leaves)
         groups = [leaves[k : k + width] for k in range(0, len(leaves), width)]
-        return z3.And([z3.Not(_same(a, b)) for a, b in combinations(groups, 2)])
-    return z3.Or([_holds(values.type.split(value), leaves) for value in values.listed])
+        return z3.And([z3.Not(_all_equal(a, b)) for a, b in combinations(groups, 2)])
+    return z3.Or([_equals_all(values.type.split(value), leaves) for value in values.listed])
 
 
-def _holds(values: Sequence[Any], leaves: Sequence[Translated]) -> Term:
-    keep_going()
+def _equals_all(values: Sequence[Any], leaves: Sequence[Translated]) -> Term:
+    check_deadlines()
     return z3.And([equals(leaf, value) for leaf, value in zip(leaves, values, strict=True)])
 
 
-def _same(a: Sequence[Translated], b: Sequence[Translated]) -> Term:
-    keep_going()
+def _all_equal(a: Sequence[Translated], b: Sequence[Translated]) -> Term:
+    check_deadlines()
     return z3.And([_equal(x, y) for x, y in zip(a, b, strict=True)])
 
 
 def _equal(x: Translated, y: Translated) -> Term:
     if isinstance(x, Number) and isinstance(y, Number):
         return numbers.equal(x, y)
-    if isinstance(x, Queue) and isinstance(y, Queue):
+    if isinstance(x, SlotQueue) and isinstance(y, SlotQueue):
         return z3.And([p == q for p, q in zip((*x.used, *x.items), (*y.used, *y.items), strict=True)])
     return x == y

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 
 import z3
 
-from conclave.smt.certificate import applied, questions_about
+from conclave.smt.certificate import application, script_obligations
 from conclave.smt.numbers import Term
 from conclave.smt.script import ProofScript
-from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, words
+from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, tokenize
 
 
 @dataclass(frozen=True)
@@ -41,24 +41,24 @@ def read_certificate(text: str) -> StoredCertificate:
     if len(declared) % 2 or [*defined][:1] + [*defined][-2:] != ["initial", "good", "invariant"]:
         raise NotSmtLib("it does not declare two states and define initial, good and invariant")
     size, steps = len(declared) // 2, [*defined][1:-2]
-    names = [words(part)[2] for part in declared]
-    queries = commands(ProofScript((), questions_about(steps, names[:size], names[size:])).text())
+    names = [tokenize(part)[2] for part in declared]
+    queries = commands(ProofScript((), script_obligations(steps, names[:size], names[size:])).text())
     expected = ["(set-logic QF_BV)", *declared, *defined.values(), *(part for _, part in queries)]
     if len(script) != len(expected):
         raise NotSmtLib(f"it has {len(script)} commands; its definitions demand {len(expected)}")
     for (_, part), expected_part in zip(script, expected, strict=True):
-        if part != expected_part and _without_bars(part) != _without_bars(expected_part):
+        if part != expected_part and _normalized_tokens(part) != _normalized_tokens(expected_part):
             raise NotSmtLib(f"it has {' '.join(part.split())[:80]} where its definitions demand something else")
 
     def parse_definition(name: str, count: int, *used: str) -> Term:
         """Return a definition applied to the first ``count`` constants."""
-        head = [token for part in declared[:count] for token in ("(", *words(part)[2:])]
-        if words(defined[name][: defined[name].find(" Bool\n")])[2:] != [symbol(name), "(", *head, ")"]:
+        head = [token for part in declared[:count] for token in ("(", *tokenize(part)[2:])]
+        if tokenize(defined[name][: defined[name].find(" Bool\n")])[2:] != [symbol(name), "(", *head, ")"]:
             raise NotSmtLib(f"{name} is not defined of the variables that are declared")
-        parts = [*declared[:count], *used, defined[name], f"(assert {applied(name, names[:count])})"]
-        return z3.And(_parsed(parts))
+        parts = [*declared[:count], *used, defined[name], f"(assert {application(name, names[:count])})"]
+        return z3.And(_parse(parts))
 
-    constants = [eq.arg(0) for eq in _parsed([*declared, *(f"(assert (= {name} {name}))" for name in names)])]
+    constants = [eq.arg(0) for eq in _parse([*declared, *(f"(assert (= {name} {name}))" for name in names)])]
     if [symbol(f"{constant}'") for constant in constants[:size]] != names[size:]:
         raise NotSmtLib("the state after a step has other variables than the state before")
     return StoredCertificate(
@@ -72,10 +72,10 @@ def read_certificate(text: str) -> StoredCertificate:
     )
 
 
-def _without_bars(command: str) -> list[str]:
+def _normalized_tokens(command: str) -> list[str]:
     """Tokenize a command, mapping bars in echoed step names to slashes as ``symbol`` does."""
-    return [token.replace("|", "/").replace("\\", "/") if token[0] == '"' else token for token in words(command)]
+    return [token.replace("|", "/").replace("\\", "/") if token[0] == '"' else token for token in tokenize(command)]
 
 
-def _parsed(parts: Sequence[str]) -> list[Term]:
+def _parse(parts: Sequence[str]) -> list[Term]:
     return list(z3.parse_smt2_string("\n".join(parts)))

@@ -9,7 +9,7 @@ from functools import cached_property
 
 import z3
 
-from conclave.base.deadline import GaveUp, Interrupted, until
+from conclave.base.deadline import GaveUp, Interrupted, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.compiler.system import Predicate, TransitionSystem
 from conclave.language.formula import Formula
@@ -21,17 +21,17 @@ from conclave.smt import sat
 from conclave.smt.bmc import BoundedSearch
 from conclave.smt.effort import BOUNDED, INDUCTION, METHODS, REACHABILITY, Effort
 from conclave.smt.encoding import Encoding
-from conclave.smt.goal import Goal
+from conclave.smt.goal import SafetyGoal
 from conclave.smt.lasso_search import LassoSearch
 from conclave.smt.limits import Limits
 from conclave.smt.portfolio import Portfolio
 from conclave.smt.result import SymbolicResult
-from conclave.smt.rounds import Rounds
+from conclave.smt.rounds import RoundUnrolling
 from conclave.smt.solvers import memory_limit
 from conclave.smt.system_circuit import SystemCircuit
-from conclave.smt.unrolled_moments import Matches
+from conclave.smt.unrolled_positions import StepMatcher
 
-PATIENCE = 1_000_000
+TERMINATION_CONFLICTS = 1_000_000
 """The conflict limit for the queries that decide whether all runs are finite."""
 
 
@@ -39,12 +39,12 @@ class SymbolicEngines:
     """The symbolic engines for one system, which may be given as a function that compiles it on demand."""
 
     def __init__(self, system: TransitionSystem | Callable[[], TransitionSystem]) -> None:
-        self._given = system
-        self._rounds: Rounds | None = None
+        self._source = system
+        self._rounds: RoundUnrolling | None = None
 
     @cached_property
     def system(self) -> TransitionSystem:
-        return self._given if isinstance(self._given, TransitionSystem) else self._given()
+        return self._source if isinstance(self._source, TransitionSystem) else self._source()
 
     @property
     def is_compiled(self) -> bool:
@@ -54,10 +54,10 @@ class SymbolicEngines:
     def encoding(self) -> Encoding:
         return Encoding(self.system)
 
-    def rounds(self, limits: Limits) -> Rounds:
+    def rounds(self, limits: Limits) -> RoundUnrolling:
         """Return the unrolling in rounds, which is shared between queries until ``release``."""
         if self._rounds is None:
-            self._rounds = Rounds(SystemCircuit(self.encoding), sat.sat_solver(limits))
+            self._rounds = RoundUnrolling(SystemCircuit(self.encoding), sat.sat_solver(limits))
         return self._rounds
 
     def lemmas(self, property_name: str) -> list[Predicate]:
@@ -82,14 +82,14 @@ class SymbolicEngines:
             rounds = self.rounds(limits)
             rounds.clauses.solver.limits = limits
             truth = self.encoding.translator.truth
-            reached = [rounds.at_end(rounds.system.part(truth(guard)))[0] for guard in horizon]
-            is_reached = any(rounds.clauses.holds(literal) for literal in reached)
+            reached = [rounds.at_end(rounds.system.cone(truth(guard)))[0] for guard in horizon]
+            is_reached = any(rounds.clauses.is_sat(literal) for literal in reached)
             return SymbolicResult(Outcome.VIOLATED if is_reached else Outcome.HOLDS, "")
 
-        return _within(effort, check_horizon).outcome is Outcome.HOLDS
+        return _run_limited(effort, check_horizon).outcome is Outcome.HOLDS
 
-    def goal(self, predicate: Predicate, scope: Scope) -> Goal:
-        return Goal(self.encoding, predicate, scope)
+    def goal(self, predicate: Predicate, scope: Scope) -> SafetyGoal:
+        return SafetyGoal(self.encoding, predicate, scope)
 
     def check(self, predicate: Predicate, scope: Scope, engine: str, effort: Effort | None = None) -> SymbolicResult:
         """Check a state property with the named engine.
@@ -99,16 +99,18 @@ class SymbolicEngines:
         if engine not in METHODS:
             raise UsageError(f"there is no engine {engine}; there are {', '.join(METHODS)}")
         effort = effort or Effort()
-        return _within(effort, lambda limits: _HOW[engine](self, self.goal(predicate, scope), effort, limits))
+        return _run_limited(effort, lambda limits: _ENGINES[engine](self, self.goal(predicate, scope), effort, limits))
 
-    def search(self, goal: Goal, effort: Effort, listed: Callable[[], Goal] | None = None) -> SymbolicResult:
+    def search(
+        self, goal: SafetyGoal, effort: Effort, listed: Callable[[], SafetyGoal] | None = None
+    ) -> SymbolicResult:
         """Run ``BoundedSearch`` on ``goal``."""
-        return _within(
+        return _run_limited(
             effort,
             lambda limits: BoundedSearch(goal, self.rounds(limits), limits, effort, listed).search(effort.depth),
         )
 
-    def decide_by_ends(self, ends_well: Predicate, effort: Effort) -> SymbolicResult:
+    def decide_by_final_states(self, ends_well: Predicate, effort: Effort) -> SymbolicResult:
         """Decide a temporal formula from the final states of runs.
 
         ``ends_well`` holds in a state if no run ends there, or if ending there satisfies the formula. The formula holds
@@ -118,26 +120,28 @@ class SymbolicEngines:
 
         def decide(limits: Limits) -> SymbolicResult:
             rounds = self.rounds(limits)
-            conflicts = sat.HARD if effort.rounds_only else PATIENCE
-            search = BoundedSearch(goal, rounds, limits, replace(effort, rounds_only=True), most_conflicts=conflicts)
+            conflicts = sat.HARD_CONFLICTS if effort.rounds_only else TERMINATION_CONFLICTS
+            search = BoundedSearch(goal, rounds, limits, replace(effort, rounds_only=True), max_conflicts=conflicts)
             result = search.search(effort.depth)
-            if result.outcome is Outcome.HOLDS and not rounds.is_over:
+            if result.outcome is Outcome.HOLDS and not rounds.is_complete:
                 return replace(result, outcome=Outcome.UNKNOWN, reason="runs may go on for ever")
             return result if result.initial is None else replace(result, loop_start=len(result.steps))
 
-        return _within(effort, decide)
+        return _run_limited(effort, decide)
 
-    def find_lasso(self, formula: Formula, matches: Matches, effort: Effort) -> SymbolicResult:
+    def find_lasso(self, formula: Formula, matches: StepMatcher, effort: Effort) -> SymbolicResult:
         """Run ``LassoSearch`` on an LTL formula with resolved atoms. Raise ``UsageError`` for CTL."""
-        return _within(effort, lambda limits: LassoSearch(self.encoding, formula, matches, limits).search(effort.depth))
+        return _run_limited(
+            effort, lambda limits: LassoSearch(self.encoding, formula, matches, limits).search(effort.depth)
+        )
 
 
-def _within(effort: Effort, work: Callable[[Limits], SymbolicResult]) -> SymbolicResult:
+def _run_limited(effort: Effort, work: Callable[[Limits], SymbolicResult]) -> SymbolicResult:
     """Run ``work`` under the limits of ``effort``, converting every interruption to ``UNKNOWN``."""
     limits = Limits(effort.seconds, memory=effort.memory)
     try:
-        limits.demand_room()
-        with memory_limit(effort.memory), until(limits):
+        limits.check_memory()
+        with memory_limit(effort.memory), interruptible(limits):
             return work(limits)
     except (KeyboardInterrupt, Interrupted):
         return SymbolicResult(Outcome.UNKNOWN, "interrupted", interrupted=True)
@@ -146,18 +150,18 @@ def _within(effort: Effort, work: Callable[[Limits], SymbolicResult]) -> Symboli
     except MemoryError:
         return SymbolicResult(Outcome.UNKNOWN, "out of memory")
     except z3.Z3Exception as error:
-        return SymbolicResult(Outcome.UNKNOWN, limits.in_words(error))
+        return SymbolicResult(Outcome.UNKNOWN, limits.describe(error))
 
 
-def _bounded(engines: SymbolicEngines, goal: Goal, effort: Effort, limits: Limits) -> SymbolicResult:
+def _bounded(engines: SymbolicEngines, goal: SafetyGoal, effort: Effort, limits: Limits) -> SymbolicResult:
     return BoundedSearch(goal, engines.rounds(limits), limits, effort).search(effort.depth)
 
 
-def _portfolio(engines: SymbolicEngines, goal: Goal, effort: Effort, limits: Limits) -> Portfolio:
+def _portfolio(engines: SymbolicEngines, goal: SafetyGoal, effort: Effort, limits: Limits) -> Portfolio:
     return Portfolio(goal, effort, limits, engines.rounds, lambda: engines.lemmas(goal.predicate.name))
 
 
-_HOW: dict[str, Callable[[SymbolicEngines, Goal, Effort, Limits], SymbolicResult]] = {
+_ENGINES: dict[str, Callable[[SymbolicEngines, SafetyGoal, Effort, Limits], SymbolicResult]] = {
     BOUNDED: _bounded,
     INDUCTION: lambda *args: _portfolio(*args).by_induction(),
     REACHABILITY: lambda *args: _portfolio(*args).by_pdr(),

@@ -11,13 +11,13 @@ import z3
 from conclave.compiler.system import CellState
 from conclave.runs.horizon import HORIZONS
 from conclave.smt.bit_blasting import BitBlaster
-from conclave.smt.circuit import Circuit, Literal, Part, part_of, rebuild
+from conclave.smt.circuit import Circuit, Cone, Literal, cone_of, instantiate
 from conclave.smt.encoding import Encoding
 from conclave.smt.numbers import Term
 
 
 @dataclass(frozen=True)
-class Move:
+class CircuitStep:
     """A rule instance as a circuit.
 
     instance: its index in the encoding.
@@ -26,10 +26,10 @@ class Move:
     """
 
     instance: int
-    part: Part
+    cone: Cone
     writes: tuple[int, ...]
-    written: int
-    read: int
+    write_mask: int
+    read_mask: int
 
 
 class SystemCircuit:
@@ -39,12 +39,12 @@ class SystemCircuit:
         self.encoding = encoding
         self._circuit = Circuit()
         self._inputs: list[Literal] = []
-        self.places: list[range] = []
+        self.bit_ranges: list[range] = []
         names = {}
         for constant in encoding.now.terms:
             width = 1 if z3.is_bool(constant) else constant.size()
             bits = [self._circuit.input() for _ in range(width)]
-            self.places.append(range(len(self._inputs), len(self._inputs) + width))
+            self.bit_ranges.append(range(len(self._inputs), len(self._inputs) + width))
             self._inputs += bits
             names[constant.decl().name()] = bits
         self._blaster = BitBlaster(self._circuit, names)
@@ -54,36 +54,38 @@ class SystemCircuit:
         """The number of bits in a state."""
         return len(self._inputs)
 
-    def part(self, *terms: Term) -> Part:
+    def cone(self, *terms: Term) -> Cone:
         """Bit-blast Boolean terms over the encoding's ``now``."""
-        return part_of(self._circuit, [self._blaster.truth(term) for term in terms])
+        return cone_of(self._circuit, [self._blaster.truth(term) for term in terms])
 
-    def at(self, cone: Part, state: Sequence[Literal], circuit: Circuit) -> list[Literal]:
+    def at(self, cone: Cone, state: Sequence[Literal], circuit: Circuit) -> list[Literal]:
         """Instantiate ``cone`` in another circuit, over the bits ``state``."""
-        return rebuild(cone, [0, *state], circuit)
+        return instantiate(cone, [0, *state], circuit)
 
     @cached_property
-    def moves(self) -> list[Move]:
+    def steps(self) -> list[CircuitStep]:
         """All rule instances except the horizon pseudo-rules, which have no successor."""
         steps = []
         for index, encoded in enumerate(self.encoding.instances):
             if self.encoding.system.rules[encoded.instance.rule] in HORIZONS:
                 continue
             changes: dict[int, Literal] = {}
-            for constant, term in encoded.after.items():
-                for bit, literal in zip(self.places[constant], self._blaster.bits(term), strict=True):
+            for constant, term in encoded.updates.items():
+                for bit, literal in zip(self.bit_ranges[constant], self._blaster.bits(term), strict=True):
                     if literal != self._inputs[bit]:
                         changes[bit] = literal
-            cone = part_of(self._circuit, [self._blaster.truth(encoded.enabled), *changes.values()])
+            cone = cone_of(self._circuit, [self._blaster.truth(encoded.enabled), *changes.values()])
             read = sum(1 << number - 1 for number in cone.inputs)
-            steps.append(Move(index, cone, tuple(changes), sum(1 << bit for bit in changes), read))
+            steps.append(CircuitStep(index, cone, tuple(changes), sum(1 << bit for bit in changes), read))
         return steps
 
     def bits_of(self, cells: CellState) -> list[Literal]:
         """Convert cell values to state bits."""
         numbers = self.encoding.now.numbers(cells)
-        return [number >> k & 1 for number, span in zip(numbers, self.places, strict=True) for k in range(len(span))]
+        return [
+            number >> k & 1 for number, span in zip(numbers, self.bit_ranges, strict=True) for k in range(len(span))
+        ]
 
     def cells(self, bits: Sequence[int]) -> CellState:
         """Convert state bits to cell values."""
-        return self.encoding.now.cells(sum(bits[bit] << k for k, bit in enumerate(span)) for span in self.places)
+        return self.encoding.now.cells(sum(bits[bit] << k for k, bit in enumerate(span)) for span in self.bit_ranges)

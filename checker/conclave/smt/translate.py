@@ -7,11 +7,11 @@ from typing import Any
 
 import z3
 
-from conclave.base.deadline import keep_going
-from conclave.compiler.expr import Expr, Kind, Op, descend
+from conclave.base.deadline import check_deadlines
+from conclave.compiler.expr import Expr, Op, Sort, postorder
 from conclave.smt import numbers, queue_slots
 from conclave.smt.numbers import Number, Term
-from conclave.smt.queue_slots import Queue
+from conclave.smt.queue_slots import SlotQueue
 
 Translated = Any
 """A Boolean term, a ``Number`` or a ``SlotQueue``."""
@@ -23,7 +23,7 @@ _ARITHMETIC: dict[Op, Callable[[Number, Number, int, int], Number]] = {
     Op.FLOORDIV: numbers.divide,
     Op.MOD: numbers.modulo,
 }
-_MASKS: dict[Op, Callable[[Term, Term], Term]] = {
+_BITWISE: dict[Op, Callable[[Term, Term], Term]] = {
     Op.BITAND: lambda x, y: x & y,
     Op.BITOR: lambda x, y: x | y,
     Op.BITXOR: lambda x, y: x ^ y,
@@ -40,7 +40,7 @@ class Translator:
 
     def __init__(self, cells: Mapping[int, Translated]) -> None:
         self._cells = cells
-        self._known: dict[Expr, Any] = {}
+        self._cache: dict[Expr, Any] = {}
 
     def truth(self, expr: Expr) -> Term:
         """Translate a Boolean expression."""
@@ -48,10 +48,10 @@ class Translator:
 
     def value(self, expr: Expr) -> Any:
         """Translate an expression to a Boolean term, a ``Number`` or a ``SlotQueue``."""
-        cache = self._known
+        cache = self._cache
         if expr not in cache:
-            for part in descend([expr], cache):
-                keep_going()
+            for part in postorder([expr], cache):
+                check_deadlines()
                 cache[part] = self._translate(part, [cache[arg] for arg in part.args])
         return cache[expr]
 
@@ -59,9 +59,9 @@ class Translator:
         return [self.value(expr) for expr in exprs]
 
     def _translate(self, expr: Expr, args: list[Any]) -> Translated:
-        if expr.kind is Kind.BOOL:
+        if expr.kind is Sort.BOOL:
             return self._truth(expr, args)
-        if expr.kind is Kind.FIFO:
+        if expr.kind is Sort.FIFO:
             return self._queue(expr, args)
         return self._number(expr, args)
 
@@ -91,16 +91,16 @@ class Translator:
 
     def _comparison(self, expr: Expr, args: list[Any]) -> Term:
         a, b = expr.args
-        if a.kind is Kind.BOOL:
+        if a.kind is Sort.BOOL:
             return args[0] == args[1]
         # Comparing a queue's length with a constant needs only the flags of its slots.
         if a.op is Op.LENGTH and b.is_const:
-            queue, k = self._known[a.args[0]], b.data
+            queue, k = self._cache[a.args[0]], b.data
             if expr.op is Op.EQ:
                 return z3.And(queue_slots.at_least(queue, k), z3.Not(queue_slots.at_least(queue, k + 1)))
             return z3.Not(queue_slots.at_least(queue, k if expr.op is Op.LT else k + 1))
         if b.op is Op.LENGTH and a.is_const:
-            queue, k = self._known[b.args[0]], a.data
+            queue, k = self._cache[b.args[0]], a.data
             if expr.op is not Op.EQ:
                 return queue_slots.at_least(queue, k + 1 if expr.op is Op.LT else k)
         return _COMPARISONS[expr.op](args[0], args[1])
@@ -113,8 +113,8 @@ class Translator:
             return numbers.rebound(self._cells[expr.data], low, high)
         if op in _ARITHMETIC:
             return _ARITHMETIC[op](args[0], args[1], low, high)
-        if op in _MASKS:
-            return numbers.combine_masks(_MASKS[op], args[0], args[1], low, high)
+        if op in _BITWISE:
+            return numbers.combine_masks(_BITWISE[op], args[0], args[1], low, high)
         if op is Op.ITE:
             return numbers.choose(args[0], args[1], args[2], low, high)
         if op is Op.PICK:
@@ -135,12 +135,12 @@ class Translator:
             return queue_slots.item(args[0], args[1])
         raise AssertionError(op)
 
-    def _queue(self, expr: Expr, args: list[Any]) -> Queue:
+    def _queue(self, expr: Expr, args: list[Any]) -> SlotQueue:
         op = expr.op
         if op is Op.FIFO_EMPTY:
             return queue_slots.empty(*expr.data)
         if op is Op.FIFO_CELL:
-            cell: Queue = self._cells[expr.data[0]]
+            cell: SlotQueue = self._cells[expr.data[0]]
             return cell
         if op is Op.PUSH:
             return queue_slots.push(args[0], args[1])

@@ -7,7 +7,7 @@ from typing import Any
 
 import z3
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.compiler.system import CellState
 from conclave.language.model import State
 from conclave.language.steps import Step
@@ -39,7 +39,7 @@ class Unrolling:
     def assert_at(self, term: Term, frame: int) -> None:
         self.solver.add(self.at(term, frame))
 
-    def named(self, term: Term, name: str, frame: int) -> Term:
+    def assumption(self, term: Term, name: str, frame: int) -> Term:
         """Return an activation literal that implies ``term`` in ``frame``."""
         flag = z3.Bool(f"{name}@{frame}")
         self.solver.add(z3.Implies(flag, self.at(term, frame)))
@@ -65,7 +65,7 @@ class Unrolling:
         ]
         return self.frames[0].read(model), taken
 
-    def run(self, model: Any) -> tuple[State, tuple[Step, ...]]:
+    def decode_run(self, model: Any) -> tuple[State, tuple[Step, ...]]:
         """Decode a Z3 model to an initial state and steps."""
         first, taken = self.instances(model)
         steps = (self.encoding.step(k, frame.read(model)) for k, frame in zip(taken, self.frames, strict=False))
@@ -80,13 +80,13 @@ def add_step(
     ``name`` is the prefix of the auxiliary constants of ``exactly_one``.
     """
     exactly_one(solver, selectors, name)
-    terms = [term for i in encoding.instances for term in (i.enabled, *i.after.values())]
+    terms = [term for i in encoding.instances for term in (i.enabled, *i.updates.values())]
     shifted = iter(encoding.at_all(terms, before))
     writers: dict[int, list[Term]] = {}
     for selector, instance in zip(selectors, encoding.instances, strict=True):
-        keep_going()
+        check_deadlines()
         solver.add(z3.Implies(selector, next(shifted)))
-        for index in instance.after:
+        for index in instance.updates:
             solver.add(z3.Implies(selector, after.terms[index] == next(shifted)))
             writers.setdefault(index, []).append(selector)
     for index, (old, new) in enumerate(zip(before.terms, after.terms, strict=True)):
@@ -98,6 +98,6 @@ def exactly_one(solver: Any, selectors: Sequence[Term], name: str) -> None:
     solver.add(z3.Or(*selectors))
     bits = [z3.Bool(f"{name} {b}") for b in range((len(selectors) - 1).bit_length())]
     for j, selector in enumerate(selectors):
-        keep_going()
+        check_deadlines()
         for b, bit in enumerate(bits):
             solver.add(z3.Or(z3.Not(selector), bit if j >> b & 1 else z3.Not(bit)))

@@ -9,12 +9,12 @@ from typing import Any
 
 import z3
 
-from conclave.compiler.expr import Kind
+from conclave.compiler.expr import Sort
 from conclave.compiler.system import Cell, CellState, TransitionSystem
 from conclave.language.types import FifoLeaf, ScalarLeaf
 from conclave.smt import numbers, queue_slots
 from conclave.smt.numbers import Number, Term
-from conclave.smt.queue_slots import Queue
+from conclave.smt.queue_slots import SlotQueue
 from conclave.smt.translate import Translated
 
 
@@ -25,9 +25,9 @@ def literal(cell: Cell, value: Any) -> Translated:
     return z3.BoolVal(bool(value)) if cell.is_bool else numbers.constant(int(value))
 
 
-def flat(cell: Cell, value: Translated) -> list[Term]:
+def flatten(cell: Cell, value: Translated) -> list[Term]:
     """Return the terms of a cell's value: at most one for a scalar; for a queue, the flags and then the elements."""
-    if isinstance(value, Queue):
+    if isinstance(value, SlotQueue):
         return [*value.used, *value.items]
     if isinstance(value, Number):
         assert isinstance(cell.leaf, ScalarLeaf)
@@ -46,7 +46,7 @@ class StateVector:
     @cached_property
     def cell_terms(self) -> dict[int, list[Term]]:
         """The Z3 constants of each cell, by cell number."""
-        return {number: flat(self.system.cells[number], value) for number, value in self.values.items()}
+        return {number: flatten(self.system.cells[number], value) for number, value in self.values.items()}
 
     @cached_property
     def terms(self) -> list[Term]:
@@ -54,7 +54,7 @@ class StateVector:
         return [term for terms in self.cell_terms.values() for term in terms]
 
     @cached_property
-    def complete(self) -> dict[int, Translated]:
+    def all_values(self) -> dict[int, Translated]:
         """The values of all cells, constants included."""
         values = dict(self.values)
         for number, value in self.system.constants.items():
@@ -72,7 +72,7 @@ class StateVector:
         """Convert cell values to the value of each Z3 constant, with Booleans as 0 or 1."""
         encoded: list[int] = []
         for number, value in self.values.items():
-            if isinstance(value, Queue):
+            if isinstance(value, SlotQueue):
                 items = cells[number]
                 encoded += [k < len(items) for k in range(value.capacity)]
                 encoded += [items[k] if k < len(items) else 0 for k in range(len(value.items))]
@@ -87,7 +87,7 @@ class StateVector:
         cells: list[Any] = [self.system.constants.get(cell.number) for cell in self.system.cells]
         remaining = iter(numbers)
         for number, value in self.values.items():
-            if isinstance(value, Queue):
+            if isinstance(value, SlotQueue):
                 count = sum([next(remaining) for _ in value.used])
                 items = [next(remaining) for _ in value.items]
                 cells[number] = tuple(items[:count]) if value.bits else (0,) * count
@@ -105,7 +105,7 @@ def _read(value: Translated, model: Any) -> Any:
     def truth(term: Term) -> bool:
         return bool(z3.is_true(model.eval(term, model_completion=True)))
 
-    if isinstance(value, Queue):
+    if isinstance(value, SlotQueue):
         count = sum(truth(used) for used in value.used)
         return tuple(number(item) for item in value.items[:count]) if value.bits else (0,) * count
     if isinstance(value, Number):
@@ -124,8 +124,8 @@ def state_vector(system: TransitionSystem, suffix: str = "") -> StateVector:
             items = tuple(
                 z3.BitVec(f"{cell.name}.item[{k}]{suffix}", leaf.bits) for k in range(leaf.capacity if leaf.bits else 0)
             )
-            values[number] = Queue(leaf.bits, used, items)
-        elif cell.kind is Kind.BOOL:
+            values[number] = SlotQueue(leaf.bits, used, items)
+        elif cell.kind is Sort.BOOL:
             values[number] = z3.Bool(cell.name + suffix)
         else:
             width = leaf.bits

@@ -8,7 +8,7 @@ import pytest
 
 from conclave import Formula, Model, Range, Var, eventually, invariant, rule, step, temporal, when
 from conclave.base.errors import ModelFault, UsageError
-from conclave.checking.comparing.difference import SEEN, BehaviorDifference, difference
+from conclave.checking.comparing.difference import DEFAULT_OBSERVED, BehaviorDifference, behavior_difference
 from conclave.language.election import Election
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.request import Request
@@ -26,7 +26,9 @@ from tests.random_models import model_of
 
 
 def compared(old: Model, new: Model, *seen: str) -> BehaviorDifference:
-    return difference(Request(old, "old", threads=1), Request(new, "new", threads=1), (*SEEN, *seen))
+    return behavior_difference(
+        Request(old, "old", threads=1), Request(new, "new", threads=1), (*DEFAULT_OBSERVED, *seen)
+    )
 
 
 def lengths(found: BehaviorDifference) -> tuple[int | None, int | None]:
@@ -250,6 +252,6 @@ def test_an_invariant_that_cannot_be_evaluated() -> None:
 
 def test_too_many_states_are_unknown() -> None:
     few = Request(ChangRoberts(n=7), "old", memory=1 << 20, threads=1)
-    found = difference(few, few)
+    found = behavior_difference(few, few)
     assert not found.is_none
     assert found.unknown

@@ -9,8 +9,8 @@ import pytest
 
 from conclave import Model, Var, rule
 from conclave.base.errors import UsageError
-from conclave.checking.comparing.mutants import mistakes_in, mutants_of
-from conclave.checking.find_model import find_model
+from conclave.checking.comparing.mutants import mutants_of, mutations_in
+from conclave.checking.loading.find_model import find_model
 from conclave.models.bully import Bully
 
 SOURCE = '''"""Ä model."""
@@ -167,4 +167,4 @@ def test_a_model_without_a_file() -> None:
 def test_mistakes(code: str, expected: set[str]) -> None:
     function = ast.parse(f"def f():\n    {code}").body[0]
     assert isinstance(function, ast.FunctionDef)
-    assert {f"{kind}: {text}" for _, kind, text in mistakes_in(function)} == expected
+    assert {f"{kind}: {text}" for _, kind, text in mutations_in(function)} == expected

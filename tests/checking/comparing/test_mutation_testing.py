@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from conclave.checking.comparing.mutants import Mutant, mutants_of
-from conclave.checking.comparing.mutation_testing import End, as_it_is, fate_of, fingerprint
+from conclave.checking.comparing.mutation_testing import MutantStatus, baseline_from_original, fingerprint, run_mutant
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.request import Request
 from tests.models.mutants_chang_roberts import SmallestWins, TellsOneOnly
@@ -19,31 +19,40 @@ def mutant(line: str, kind: str) -> Mutant:
 @pytest.mark.parametrize(
     ("line", "kind", "end", "why"),
     [
-        ("self.win(i)", "a call is dropped", End.CAUGHT, "agreement: expected holds, found violated"),
-        ("if candidate < 0", "a comparison is off by one", End.SAME, ""),
-        ("self.take_part(i, candidate)", "two arguments are mixed up", End.CAUGHT, "no model error"),
+        ("self.win(i)", "a call is dropped", MutantStatus.CAUGHT, "agreement: expected holds, found violated"),
+        ("if candidate < 0", "a comparison is off by one", MutantStatus.EQUIVALENT, ""),
+        ("self.take_part(i, candidate)", "two arguments are mixed up", MutantStatus.CAUGHT, "no model error"),
         # the ring goes round the other way, which no property forbids
-        ("self.net.send(i, (i + 1) % self.n, candidate)", "plus and minus are mixed up", End.SURVIVED, "2 to 1"),
+        (
+            "self.net.send(i, (i + 1) % self.n, candidate)",
+            "plus and minus are mixed up",
+            MutantStatus.SURVIVED,
+            "2 to 1",
+        ),
         # only where nodes come back
-        ("self.status[i] = Status.NONPARTICIPANT", "a variable is not set", End.SAME, ""),
+        ("self.status[i] = Status.NONPARTICIPANT", "a variable is not set", MutantStatus.EQUIVALENT, ""),
     ],
 )
-def test_without_faults(line: str, kind: str, end: End, why: str) -> None:
-    usual = as_it_is("chang-roberts", {"n": 3, "identities": (3, 1, 2)}, False)
-    fate = fate_of(mutant(line, kind), "chang-roberts", [usual], None)
-    assert fate.end is end
-    assert why in fate.why
+def test_without_faults(line: str, kind: str, end: MutantStatus, why: str) -> None:
+    usual = baseline_from_original("chang-roberts", {"n": 3, "identities": (3, 1, 2)}, False)
+    fate = run_mutant(mutant(line, kind), "chang-roberts", [usual], None)
+    assert fate.status is end
+    assert why in fate.evidence
 
 
 def test_an_environment_that_the_suite_has_forgotten() -> None:
-    usual = as_it_is("chang-roberts", {"n": 2}, False)
-    forgotten = as_it_is("chang-roberts", {"n": 2, "announcement": True}, True)
+    usual = baseline_from_original("chang-roberts", {"n": 2}, False)
+    forgotten = baseline_from_original("chang-roberts", {"n": 2, "announcement": True}, True)
     silent = mutant("self.leader[i] = elected", "a variable is not set")
-    fate = fate_of(silent, "chang-roberts", [usual, forgotten], None)
-    assert (fate.end, fate.configuration, fate.is_forgotten) == (End.SURVIVED, "n=2 announcement=True", True)
-    assert fate.why == "agreement: expected holds, found violated"
-    assert fate_of(silent, "chang-roberts", [usual], None).end is End.SAME
-    assert fate_of(silent, "chang-roberts", [usual], 0.0).end is End.LEFT_OUT
+    fate = run_mutant(silent, "chang-roberts", [usual, forgotten], None)
+    assert (fate.status, fate.configuration, fate.is_outside_suite) == (
+        MutantStatus.SURVIVED,
+        "n=2 announcement=True",
+        True,
+    )
+    assert fate.evidence == "agreement: expected holds, found violated"
+    assert run_mutant(silent, "chang-roberts", [usual], None).status is MutantStatus.EQUIVALENT
+    assert run_mutant(silent, "chang-roberts", [usual], 0.0).status is MutantStatus.LEFT_OUT
 
 
 def test_an_unobservable_mutant_is_equivalent() -> None:

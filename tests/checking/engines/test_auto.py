@@ -11,15 +11,16 @@ import pytest
 from conclave import Map, Model, Param, Range, invariant, rule, when
 from conclave.base.deadline import Deadline, time_limit
 from conclave.base.errors import ConclaveError
-from conclave.checking import companion, later_turns, state_verdicts
-from conclave.checking.ask import ask
-from conclave.checking.companion import Found
 from conclave.checking.engines import auto
-from conclave.checking.engines.auto import SideBySide
+from conclave.checking.engines.auto import Portfolio
 from conclave.checking.engines.explorer import ExplorerEngine
-from conclave.checking.state_verdicts import run_of
-from conclave.checking.unknown_verdicts import nothing_known
-from conclave.compiler import feasible
+from conclave.checking.portfolio import scheduler, worker
+from conclave.checking.portfolio.worker import WorkerVerdict
+from conclave.checking.run_engine import run_engine
+from conclave.checking.verdicts import states
+from conclave.checking.verdicts.states import exploration_result
+from conclave.checking.verdicts.unknown import all_unknown
+from conclave.compiler import size_limits
 from conclave.compiler.system import count_initial
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
@@ -57,14 +58,14 @@ class Counting(Model):
 @pytest.fixture
 def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Bounded search begins with the explorer, on any machine, and no other engine does."""
-    monkeypatch.setattr(later_turns, "FAR", math.inf)
-    monkeypatch.setattr(later_turns, "LONG", math.inf)
-    monkeypatch.setattr(companion, "HEAD_START", 0)
-    monkeypatch.setattr(auto, "has_room", lambda: True)
+    monkeypatch.setattr(scheduler, "FAR_FACTOR", math.inf)
+    monkeypatch.setattr(scheduler, "SLOW_SECONDS", math.inf)
+    monkeypatch.setattr(worker, "HEAD_START_SECONDS", 0)
+    monkeypatch.setattr(auto, "has_spare_core", lambda: True)
 
 
 def test_the_explorer_is_enough_where_it_soon_gets_to_the_end() -> None:
-    run = ask(Request(ChangRoberts(n=3), memory=MUCH), "auto")
+    run = run_engine(Request(ChangRoberts(n=3), memory=MUCH), "auto")
     assert run.holds
     assert {verdict.engine for verdict in run.verdicts} == {"explorer"}
     assert run.notes == ()
@@ -74,12 +75,12 @@ def test_the_explorer_is_enough_where_it_soon_gets_to_the_end() -> None:
 def test_a_deep_violation_ends_the_search() -> None:
     """Bounded search finds it while the explorer has most states still before it."""
     told: list[Verdict] = []
-    run = ask(Request(Counting(), "model", ["something left"], MUCH, tell=told.append), "auto")
+    run = run_engine(Request(Counting(), "model", ["something left"], MUCH, on_verdict=told.append), "auto")
     found = run.verdict("something left")
     assert (found.outcome, found.engine) == (Outcome.VIOLATED, "bmc")
     assert found.trace is not None and len(found.trace) == 63
     assert [one.property for one in told] == ["something left"]
-    assert run.verdict("no model error").reason == auto.ENDED
+    assert run.verdict("no model error").reason == auto.ALL_DECIDED
     assert run.notes == ("something left: decided by bmc, which searched beside the explorer",)
     assert not run.interrupted
 
@@ -89,15 +90,15 @@ class Patient(ExplorerEngine):
 
     name = "patient"
 
-    def answer(self, request: Request) -> Run:
-        while request.deadline.left != 0 and request.deadline.elapsed < 100:
+    def check(self, request: Request) -> Run:
+        while request.deadline.remaining != 0 and request.deadline.elapsed < 100:
             time.sleep(0.01)
-        return nothing_known(request, "explorer", "out of time")
+        return all_unknown(request, "explorer", "out of time")
 
 
 @pytest.mark.usefixtures("at_once")
 def test_a_deep_model_error_does_so_too() -> None:
-    run = SideBySide(Request(Counting(places=2), "model", ["no model error"], MUCH)).answer(Patient())
+    run = Portfolio(Request(Counting(places=2), "model", ["no model error"], MUCH)).check(Patient())
     found = run.verdict("no model error")
     assert (found.outcome, found.engine) == (Outcome.MODEL_ERROR, "bmc")
     assert found.trace is not None and len(found.trace) == 22
@@ -108,37 +109,39 @@ class Swift(ExplorerEngine):
 
     name = "swift"
 
-    def answer(self, request: Request) -> Run:
-        assert request.watcher is not None
-        request.watcher(Progress("", 9, 9, 2, 3, 0, request.memory, 1.0, 1.0, False, ("uniqueness",)))
-        return nothing_known(request, "explorer", "stopped" if request.deadline.left == 0 else "goes on")
+    def check(self, request: Request) -> Run:
+        assert request.on_progress is not None
+        request.on_progress(Progress("", 9, 9, 2, 3, 0, request.memory, 1.0, 1.0, False, ("uniqueness",)))
+        return all_unknown(request, "explorer", "stopped" if request.deadline.remaining == 0 else "goes on")
 
 
 def test_the_explorer_chooses_among_the_shortest_counterexamples_in_peace() -> None:
-    run = SideBySide(Request(Greedy(n=2), "model", ["uniqueness"], MUCH)).answer(Swift())
+    run = Portfolio(Request(Greedy(n=2), "model", ["uniqueness"], MUCH)).check(Swift())
     assert run.verdict("uniqueness").reason == "goes on"
 
 
 def test_options_select_the_explorer_alone(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(auto, "Companion", None)
-    monkeypatch.setattr(auto, "has_room", lambda: True)
+    monkeypatch.setattr(auto, "PortfolioWorker", None)
+    monkeypatch.setattr(auto, "has_spare_core", lambda: True)
     for more in ({"options": {"exhaustive": True}}, {"has_company": True}, {"threads": 1}, {"memory": MEMORY}):
         asked: dict[str, object] = {"memory": MUCH, **more}
-        assert ask(Request(ChangRoberts(n=2), **asked), "auto").holds  # type: ignore[arg-type]
+        assert run_engine(Request(ChangRoberts(n=2), **asked), "auto").holds  # type: ignore[arg-type]
 
 
 def says(outcome: Outcome) -> Callable[..., object]:
     """A companion that says this of uniqueness, at once, and shows a run of no step."""
 
     class Hasty:
-        def __init__(self, request: Request, engine: str, memory: int, hear: Callable[[Found], None], **_) -> None:
+        def __init__(
+            self, request: Request, engine: str, memory: int, hear: Callable[[WorkerVerdict], None], **_
+        ) -> None:
             self.request = request
-            hear(Found("uniqueness", outcome, b""))
+            hear(WorkerVerdict("uniqueness", outcome, b""))
 
-        def verdict(self, found: Found) -> Verdict:
+        def verdict(self, found: WorkerVerdict) -> Verdict:
             trace = None
             if outcome is Outcome.VIOLATED:
-                trace = ask(Request(Greedy(n=2))).verdict("uniqueness").trace
+                trace = run_engine(Request(Greedy(n=2))).verdict("uniqueness").trace
             return Verdict("uniqueness", outcome, "", "bmc", trace=trace)
 
         def stop(self) -> None:
@@ -150,17 +153,17 @@ def says(outcome: Outcome) -> Callable[..., object]:
 class Late(Patient):
     """An explorer that the time limit has to interrupt."""
 
-    def answer(self, request: Request) -> Run:
+    def check(self, request: Request) -> Run:
         while True:
             time.sleep(0.01)
 
 
 def test_a_violation_is_reported_although_the_explorer_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(auto, "Companion", says(Outcome.VIOLATED))
-    monkeypatch.setattr(auto, "has_room", lambda: True)
+    monkeypatch.setattr(auto, "PortfolioWorker", says(Outcome.VIOLATED))
+    monkeypatch.setattr(auto, "has_spare_core", lambda: True)
     request = Request(Greedy(n=2), memory=MUCH, deadline=Deadline(0.01))
     with time_limit(request.deadline):
-        run = SideBySide(request).answer(Late())
+        run = Portfolio(request).check(Late())
     assert run.verdict("uniqueness").outcome is Outcome.VIOLATED
     assert "out of time" in run.verdict("validity").reason
 
@@ -169,24 +172,24 @@ def test_a_violation_is_reported_although_the_explorer_times_out(monkeypatch: py
 def test_the_two_may_not_contradict_each_other(
     model: type[Model], outcome: Outcome, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(auto, "Companion", says(outcome))
-    monkeypatch.setattr(auto, "has_room", lambda: True)
+    monkeypatch.setattr(auto, "PortfolioWorker", says(outcome))
+    monkeypatch.setattr(auto, "has_spare_core", lambda: True)
     with pytest.raises(ConclaveError, match="explorer and bmc contradict each other about uniqueness"):
-        ask(Request(model(n=2), memory=MUCH), "auto")
+        run_engine(Request(model(n=2), memory=MUCH), "auto")
 
 
 def test_rounds_are_enough_where_there_are_too_many_initial_states(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(feasible, "MOST_INITIAL", 1)
-    run = ask(Request(ChangRoberts(n=2), memory=MEMORY), "auto")
+    monkeypatch.setattr(size_limits, "MAX_INITIAL", 1)
+    run = run_engine(Request(ChangRoberts(n=2), memory=MEMORY), "auto")
     assert {verdict.engine for verdict in run.verdicts} <= {"bmc", "induction"}
     assert {one.property for one in run.verdicts if one.outcome is not Outcome.HOLDS} == {"no dead end"}
     assert run.notes[-1].startswith("bmc and induction worked alone: there are more than ten million initial states")
 
 
 def test_they_find_violations_too(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(feasible, "MOST_INITIAL", 0)
+    monkeypatch.setattr(size_limits, "MAX_INITIAL", 0)
     for model, name in ((Greedy(n=2), "uniqueness"), (Randomized(n=2), "termination")):
-        run = ask(Request(model, "model", [name], MEMORY, deadline=Deadline(60)), "auto")
+        run = run_engine(Request(model, "model", [name], MEMORY, deadline=Deadline(60)), "auto")
         assert run.verdict(name).outcome is Outcome.VIOLATED
 
 
@@ -194,16 +197,21 @@ def test_an_interrupt_returns_promptly() -> None:
     def stop(progress: object) -> None:
         raise KeyboardInterrupt
 
-    run = ask(Request(ChangRoberts(n=7), "model", ["uniqueness"], MUCH, watcher=stop), "auto")
+    run = run_engine(Request(ChangRoberts(n=7), "model", ["uniqueness"], MUCH, on_progress=stop), "auto")
     assert run.interrupted
     assert run.verdict("uniqueness").engine == "explorer"
     assert "interrupted" in run.verdict("uniqueness").reason
 
 
 def test_the_explorer_reports_its_timeout() -> None:
-    run = ask(
+    run = run_engine(
         Request(
-            ChangRoberts(n=7), "model", ["uniqueness"], MEMORY, watcher=lambda _: time.sleep(1), deadline=Deadline(1.0)
+            ChangRoberts(n=7),
+            "model",
+            ["uniqueness"],
+            MEMORY,
+            on_progress=lambda _: time.sleep(1),
+            deadline=Deadline(1.0),
         )
     )
     assert not run.interrupted
@@ -222,10 +230,10 @@ def test_a_violation_is_reported_even_past_the_deadline(monkeypatch: pytest.Monk
     """On a busy machine, the time limit strikes more than once while the verdicts are put together."""
 
     def slow(exploration: Exploration) -> Run:
-        time.sleep((exploration.request.deadline.left or 0) + 0.7)
-        return run_of(exploration)
+        time.sleep((exploration.request.deadline.remaining or 0) + 0.7)
+        return exploration_result(exploration)
 
-    monkeypatch.setattr(state_verdicts, "run_of", slow)
-    ask(Request(Greedy(n=2), "model", ["uniqueness"], MEMORY))  # so that all is loaded
-    run = ask(Request(Greedy(n=2), "model", ["uniqueness"], MEMORY, deadline=Deadline(1.5)))
+    monkeypatch.setattr(states, "exploration_result", slow)
+    run_engine(Request(Greedy(n=2), "model", ["uniqueness"], MEMORY))  # so that all is loaded
+    run = run_engine(Request(Greedy(n=2), "model", ["uniqueness"], MEMORY, deadline=Deadline(1.5)))
     assert run.verdict("uniqueness").outcome is Outcome.VIOLATED

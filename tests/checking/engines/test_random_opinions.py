@@ -8,7 +8,7 @@ import pytest
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.random_cases import cases
@@ -22,8 +22,8 @@ def compare(seed: int, engine: str, seconds: float) -> Counter[Outcome]:
     made = model_of(seed, 1 + seed % 2)
     outcomes: Counter[Outcome] = Counter()
     try:
-        explored = ask(Request(made.model(), "random", (), 256 << 20, Deadline(2 * seconds), 1))
-        found = ask(Request(made.model(), "random", (), 256 << 20, Deadline(seconds)), engine)
+        explored = run_engine(Request(made.model(), "random", (), 256 << 20, Deadline(2 * seconds), 1))
+        found = run_engine(Request(made.model(), "random", (), 256 << 20, Deadline(seconds)), engine)
     except ModelMistake:  # a few are no models
         return outcomes
     is_sound = explored.verdict("no model error").outcome is not Outcome.MODEL_ERROR

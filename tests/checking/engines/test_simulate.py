@@ -12,7 +12,7 @@ import pytest
 from conclave import Anything, Bool, Map, Model, Permutations, Range, Var, fault, invariant, rule, when
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.language.model import Model as AnyModel
 from conclave.language.model import State
 from conclave.language.properties import NO_MODEL_ERROR, invariants_of
@@ -21,8 +21,8 @@ from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
 from conclave.runs import random_states
-from conclave.runs.choose import state_properties
 from conclave.runs.interpreter import Interpreter
+from conclave.runs.property_selection import state_properties
 from conclave.runs.random_states import random_initial_state
 from conclave.runs.refutation import holds_at_end
 from conclave.runs.replay import replay
@@ -39,7 +39,7 @@ MEMORY = 256 << 20
 
 def simulated(model: AnyModel, *properties: str, deadline: Deadline | None = None, **options: Any) -> Run:
     """What random runs say, 500 unless told otherwise."""
-    return ask(
+    return run_engine(
         Request(model, "model", properties, MEMORY, deadline or Deadline(), options={"runs": 500, **options}),
         "simulate",
     )
@@ -47,7 +47,7 @@ def simulated(model: AnyModel, *properties: str, deadline: Deadline | None = Non
 
 def compare(model: AnyModel) -> int:
     """Hold random runs against all states; how many properties they refute."""
-    run, explored = simulated(model), ask(Request(model, "model", memory=MEMORY, options={"exhaustive": True}))
+    run, explored = simulated(model), run_engine(Request(model, "model", memory=MEMORY, options={"exhaustive": True}))
     for verdict in run.verdicts:
         assert verdict.outcome is not Outcome.HOLDS
         if verdict.outcome is Outcome.UNKNOWN:
@@ -95,7 +95,7 @@ def test_random_models(seed: int) -> None:
         run = simulated(model, *names, runs=100, steps=30)
     except ModelMistake:  # a few are outside of the language
         return
-    explored = ask(Request(model, "model", names, MEMORY, Deadline(2)))
+    explored = run_engine(Request(model, "model", names, MEMORY, Deadline(2)))
     for verdict in run.verdicts:
         if verdict.outcome is not Outcome.UNKNOWN:
             assert explored.verdict(verdict.property).outcome in (verdict.outcome, Outcome.UNKNOWN)
@@ -194,8 +194,8 @@ def test_an_interrupt_returns_partial_results() -> None:
     def stop(progress: object) -> None:
         raise KeyboardInterrupt
 
-    request = Request(Greedy(n=2), "model", memory=MEMORY, watcher=stop, options={"runs": None})
-    run = ask(request, "simulate")
+    request = Request(Greedy(n=2), "model", memory=MEMORY, on_progress=stop, options={"runs": None})
+    run = run_engine(request, "simulate")
     assert run.interrupted
     assert "uniqueness" in run.violated
 
@@ -224,7 +224,7 @@ def test_runs_begin_where_the_conditions_of_the_model_hold(monkeypatch: pytest.M
     model, random = Handing(), Random(0)
     every = set(model.initial_states())
     assert {random_initial_state(model, random) for _ in range(500)} == every
-    monkeypatch.setattr(random_states, "_DRAWS", 1)
+    monkeypatch.setattr(random_states, "_MAX_ATTEMPTS", 1)
     assert {random_initial_state(model, random) for _ in range(100)} <= every
 
 
@@ -235,8 +235,8 @@ def test_too_many_initial_states_for_the_others() -> None:
 
 def test_violations_are_reported_at_once() -> None:
     heard: list[str] = []
-    request = Request(Greedy(n=2), "model", memory=MEMORY, tell=lambda one: heard.append(one.property))
-    assert set(ask(request, "simulate").violated) == set(heard) != set()
+    request = Request(Greedy(n=2), "model", memory=MEMORY, on_verdict=lambda one: heard.append(one.property))
+    assert set(run_engine(request, "simulate").violated) == set(heard) != set()
 
 
 class Restless(Greedy):

@@ -7,15 +7,15 @@ from random import Random
 
 import pytest
 
-from conclave.checking.ask import ask
-from conclave.checking.temporal_verdicts import decide
+from conclave.checking.run_engine import run_engine
+from conclave.checking.verdicts.temporal import decide
 from conclave.compiler.compile import compile_model
 from conclave.counterexamples.confirm import confirm_lasso
 from conclave.language.formula import Atom, StepAtom
 from conclave.language.model import Model
 from conclave.language.properties import temporal_in
+from conclave.liveness.graph.step_names import matches_step_name
 from conclave.liveness.run_graph import RunGraph
-from conclave.liveness.step_names import is_named
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
@@ -38,8 +38,8 @@ from tests.random_cases import cases
     "model", [Greedy(n=2), Greedy(n=3), Counter(most=4), Counter(most=4, slack=1), ChangRoberts(n=2, crashes=1)]
 )
 def test_the_same_verdicts_and_lengths(model: Model) -> None:
-    explored = ask(Request(model, "model", [], 256 << 20))
-    searched = ask(Request(model, "model", [], options={"depth": 8}), "bmc")
+    explored = run_engine(Request(model, "model", [], 256 << 20))
+    searched = run_engine(Request(model, "model", [], options={"depth": 8}), "bmc")
     for verdict in searched.verdicts:
         other = explored.verdict(verdict.property)
         if verdict.property == "no dead end":  # which is of branching time
@@ -56,21 +56,21 @@ def test_the_same_verdicts_and_lengths(model: Model) -> None:
 
 def test_the_scope_names_the_method(monkeypatch: pytest.MonkeyPatch) -> None:
     def scope() -> str:
-        run = ask(Request(ChangRoberts(n=3), "chang-roberts", ["uniqueness"], options={"depth": 100}), "bmc")
+        run = run_engine(Request(ChangRoberts(n=3), "chang-roberts", ["uniqueness"], options={"depth": 100}), "bmc")
         assert run.verdict("uniqueness").outcome is Outcome.HOLDS
         return run.verdict("uniqueness").scope
 
     monkeypatch.setattr("conclave.checking.engines.symbolic.FIRST_DEPTHS", ())
-    monkeypatch.setattr(sat, "HARD", 1_000_000)
+    monkeypatch.setattr(sat, "HARD_CONFLICTS", 1_000_000)
     assert scope().endswith(", by Z3")
-    monkeypatch.setattr(sat, "HARD", 1)
-    monkeypatch.setattr(sat, "CONFLICTS", 1)
+    monkeypatch.setattr(sat, "HARD_CONFLICTS", 1)
+    monkeypatch.setattr(sat, "CONFLICTS_PER_CALL", 1)
     assert scope().endswith(", by Z3 and a list of 150 states")
 
 
 def test_no_violation_is_unknown_with_the_depth(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(bmc, "FEW", 0)
-    run = ask(Request(Greedy(n=3), "greedy", ["uniqueness"], options={"depth": 0}), "bmc")
+    monkeypatch.setattr(bmc, "MAX_FINAL_ENUMERATED", 0)
+    run = run_engine(Request(Greedy(n=3), "greedy", ["uniqueness"], options={"depth": 0}), "bmc")
     verdict = run.verdict("uniqueness")
     assert verdict.outcome is Outcome.UNKNOWN
     assert "no violation within 0 steps" in verdict.reason
@@ -78,7 +78,7 @@ def test_no_violation_is_unknown_with_the_depth(monkeypatch: pytest.MonkeyPatch)
 
 @pytest.mark.parametrize("engine", ["induction", "pdr", "bmc", "simulate"])
 def test_an_unsupported_property_is_unknown(engine: str) -> None:
-    run = ask(Request(ChangRoberts(n=2), properties=["no dead end"]), engine)
+    run = run_engine(Request(ChangRoberts(n=2), properties=["no dead end"]), engine)
     assert not run.holds
     assert run.verdict("no dead end").outcome is Outcome.UNKNOWN
     assert run.verdict("no dead end").reason == f"--engine {engine} cannot check this property; use --engine explorer"
@@ -113,7 +113,7 @@ def compare(name: str, seed: int) -> list[Outcome]:
             depth = len(runs.lasso(expected.lasso)[1])
             if depth > LONGEST:
                 continue
-        found = engines.find_lasso(claim, partial(is_named, model), Effort(depth=depth))
+        found = engines.find_lasso(claim, partial(matches_step_name, model), Effort(depth=depth))
         title = f"{name}, seed {seed}: {claim}, {[rule.fairness for rule in model.rules]}"
         if expected.holds:
             assert found.outcome is not Outcome.VIOLATED, title
@@ -143,8 +143,8 @@ ELECTIONS: dict[str, tuple[Model, int]] = {
 def test_elections(title: str) -> None:
     model, depth = ELECTIONS[title]
     names = [one.name for one in temporal_in(election) if one.name != "no dead end"]
-    explored = ask(Request(model, "model", names, 256 << 20))
-    searched = ask(Request(model, "model", names, options={"depth": depth}), "bmc")
+    explored = run_engine(Request(model, "model", names, 256 << 20))
+    searched = run_engine(Request(model, "model", names, options={"depth": depth}), "bmc")
     for verdict in searched.verdicts:
         other = explored.verdict(verdict.property)
         if verdict.outcome is Outcome.VIOLATED:
@@ -158,7 +158,7 @@ def test_elections(title: str) -> None:
 
 
 def test_where_every_run_ends_termination_is_proved() -> None:
-    run = ask(Request(ChangRoberts(n=2), "model", ["termination"], options={"depth": 9}), "bmc")
+    run = run_engine(Request(ChangRoberts(n=2), "model", ["termination"], options={"depth": 9}), "bmc")
     verdict = run.verdict("termination")
     assert verdict.outcome is Outcome.HOLDS
     # two stand, and n(n+1)/2 = 3 messages arrive
@@ -166,7 +166,7 @@ def test_where_every_run_ends_termination_is_proved() -> None:
 
 
 def test_no_lasso_is_unknown_with_the_depth() -> None:
-    run = ask(Request(Randomized(n=2), "model", ["termination"], options={"depth": 2}), "bmc")
+    run = run_engine(Request(Randomized(n=2), "model", ["termination"], options={"depth": 2}), "bmc")
     verdict = run.verdict("termination")
     assert verdict.outcome is Outcome.UNKNOWN
     assert "2 steps" in verdict.reason

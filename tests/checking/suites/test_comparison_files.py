@@ -7,7 +7,12 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.suites.comparison_files import Compared, compared, comparison_files, read_comparisons
+from conclave.checking.suites.comparison_files import (
+    ComparisonResult,
+    comparison_files,
+    evaluate_comparisons,
+    read_comparisons,
+)
 from conclave.checking.suites.suite import read_suite
 from tests.checking.suites.test_suite import check, write
 
@@ -39,16 +44,16 @@ def comparisons(folder: Path, left: str, right: str, of: str = "most", expect: s
     return path
 
 
-def found(folder: Path, *sides: str, of: str = "most", expect: str = "less") -> Compared:
+def found(folder: Path, *sides: str, of: str = "most", expect: str = "less") -> ComparisonResult:
     suite = write(folder, SUITE)
     checked = [one for one in check(suite) if one.configuration.name != "large"]
-    (one,) = compared(read_comparisons(comparisons(folder, *sides, of=of, expect=expect)), checked)
+    (one,) = evaluate_comparisons(read_comparisons(comparisons(folder, *sides, of=of, expect=expect)), checked)
     return one
 
 
 def test_a_checked_side_is_compared_with_a_recorded_one(tmp_path: Path) -> None:
     one = found(tmp_path, "small", "large")
-    assert (one.left, one.right, one.found) == (3, 6, "less")
+    assert (one.left, one.right, one.relation) == (3, 6, "less")
     assert one.as_expected
     assert not found(tmp_path, "small", "large", expect="more").as_expected
     assert found(tmp_path, "large", "small", of="fewest", expect="more").as_expected
@@ -57,25 +62,25 @@ def test_a_checked_side_is_compared_with_a_recorded_one(tmp_path: Path) -> None:
 
 def test_results_take_precedence_over_records(tmp_path: Path) -> None:
     suite = write(tmp_path, SUITE.replace("[2, 3]", "[2, 9]"))
-    (one,) = compared(read_comparisons(comparisons(tmp_path, "small", "large")), check(suite))
+    (one,) = evaluate_comparisons(read_comparisons(comparisons(tmp_path, "small", "large")), check(suite))
     assert (one.left, one.right) == (3, 6)
 
 
 def test_an_uncounted_side_is_unknown(tmp_path: Path) -> None:
     one = found(tmp_path, "not counted", "small")
-    assert one.found == "unknown" and not one.as_expected
+    assert one.relation == "unknown" and not one.as_expected
 
 
 def test_without_bound_is_more_than_any_number(tmp_path: Path) -> None:
     suite = write(tmp_path, SUITE.replace("[3, 6]", '[3, "unbounded"]'))
     checked = [one for one in check(suite) if one.configuration.name == "small"]
-    (one,) = compared(read_comparisons(comparisons(tmp_path, "small", "large")), checked)
-    assert (one.right, one.found) == ("unbounded", "less")
+    (one,) = evaluate_comparisons(read_comparisons(comparisons(tmp_path, "small", "large")), checked)
+    assert (one.right, one.relation) == ("unbounded", "less")
 
 
 def test_a_comparison_without_a_checked_side_is_skipped(tmp_path: Path) -> None:
     write(tmp_path, SUITE)
-    assert compared(read_comparisons(comparisons(tmp_path, "small", "large")), []) == []
+    assert evaluate_comparisons(read_comparisons(comparisons(tmp_path, "small", "large")), []) == []
 
 
 @pytest.mark.parametrize(

@@ -9,10 +9,10 @@ from types import ModuleType
 
 import pytest
 
-from conclave.checking.ask import ask
+from conclave.checking.run_engine import run_engine
 from conclave.checking.suites import cross_check as module
-from conclave.checking.suites.compare import compare, compare_opinions
-from conclave.checking.suites.cross_check import DEFINITE, contradictions, opinions_on
+from conclave.checking.suites.compare import add_cross_checks, compare
+from conclave.checking.suites.cross_check import DEFINITE, contradictions, run_cross_checks
 from conclave.checking.suites.suite import Configuration, find_suite, read_suite
 from conclave.language.election import Election
 from conclave.language.model import Model
@@ -33,9 +33,9 @@ CONFIGURATION = Configuration(Path("suite.toml"), 0, "model", "model", {}, {}, {
 def cross_checked(model: Model, seconds: float, engines: tuple[str, ...] = tuple(METHODS)) -> tuple[Run, list[Verdict]]:
     """What the explorer and all other engines say; they may not contradict each other."""
     properties = ["termination"] if engines == ("bmc",) else []
-    run = ask(Request(model, "model", properties, MEMORY))
-    opinions, _ = opinions_on(run, engines, seconds, MEMORY)
-    wrong = [f"{one.property}: {one.one.engine}, {one.other.engine}" for one in contradictions(run, opinions)]
+    run = run_engine(Request(model, "model", properties, MEMORY))
+    opinions, _ = run_cross_checks(run, engines, seconds, MEMORY)
+    wrong = [f"{one.property}: {one.first.engine}, {one.second.engine}" for one in contradictions(run, opinions)]
     assert not wrong
     return run, opinions
 
@@ -59,8 +59,8 @@ EVERY = [
 def test_mutants(mutant: type[Election]) -> None:
     run, opinions = cross_checked(mutant(n=2), 0.6)
     if not any(one.outcome in DEFINITE for one in opinions):  # engines that are out of time contradict nobody
-        run = ask(Request(mutant(n=2), "model", ["uniqueness"], MEMORY))
-        opinions, _ = opinions_on(run, ("bmc",), 120.0, MEMORY)
+        run = run_engine(Request(mutant(n=2), "model", ["uniqueness"], MEMORY))
+        opinions, _ = run_cross_checks(run, ("bmc",), 120.0, MEMORY)
     assert any(one.outcome in DEFINITE for one in opinions)
     assert not [*contradictions(run, opinions)]
 
@@ -88,20 +88,20 @@ def test_without_time_everything_is_unknown() -> None:
     assert all("out of time after 0 s, while the model was being compiled" in one.reason for one in opinions)
     assert {one.engine for one in opinions} == set(METHODS)
     assert {one.property for one in opinions} == {one.property for one in run.verdicts} - {"no dead end"}
-    assert not compare_opinions(compare(CONFIGURATION, run), opinions, False).interrupted
+    assert not add_cross_checks(compare(CONFIGURATION, run), opinions, False).interrupted
 
 
 def test_an_interrupt_is_for_all_engines_that_are_left(monkeypatch: pytest.MonkeyPatch) -> None:
-    run = ask(Request(ChangRoberts(n=2), "model", [], MEMORY))
+    run = run_engine(Request(ChangRoberts(n=2), "model", [], MEMORY))
 
     def interrupted(request: Request, engine: str) -> Run:
-        return replace(ask(request, engine), interrupted=engine == "bmc")
+        return replace(run_engine(request, engine), interrupted=engine == "bmc")
 
-    monkeypatch.setattr(module, "ask", interrupted)
-    opinions, is_interrupted = opinions_on(run, METHODS, 60.0, MEMORY)
+    monkeypatch.setattr(module, "run_engine", interrupted)
+    opinions, is_interrupted = run_cross_checks(run, METHODS, 60.0, MEMORY)
     assert is_interrupted
     assert {one.outcome for one in opinions if one.engine != "bmc"} == {Outcome.UNKNOWN}
-    checked = compare_opinions(compare(CONFIGURATION, run), opinions, is_interrupted)
+    checked = add_cross_checks(compare(CONFIGURATION, run), opinions, is_interrupted)
     assert checked.interrupted
     assert [str(one) for one in checked.differences] == ["further engines: expected to be asked, found interrupted"]
 
@@ -118,7 +118,7 @@ MEMORY = 256 << 20
 
 
 def explored(model: Counter | Greedy | ChangRoberts) -> Run:
-    return ask(Request(model, "model", [], MEMORY))
+    return run_engine(Request(model, "model", [], MEMORY))
 
 
 def opinion(name: str, outcome: Outcome, run: Run | None = None, engine: str = "bmc") -> Verdict:
@@ -131,13 +131,13 @@ def test_a_proof_against_a_refutation(outcome: Outcome) -> None:
     run = explored(ChangRoberts(n=2))
     (found,) = contradictions(run, [opinion("uniqueness", outcome)])
     assert found.property == "uniqueness"
-    assert (found.one.engine, found.other.engine) == ("explorer", "bmc")
+    assert (found.first.engine, found.second.engine) == ("explorer", "bmc")
 
 
 def test_further_engines_against_each_other() -> None:
     run = explored(ChangRoberts(n=2))
     given = [opinion("uniqueness", Outcome.HOLDS, engine="induction"), opinion("uniqueness", Outcome.VIOLATED)]
-    assert {(one.one.engine, one.other.engine) for one in contradictions(run, given)} == {
+    assert {(one.first.engine, one.second.engine) for one in contradictions(run, given)} == {
         ("explorer", "bmc"),
         ("induction", "bmc"),
     }
@@ -170,7 +170,7 @@ def test_a_proof_where_the_explorer_has_found_a_model_error() -> None:
 def test_a_contradiction_is_a_difference_and_fails() -> None:
     configuration: Configuration = read_suite(find_suite("chang-roberts")).configurations[0]
     run = explored(ChangRoberts(n=2))
-    checked = compare_opinions(compare(configuration, run), [opinion("uniqueness", Outcome.VIOLATED)], False)
+    checked = add_cross_checks(compare(configuration, run), [opinion("uniqueness", Outcome.VIOLATED)], False)
     assert not checked.as_expected
     assert "uniqueness: expected engines that agree, found explorer: holds, and bmc: violated" in [
         str(difference) for difference in checked.differences

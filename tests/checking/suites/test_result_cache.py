@@ -13,15 +13,15 @@ from typing import Any
 
 import pytest
 
-from conclave.checking import dependencies
+from conclave.checking.loading import dependencies
 from conclave.checking.suites import result_cache as earlier
-from conclave.checking.suites.check_suites import Plan
-from conclave.checking.suites.compare import Checked
+from conclave.checking.suites.check_suites import SuiteOptions
+from conclave.checking.suites.compare import SuiteResult
 from conclave.checking.suites.result_cache import check_changed
 from conclave.checking.suites.suite import read_suite
-from conclave.native.kernels.load_kernels import cached, load_kernels
+from conclave.native.kernels.load_kernels import kernel_cache_path, load_kernels
 
-PLAN = Plan(memory=256 << 20)
+PLAN = SuiteOptions(memory=256 << 20)
 
 SUITE = """
 model = "chang-roberts"
@@ -39,20 +39,20 @@ def kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Where it is kept, beside the search as it is; for a process that has loaded nothing too early."""
     load_kernels()
     (tmp_path / "cache").mkdir()
-    (tmp_path / "cache" / cached().name).symlink_to(cached())
+    (tmp_path / "cache" / kernel_cache_path().name).symlink_to(kernel_cache_path())
     monkeypatch.setenv("CONCLAVE_CACHE_DIR", str(tmp_path / "cache"))
-    monkeypatch.setattr(dependencies, "_STARTED", time.time_ns() + 10**12)
+    monkeypatch.setattr(dependencies, "_STARTED_NS", time.time_ns() + 10**12)
     return tmp_path / "cache" / "found"
 
 
-def check(folder: Path, text: str = SUITE, plan: Plan = PLAN) -> list[Checked]:
+def check(folder: Path, text: str = SUITE, plan: SuiteOptions = PLAN) -> list[SuiteResult]:
     path = folder / "suite.toml"
     path.write_text(text)
     return list(check_changed(read_suite(path).configurations, plan, 1))
 
 
-def are_as_before(found: list[Checked]) -> list[bool]:
-    return [one.is_as_before for one in found]
+def are_as_before(found: list[SuiteResult]) -> list[bool]:
+    return [one.is_cached for one in found]
 
 
 def test_a_cached_result_equals_the_original(tmp_path: Path) -> None:
@@ -85,7 +85,7 @@ def test_a_different_request_misses(tmp_path: Path) -> None:
 
 def test_a_different_checker_misses(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     check(tmp_path)
-    monkeypatch.setattr(earlier, "_checker", lambda: "another")
+    monkeypatch.setattr(earlier, "_checker_id", lambda: "another")
     assert are_as_before(check(tmp_path)) == [False, False]
 
 
@@ -107,7 +107,7 @@ def test_a_damaged_entry_is_ignored(tmp_path: Path, kept: Path) -> None:
 def test_the_cache_size_is_limited(tmp_path: Path, kept: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     check(tmp_path)
     size = sum(path.stat().st_size for path in kept.iterdir())
-    monkeypatch.setattr(earlier, "MOST", size + 10)
+    monkeypatch.setattr(earlier, "MAX_CACHE_BYTES", size + 10)
     for path in kept.iterdir():
         os.utime(path, (0, 0))
     check(tmp_path, SUITE.replace("crashes = 1", "losses = 1"))  # asks for the first one of both again

@@ -13,14 +13,14 @@ import pytest
 
 from conclave.base.errors import UsageError
 from conclave.checking.suites import check_suites as module
-from conclave.checking.suites.check_suites import Plan, check_all, check_one
-from conclave.checking.suites.compare import Checked
-from conclave.checking.suites.record import changes, record, unexplained
+from conclave.checking.suites.check_suites import SuiteOptions, check_all, check_one
+from conclave.checking.suites.compare import SuiteResult
+from conclave.checking.suites.record import describe_changes, record, unexplained
 from conclave.checking.suites.suite import Configuration, find_suite, read_suite, suite_files
 from conclave.runs.verdict import Outcome
 from tests.random_cases import large
 
-PLAN = Plan(memory=256 << 20)
+PLAN = SuiteOptions(memory=256 << 20)
 COIN = Path(__file__).parents[2] / "examples" / "coin.py"
 
 
@@ -30,7 +30,7 @@ def write(folder: Path, text: str) -> Path:
     return path
 
 
-def check(path: Path) -> list[Checked]:
+def check(path: Path) -> list[SuiteResult]:
     return [check_one(one, PLAN) for one in read_suite(path).configurations]
 
 
@@ -158,7 +158,7 @@ def test_recording_keeps_comments_and_order(tmp_path: Path) -> None:
     path = write(tmp_path, CHANG_ROBERTS.replace("states = 150", "states = 1").replace("depth = 6\n", ""))
     checked = check(path)
     properties = "agreement, no dead end, no stuck state, termination, uniqueness, validity"
-    assert sorted(changes(checked)) == [
+    assert sorted(describe_changes(checked)) == [
         "suite.toml: every order: depth: nothing -> 6",
         f"suite.toml: every order: properties: nothing -> {properties}",
         "suite.toml: every order: states: 1 -> 150",
@@ -168,14 +168,14 @@ def test_recording_keeps_comments_and_order(tmp_path: Path) -> None:
     (again,) = check(path)
     assert again.as_expected
     assert again.configuration.sizes == {"states": 150, "transitions": 300, "depth": 6, "terminal": 6}
-    assert changes([again]) == []
+    assert describe_changes([again]) == []
     assert list(tmp_path.iterdir()) == [path]
 
 
 def test_vacuity_may_be_declared_per_suite_and_per_configuration(tmp_path: Path) -> None:
     text = 'model = "randomized"\nvacuous = ["validity"]\n\n[[configuration]]\nname = "two"\nparameters = { n = 2 }\n'
     checked = check(write(tmp_path, f'{text}vacuous = ["validity"]\n'))
-    assert [change for change in changes(checked) if "vacuous" in change] == []
+    assert [change for change in describe_changes(checked) if "vacuous" in change] == []
     (unnamed,) = check(write(tmp_path, text.replace('vacuous = ["validity"]', "")))
     assert 'if that is fine, write vacuous = ["validity"]' in "".join(map(str, unnamed.differences))
 
@@ -229,7 +229,7 @@ def test_models_of_ones_own_in_several_processes(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, start: str, model: str
 ) -> None:
     """Whatever their types are called: the results are those of one process, with the same runs."""
-    monkeypatch.setattr(module, "START", start)
+    monkeypatch.setattr(module, "START_METHOD", start)
     (tmp_path / "mine.py").write_text(OWN)
     text = f'model = "{model}"\n[[configuration]]\nname = "a"\n[[configuration]]\nname = "b"\n'
     configurations = read_suite(write(tmp_path, text)).configurations
@@ -241,7 +241,7 @@ def test_models_of_ones_own_in_several_processes(
     assert [one.differences for one in together] == [alone.differences] * 2
 
 
-def runs_of(checked: Checked) -> list[object]:
+def runs_of(checked: SuiteResult) -> list[object]:
     """The runs that refute properties, with their states as text: each process has classes of its own."""
     traces = [verdict.trace for verdict in (checked.run.verdicts if checked.run is not None else ())]
     return [trace and (str(trace.states), trace.names, trace.loop_start, str(trace.fault)) for trace in traces]
@@ -254,7 +254,7 @@ def test_a_process_that_is_killed(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     text = CHANG_ROBERTS + '[[configuration]]\nname = "killed"\nparameters = { n = 2 }\n'
     configurations = read_suite(write(tmp_path, text + '[[configuration]]\nname = "last"\n')).configurations
 
-    def killing(configuration: Configuration, plan: Plan) -> Checked:
+    def killing(configuration: Configuration, plan: SuiteOptions) -> SuiteResult:
         killed = tmp_path / "killed"
         times = int(killed.read_text()) if killed.exists() else 0
         if configuration.name == "killed" and times < kills:
@@ -288,7 +288,7 @@ def test_an_interrupt_ends_the_suite(tmp_path: Path, monkeypatch: pytest.MonkeyP
     configurations = read_suite(write(tmp_path, text)).configurations
     seen = []
 
-    def interrupted(configuration: Configuration, plan: Plan) -> Checked:
+    def interrupted(configuration: Configuration, plan: SuiteOptions) -> SuiteResult:
         checked = check_one(configuration, plan)
         assert checked.run is not None
         return replace(checked, run=replace(checked.run, interrupted=True))
@@ -306,7 +306,7 @@ def test_a_new_suite_gets_its_verdicts_and_requires_reasons(tmp_path: Path) -> N
     text = f'model = "{COIN}:Greedy"\n[[configuration]]\nname = "two"\nparameters = {{ n = 2 }}\n\n# The next.\n\n'
     path = write(tmp_path, text + '[[configuration]]\nname = "one"\nparameters = { n = 1 }\n')
     checked = check(path)
-    assert "suite.toml: two: expect uniqueness: holds -> violated" in changes(checked)
+    assert "suite.toml: two: expect uniqueness: holds -> violated" in describe_changes(checked)
     assert unexplained(checked) == ["suite.toml: two: uniqueness, agreement, no stuck state, no dead end"]
     record(checked)
     two, one = check(path)
@@ -317,7 +317,7 @@ def test_a_new_suite_gets_its_verdicts_and_requires_reasons(tmp_path: Path) -> N
     path.write_text(path.read_text().replace('""', '"greed"'))
     checked = check(path)
     assert [one.as_expected for one in checked] == [True, True]
-    assert changes(checked) == unexplained(checked) == []
+    assert describe_changes(checked) == unexplained(checked) == []
     assert "\n\n# The next.\n\n[[configuration]]\n" in path.read_text()
 
 
@@ -371,10 +371,10 @@ def test_an_unknown_rule_cannot_be_expected(tmp_path: Path) -> None:
 def test_an_interrupted_check_is_not_recorded(tmp_path: Path) -> None:
     path = write(tmp_path, CHANG_ROBERTS.replace("states = 150", "states = 149"))
     (checked,) = check(path)
-    assert changes([checked])
+    assert describe_changes([checked])
     assert checked.run is not None
     checked = replace(checked, run=replace(checked.run, interrupted=True))
-    assert changes([checked]) == []
+    assert describe_changes([checked]) == []
     record([checked])
     assert "states = 149" in path.read_text()
 
@@ -384,8 +384,8 @@ def test_a_terminated_worker_stops() -> None:
     """An engine answers an interrupt with what it knows, and its process would turn to the next configuration."""
     script = (
         "import time\n"
-        "from conclave.base.deadline import heed_termination\n"
-        "from conclave.checking.suites.check_suites import processes_for\n"
+        "from conclave.base.deadline import handle_sigterm as heed_termination\n"
+        "from conclave.checking.suites.check_suites import process_pool as processes_for\n"
         "def engine():\n"
         "    while True:\n"
         "        try:\n"

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.suites.compare import Checked
-from conclave.checking.suites.record import changes, record
+from conclave.checking.suites.compare import SuiteResult
+from conclave.checking.suites.record import describe_changes, record
 from conclave.checking.suites.suite import read_suite
 from tests.checking.suites.test_suite import check, write
 
@@ -23,7 +23,7 @@ bounds = { messages = [3, 6], steps = [4, 9] }
 """
 
 
-def differences(checked: Checked) -> list[str]:
+def differences(checked: SuiteResult) -> list[str]:
     return [str(difference) for difference in checked.differences]
 
 
@@ -68,10 +68,10 @@ def test_bounds_are_recorded_on_request(tmp_path: Path) -> None:
     path = write(tmp_path, COUNTED.replace("messages = [3, 6], steps = [4, 9]", ""))
     checked = check(path)
     assert checked[0].as_expected
-    assert "suite.toml: every order: bounds messages: nothing -> [3, 6]" in changes(checked)
+    assert "suite.toml: every order: bounds messages: nothing -> [3, 6]" in describe_changes(checked)
     record(checked)
     assert "bounds = {messages = [3, 6], steps = [4, 9], all_messages = [3, 6], all_steps = [4, 9]}" in path.read_text()
-    assert changes(check(path)) == []
+    assert describe_changes(check(path)) == []
     plain = write(tmp_path, COUNTED.replace("bounds = { messages = [3, 6], steps = [4, 9] }", ""))
     record(check(plain))
     assert "bounds" not in plain.read_text()
@@ -82,7 +82,7 @@ def test_recorded_keys_precede_the_comment_of_the_next_table(tmp_path: Path) -> 
     path = write(tmp_path, text + '[[configuration]]\nname = "two"\nparameters = { n = 2 }\n')
     record(check(path))
     assert "\nterminal = 6\n\n# The next.\n\n[[configuration]]\nname" in path.read_text()
-    assert changes(check(path)) == []
+    assert describe_changes(check(path)) == []
 
 
 def test_an_unbounded_cost_is_recorded_as_text(tmp_path: Path) -> None:

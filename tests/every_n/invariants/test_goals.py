@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
-from conclave.every_n.invariants.goals import goal_of, lemmas_of
-from conclave.every_n.translation.steps import Step, rules_of
+from conclave.every_n.invariants.goals import translate_goal, translate_lemmas
+from conclave.every_n.translation.transitions import GuardedTransition, translate_rules
 from conclave.runs.interpreter import Interpreter
 from tests.every_n.against_interpreter import Instance
 from tests.every_n.small_models import Guests
-from tests.every_n.translation.test_steps import walked
+from tests.every_n.translation.test_transitions import walked
 
 
 @pytest.mark.parametrize("n", [2, 3])
@@ -27,12 +27,15 @@ from tests.every_n.translation.test_steps import walked
     ],
 )
 def test_a_formula_is_true_where_the_property_holds(function: Callable[[Any], bool], n: int) -> None:
-    rules, model = rules_of(Guests()), Guests(n=n)
+    rules, model = translate_rules(Guests()), Guests(n=n)
     instance, answers = Instance(model, rules.vocabulary, rules.leaves), set()
-    goal, parts = goal_of(rules.vocabulary, function), lemmas_of(rules.vocabulary, function)
+    goal, parts = translate_goal(rules.vocabulary, function), translate_lemmas(rules.vocabulary, function)
     for state in walked(model, 8):
         expected = Interpreter(model).evaluate(function, state)
         answers.add(expected)
-        assert instance.begins(Step("", goal.everywhere, {}, rules.leaves), state) is expected
-        assert all(instance.begins(Step("", one.everywhere, {}, rules.leaves), state) for one in parts) is expected
+        assert instance.begins(GuardedTransition("", goal.closed, {}, rules.leaves), state) is expected
+        assert (
+            all(instance.begins(GuardedTransition("", one.closed, {}, rules.leaves), state) for one in parts)
+            is expected
+        )
     assert answers == {True, False}

@@ -10,10 +10,10 @@ from conclave.base.deadline import GaveUp
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
 from conclave.every_n.invariants import sampling
-from conclave.every_n.invariants.sampling import Sample
+from conclave.every_n.invariants.sampling import StateSample
 from conclave.language.model import Model
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.smt.batch import Batches
+from conclave.smt.batch import BatchEvaluator
 from conclave.smt.limits import Limits
 from tests.random_cases import cases
 from tests.random_models import RandomModel, random_models
@@ -41,8 +41,8 @@ RELAXED = settings(max_examples=cases(15), suppress_health_check=list(HealthChec
 @pytest.mark.parametrize("name", MODELS)
 def test_all_reachable_states(name: str) -> None:
     system = compile_model(MODELS[name])
-    batches = Batches(system)
-    sample = Sample(batches, 10_000, Limits())
+    batches = BatchEvaluator(system)
+    sample = StateSample(batches, 10_000, Limits())
     reached = explore(system)
     assert sample.complete
     assert {batches.cells(row) for row in sample.rows} == set(reached.distance)
@@ -54,8 +54,8 @@ def test_all_reachable_states(name: str) -> None:
 @pytest.mark.parametrize("name", ["elapsing", "standing", "ring"])
 def test_some_reachable_states(name: str) -> None:
     system = compile_model(MODELS[name])
-    batches = Batches(system)
-    sample = Sample(batches, 8, Limits())
+    batches = BatchEvaluator(system)
+    sample = StateSample(batches, 8, Limits())
     reached = set(explore(system).distance)
     assert not sample.complete
     assert 8 <= len(sample) <= len(reached)
@@ -66,19 +66,19 @@ def test_some_reachable_states(name: str) -> None:
 def test_a_model_in_which_no_step_is_enabled() -> None:
     """More initial states than are wanted, and no rule."""
     system = compile_model(Motionless())
-    sample = Sample(Batches(system), 5, Limits())
+    sample = StateSample(BatchEvaluator(system), 5, Limits())
     assert len(sample) == len(sample.rows) == 8
 
 
 @pytest.mark.parametrize("name", [*SAMPLES, "ring"])
 def test_random_initial_states_belong_to_the_model(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     system = compile_model({**SAMPLES, **MODELS}[name])
-    batches, every = Batches(system), set(system.initial_states())
-    assert {batches.cells(row) for row in Sample(batches, 0, Limits()).rows} >= every
-    monkeypatch.setattr(sampling, "MOST_INITIAL", 0)
-    assert not len(Sample(batches, 0, Limits()))
-    monkeypatch.setattr(sampling, "MOST_INITIAL", min(5, len(every) - 1))
-    drawn = {batches.cells(row) for row in Sample(batches, 0, Limits()).rows}
+    batches, every = BatchEvaluator(system), set(system.initial_states())
+    assert {batches.cells(row) for row in StateSample(batches, 0, Limits()).rows} >= every
+    monkeypatch.setattr(sampling, "MAX_INITIAL_STATES", 0)
+    assert not len(StateSample(batches, 0, Limits()))
+    monkeypatch.setattr(sampling, "MAX_INITIAL_STATES", min(5, len(every) - 1))
+    drawn = {batches.cells(row) for row in StateSample(batches, 0, Limits()).rows}
     assert drawn <= every
 
 
@@ -93,8 +93,8 @@ def test_random_models(random: RandomModel) -> None:
         reached = explore(system, 300)
     except ValueError:
         return
-    batches = Batches(system)
-    found = {batches.cells(row) for row in Sample(batches, 5000, Limits()).rows}
+    batches = BatchEvaluator(system)
+    found = {batches.cells(row) for row in StateSample(batches, 5000, Limits()).rows}
     # Beyond a state with a fault the oracle does not go; here its other steps are taken.
     assert found >= set(reached.distance)
     assert reached.faulty or found == set(reached.distance)
@@ -102,4 +102,4 @@ def test_random_models(random: RandomModel) -> None:
 
 def test_no_time_left() -> None:
     with pytest.raises(GaveUp, match="out of time"):
-        Sample(Batches(compile_model(MODELS["ring"])), 10_000, Limits(seconds=0))
+        StateSample(BatchEvaluator(compile_model(MODELS["ring"])), 10_000, Limits(seconds=0))

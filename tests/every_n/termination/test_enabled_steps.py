@@ -6,9 +6,9 @@ from random import Random
 
 import pytest
 
-from conclave.every_n.invariants.proof import Gap
-from conclave.every_n.prover import Prover
-from conclave.every_n.termination.prover import NotShown
+from conclave.every_n.invariants.proof import ProofGap
+from conclave.every_n.prover import InvariantProver
+from conclave.every_n.termination.prover import NotProved
 from conclave.runs.interpreter import Interpreter
 from tests.every_n.termination.test_termination import proof_of
 from tests.random_cases import large
@@ -83,14 +83,16 @@ def cases(seed):
 
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 6))])
 def test_runs_are_proved_to_end_well_exactly_if_they_do(seed, monkeypatch):
-    monkeypatch.setattr("conclave.every_n.termination.prover.state_with", lambda *_: None)  # for the message alone
+    monkeypatch.setattr(
+        "conclave.every_n.termination.prover.describe_example", lambda *_: None
+    )  # for the message alone
     outcomes = set()
     for declared, condition in cases(seed):
         model = model_class(declared, condition, 3)
         holds = all_can_send(model(n=4))
         try:
             is_proved = bool(proof_of(model(), "all send"))
-        except NotShown:
+        except NotProved:
             is_proved = False
         assert is_proved == holds, (declared, condition)
         outcomes.add(holds)
@@ -107,6 +109,6 @@ def test_a_prompt_step_holds_time_back_only_if_it_is_enabled(seed):
     ]:
         model = model_class(declared, condition, 3, is_prompt=True)
         holds = all_can_send(model(n=4))
-        assert (not isinstance(Prover(model()).prove(model.in_time), Gap)) == holds, (declared, condition)
+        assert (not isinstance(InvariantProver(model()).prove(model.in_time), ProofGap)) == holds, (declared, condition)
         outcomes.add(holds)
     assert outcomes == {False, True}

@@ -8,31 +8,31 @@ import pytest
 
 from conclave import ANY, Election, check, eventually, eventually_always, lemma, measure, rule, temporal
 from conclave.base.errors import ModelMistake
-from conclave.every_n.termination.endings import Endings
-from conclave.every_n.termination.falling import check_endings
-from conclave.every_n.termination.prover import EndProof, NotShown, Termination
+from conclave.every_n.termination.conditions import TerminationConditions
+from conclave.every_n.termination.prover import NotProved, TerminationProof, TerminationProver
+from conclave.every_n.termination.ranking_decrease import check_ranking
 from conclave.every_n.validation import sampled as validation
-from conclave.every_n.validation.findings import Wrong
+from conclave.every_n.validation.errors import TranslationMismatch
 from conclave.language.formula import Formula, atom
 from conclave.language.model import Model
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.runs.choose import choose
+from conclave.runs.property_selection import select_properties
 from tests.every_n import endless_models as endless
 from tests.random_cases import is_full
 
 
-def proof_of(model: Model, name: str = "done in the end") -> EndProof:
-    """The proof of a property; raises ``NotShown``."""
+def proof_of(model: Model, name: str = "done in the end") -> TerminationProof:
+    """The proof of a property; raises ``NotProved``."""
     found, endings = endings_of(model, name)
     return found.prove(name, endings)
 
 
-def endings_of(model: Model, name: str = "done in the end") -> tuple[Termination, Endings]:
+def endings_of(model: Model, name: str = "done in the end") -> tuple[TerminationProver, TerminationConditions]:
     """What has to be shown for a property, and who shows it."""
-    chosen, found = choose(model, [name]), Termination(model)
+    chosen, found = select_properties(model, [name]), TerminationProver(model)
     (one,) = [*chosen.states, *(claimed for claimed, _ in chosen.temporal)]
-    return found, found.endings(one)
+    return found, found.conditions_for(one)
 
 
 @pytest.mark.parametrize("of", [ChangRoberts, Bully] if is_full else [Bully])  # the docs prove the other one
@@ -43,13 +43,13 @@ def test_elections_end_with_a_leader(of: type[Model]) -> None:
 @pytest.mark.full
 def test_leader_announcements_do_not_prevent_termination() -> None:
     proof_of(ChangRoberts(announcement=True), "termination")
-    with pytest.raises(NotShown):
+    with pytest.raises(NotProved):
         proof_of(endless.SwallowsAll(announcement=True), "termination")
 
 
 @pytest.fixture(autouse=True)
 def _few_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(validation, "NODES", 2)
+    monkeypatch.setattr(validation, "MAX_NODES", 2)
 
 
 SLOW = () if is_full else (endless.GoesRound, endless.SwallowsAll, endless.StandsAgain, endless.NeedNotStand)
@@ -57,20 +57,20 @@ SLOW = () if is_full else (endless.GoesRound, endless.SwallowsAll, endless.Stand
 
 @pytest.mark.parametrize("of", [one for one in endless.OF_ELECTIONS if one not in SLOW])
 def test_elections_with_a_mistake_are_not_proved(of: type[Model]) -> None:
-    with pytest.raises(NotShown, match="In such a state"):
+    with pytest.raises(NotProved, match="In such a state"):
         proof_of(of(), "termination")
 
 
 @pytest.mark.parametrize(("of", "why"), endless.SMALL.items())
 def test_infinite_runs_and_bad_ends_are_not_proved(of: type[Model], why: str) -> None:
-    with pytest.raises(NotShown, match=why):
+    with pytest.raises(NotProved, match=why):
         proof_of(of())
 
 
 def test_all_follow_the_highest_where_elections_have_ended() -> None:
     found, endings = endings_of(Bully(), "agreement")
     found.validate(found.prove("agreement", endings))
-    with pytest.raises(NotShown, match="In such a state"):
+    with pytest.raises(NotProved, match="In such a state"):
         proof_of(endless.Modest(), "agreement")
 
 
@@ -95,13 +95,13 @@ class Optional(endless.Ends):
 
 def test_states_are_quiescent_only_when_no_node_has_a_step() -> None:
     proof_of(Optional(), "agreement")
-    with pytest.raises(NotShown, match="a run may end"):
+    with pytest.raises(NotProved, match="a run may end"):
         proof_of(Optional())
 
 
 def test_faults_that_never_stop_are_steps_like_others() -> None:
     faults: dict[str, Any] = {"crashes": -1, "restarts": -1}
-    with pytest.raises(NotShown, match="step crash may raise"):
+    with pytest.raises(NotProved, match="step crash may raise"):
         proof_of(endless.Forgetful(**faults))
     proof_of(endless.Forgetful(crashes=3, restarts=2))
 
@@ -130,8 +130,8 @@ def test_the_verdict_names_the_measures() -> None:
 )
 def test_a_wrong_proof_fails_its_test(of: type[Model], why: str) -> None:
     found, endings = endings_of(of())
-    with pytest.raises(Wrong, match=why):
-        check_endings(found._validator.sampled, endings)
+    with pytest.raises(TranslationMismatch, match=why):
+        check_ranking(found._validator.sampled, endings)
 
 
 class OfNodes(endless.Ends):

@@ -7,17 +7,17 @@ from itertools import product
 import pytest
 import z3
 
-from conclave.every_n.translation.majorities import facts, facts_of_few, of_few
-from conclave.every_n.translation.signature import N, opened
+from conclave.every_n.translation.majorities import axioms, finite_majorities, finite_majority_facts
+from conclave.every_n.translation.signature import N, open_quantifier
 
 
 @pytest.mark.parametrize("n", range(1, 6))
 def test_facts_are_true_of_all_majorities(n: int) -> None:
     solver = z3.Solver()
-    solver.add(n == N, *facts_of_few(n))
-    for fact in facts():
-        names, body = opened(fact) if z3.is_quantifier(fact) else ([], fact)
-        values = (range(n) if str(name) == "node" else range(len(of_few(n))) for name in names)
+    solver.add(n == N, *finite_majority_facts(n))
+    for fact in axioms():
+        names, body = open_quantifier(fact) if z3.is_quantifier(fact) else ([], fact)
+        values = (range(n) if str(name) == "node" else range(len(finite_majorities(n))) for name in names)
         for one in product(*values):
             solver.add(z3.substitute(body, *zip(names, map(z3.IntVal, one), strict=True)))
     assert solver.check() == z3.sat

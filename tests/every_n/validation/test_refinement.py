@@ -9,37 +9,37 @@ from typing import Any
 
 import pytest
 
-from conclave.every_n.invariants.goals import claim_of
+from conclave.every_n.invariants.goals import translate_predicate
 from conclave.every_n.translation import (
     calls,
-    changes,
-    counting,
+    cardinality,
     declarations,
     expressions,
     loops,
-    machine,
     operators,
-    places,
     queues,
     records,
     reductions,
     ring,
     sets,
     statements,
-    steps,
+    symbolic_state,
+    symbolic_values,
     timing,
+    transitions,
     variables,
     vocabulary,
+    writes,
 )
-from conclave.every_n.translation.steps import rules_of
+from conclave.every_n.translation.transitions import translate_rules
 from conclave.every_n.validation import sampled
-from conclave.every_n.validation.compiled_instance import CompiledInstance, Size
-from conclave.every_n.validation.findings import NoAnswer, Wrong
+from conclave.every_n.validation.compiled_instance import CompiledInstance, InstanceSize
+from conclave.every_n.validation.errors import Inconclusive, TranslationMismatch
 from conclave.every_n.validation.formula_graph import FormulaGraph
-from conclave.every_n.validation.refinement import Refinement
+from conclave.every_n.validation.refinement import RefinementChecker
 from conclave.every_n.validation.sampled import SampledValidation
 from conclave.language.model import Model
-from conclave.runs.real_numbers import that_counts_on
+from conclave.runs.absolute_counters import absolute_model
 from tests.every_n.clerks import Clerks
 from tests.every_n.corners import Corners
 from tests.every_n.made_sets import MadeSets
@@ -52,34 +52,34 @@ MISTAKES: dict[type[Model], list[tuple[Any, str, str]]] = {
     Corners: [
         (expressions.conditional, "choose(run, condition, one, other)", "choose(run, condition, one, one)"),
         (operators.negation, "z3.Not(condition) if", "condition if"),
-        (operators.of_member, "term(function(one))", "term(members.index(one))"),
-        (operators._divided, "a - N))", "a - N + 1))"),
+        (operators.map_member, "term(function(one))", "term(members.index(one))"),
+        (operators._divide, "a - N))", "a - N + 1))"),
         (operators.equal, "z3.Not(one.is_some)", "one.is_some"),
-        (counting.counted, "N, found.is_majority", "N, z3.BoolVal(False)"),
+        (cardinality.translate_comparison, "N, found.is_majority", "N, z3.BoolVal(False)"),
         (reductions._best, "choose(run, are_none, default, found)", "found"),
         (reductions._quantified, "z3.Implies(source.inside, body)", "body"),
-        (statements.leave_turn, "run.path = FALSE", "pass"),
-        (statements.leave, "run.path = FALSE", "pass"),
-        (statements.branch, "z3.Not(condition), node.otherwise", "condition, node.then"),
+        (statements.break_or_continue, "run.path = FALSE", "pass"),
+        (statements.return_statement, "run.path = FALSE", "pass"),
+        (statements.if_statement, "z3.Not(condition), node.otherwise", "condition, node.then"),
         (variables.put, "clear(run, place)", "pass"),
-        (loops._round, "variable, over.holds(variable)", "variable, variable > 0"),
-        (changes.Write.at, "[self.condition, ", "["),
+        (loops._loop_variable, "variable, over.holds(variable)", "variable, variable > 0"),
+        (writes.Write.at, "[self.condition, ", "["),
         (
-            declarations.start_of,
+            declarations.initial_value_of,
             "leaf.value.first",
             "leaf.value.first if leaf.value.high is None else leaf.value.high - 1",
         ),
-        (places.ForEach.at, "+ self.first", "+ self.first + 1"),
-        (steps._argument, "kind.holds(found)", "found == kind.first"),
-        (machine.Machine.demand, "found = condition if", "found = z3.Not(condition) if"),
+        (symbolic_values.ForEach.at, "+ self.first", "+ self.first + 1"),
+        (transitions._argument, "kind.holds(found)", "found == kind.first"),
+        (symbolic_state.TranslatorState.require, "found = condition if", "found = z3.Not(condition) if"),
         (records.parts_of, "(TRUE, *inner)", "(FALSE, *inner)"),
     ],
     Walks: [
-        (loops._in_rounds, "z3.And(inside, value <= _at(value, variable, last))", "inside"),
-        (loops._leave, "at(value) <= value", "value <= at(value)"),
-        (loops._last, "value <= _at(value, variable, last)", "value >= _at(value, variable, last)"),
-        (loops._one_by_one, "unless(before, [*run.frame.returns[returns:], *left])", "before"),
-        (loops._in_one_round, "z3.And(at(this.inside), at(write.condition))", "z3.Not(at(write.condition))"),
+        (loops._parallel_loop, "z3.And(inside, value <= _at(value, variable, last))", "inside"),
+        (loops._bind_exit, "at(value) <= value", "value <= at(value)"),
+        (loops._last_write, "value <= _at(value, variable, last)", "value >= _at(value, variable, last)"),
+        (loops._unroll, "unless(before, [*run.frame.returns[returns:], *left])", "before"),
+        (loops._specialize_to_exit, "z3.And(at(this.inside), at(write.condition))", "z3.Not(at(write.condition))"),
         (ring.distance, "node - start + N", "node - start"),
         (operators.binary, 'TRUE if symbol == "|" else FALSE', "TRUE"),
         (operators.is_in, "z3.Select(collection, term(value))", "TRUE"),
@@ -88,17 +88,17 @@ MISTAKES: dict[type[Model], list[tuple[Any, str, str]]] = {
     Clerks: [
         (calls.is_up, "TRUE if told is None", "TRUE if told is not None"),
         (reductions._total, "_at(each, one), 0)", "_at(each, one), 1)"),
-        (timing.run_down, "left - 1, left", "left, left"),
-        (timing.timers_run, "> 0", "> 1"),
-        (declarations._of_parties, "low, end = end,", "low, end = first,"),
-        (counting.known_counts, "(number > 0) == count.is_any", "number == 0"),
-        (steps._held_back, "z3.Not(guard)) if free", "guard) if free"),
-        (vocabulary.Variable.has_link, "other.holds(target)", "one.holds(target)"),
+        (timing.decrement_timers, "left - 1, left", "left, left"),
+        (timing.any_timer_runs, "> 0", "> 1"),
+        (declarations._declare_parties, "low, end = end,", "low, end = first,"),
+        (cardinality.cardinality_facts, "(number > 0) == count.is_any", "number == 0"),
+        (transitions._with_urgency, "z3.Not(guard)) if free", "guard) if free"),
+        (vocabulary.StateVariable.has_link, "other.holds(target)", "one.holds(target)"),
     ],
     MadeSets: [
-        (sets.joined, "join(one.holds(element), other.holds(element))", "one.holds(element)"),
-        (sets.for_all, "return z3.ForAll", "return z3.Exists"),
-        (operators.in_order, 'is_proper = symbol in ("<", ">")', 'is_proper = symbol not in ("<", ">")'),
+        (sets.combine, "join(one.holds(element), other.holds(element))", "one.holds(element)"),
+        (sets.is_full, "return z3.ForAll", "return z3.Exists"),
+        (operators.compare_order, 'is_proper = symbol in ("<", ">")', 'is_proper = symbol not in ("<", ">")'),
         (variables._fill, "value.holds(element)", "TRUE"),
     ],
     WaitingLines: [
@@ -111,18 +111,20 @@ MISTAKES: dict[type[Model], list[tuple[Any, str, str]]] = {
 EVERY = [pytest.param(of, *one, id=one[0].__name__) for of, mistakes in MISTAKES.items() for one in mistakes]
 
 
-def refinement_of(of: type[Model], n: int = 3) -> Refinement:
-    rules = rules_of(of())
-    return Refinement(CompiledInstance(that_counts_on(of(n=n), 3), rules, Size(n)), FormulaGraph(rules.vocabulary))
+def refinement_of(of: type[Model], n: int = 3) -> RefinementChecker:
+    rules = translate_rules(of())
+    return RefinementChecker(
+        CompiledInstance(absolute_model(of(n=n), 3), rules, InstanceSize(n)), FormulaGraph(rules.vocabulary)
+    )
 
 
 def by_the_solver(of: type[Model]) -> list[str]:
     """The rules for which it has no answer."""
     refinement, unanswered = refinement_of(of), []
-    refinement.check_beginning()
+    refinement.check_initial_states()
     for rule in refinement.instance.model.rules:
         unanswered.append(rule.name)
-        with suppress(NoAnswer):
+        with suppress(Inconclusive):
             refinement.check_rule(rule)
             unanswered.pop()
     return unanswered
@@ -146,7 +148,7 @@ def test_the_solver_notices_a_mistake(
     monkeypatch: pytest.MonkeyPatch, of: type[Model], function: Any, old: str, new: str
 ) -> None:
     mistaken(monkeypatch, function, old, new)
-    with pytest.raises(Wrong):
+    with pytest.raises(TranslationMismatch):
         by_the_solver(of)
 
 
@@ -154,17 +156,17 @@ def test_the_solver_notices_a_mistake(
 def test_sampled_states_notice_a_mistake(
     monkeypatch: pytest.MonkeyPatch, of: type[Model], function: Any, old: str, new: str
 ) -> None:
-    monkeypatch.setattr(sampled, "NODES", 3)
-    monkeypatch.setattr(sampled, "STATES", 40)
+    monkeypatch.setattr(sampled, "MAX_NODES", 3)
+    monkeypatch.setattr(sampled, "SAMPLED_STATES", 40)
     mistaken(monkeypatch, function, old, new)
-    with pytest.raises(Wrong):
-        SampledValidation(of(), rules_of(of())).check_rules()
+    with pytest.raises(TranslationMismatch):
+        SampledValidation(of(), translate_rules(of())).check_rules()
 
 
 def test_the_solver_notices_a_weakened_property(monkeypatch: pytest.MonkeyPatch) -> None:
     refinement = refinement_of(Guests)
     words = refinement.instance.rules.vocabulary
-    refinement.check_claim(claim_of(words, Guests.somebody_met_most))
-    mistaken(monkeypatch, counting.counted, "N, found.is_majority", "N, found.is_any")
-    with pytest.raises(Wrong, match="somebody_met_most is False where its formula is True"):
-        refinement.check_claim(claim_of(words, Guests.somebody_met_most))
+    refinement.check_predicate(translate_predicate(words, Guests.somebody_met_most))
+    mistaken(monkeypatch, cardinality.translate_comparison, "N, found.is_majority", "N, found.is_any")
+    with pytest.raises(TranslationMismatch, match="somebody_met_most is False where its formula is True"):
+        refinement.check_predicate(translate_predicate(words, Guests.somebody_met_most))

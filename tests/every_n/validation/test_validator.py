@@ -7,13 +7,13 @@ import z3
 
 from conclave import Anything, Bool, Counter, Map, Model, Network, Param, Range, Var, invariant, receive, rule, when
 from conclave.base.errors import ModelMistake
-from conclave.checking.ask import ask
-from conclave.every_n.prover import Prover
+from conclave.checking.run_engine import run_engine
+from conclave.every_n.prover import InvariantProver
 from conclave.every_n.translation import frames
-from conclave.every_n.translation.steps import rules_of
+from conclave.every_n.translation.transitions import translate_rules
 from conclave.every_n.validation import refinement, sampled
-from conclave.every_n.validation.findings import Wrong
-from conclave.every_n.validation.refinement import Ends
+from conclave.every_n.validation.errors import TranslationMismatch
+from conclave.every_n.validation.refinement import EndConditions
 from conclave.every_n.validation.validator import Validator
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
@@ -25,7 +25,7 @@ from tests.random_models import RandomModel
 
 @pytest.fixture(autouse=True)
 def _few_states(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(sampled, "NODES", 1)
+    monkeypatch.setattr(sampled, "MAX_NODES", 1)
 
 
 def guarded_by(condition: str) -> Model:
@@ -46,7 +46,7 @@ class M(Model):
 
 
 def validated(model: Model) -> str:
-    return Validator(model, rules_of(model)).check([], [])
+    return Validator(model, translate_rules(model)).check([], [])
 
 
 @pytest.mark.parametrize(
@@ -68,7 +68,7 @@ def test_each_branch_is_entered(condition: str, sizes: str) -> None:
 
 
 def test_a_branch_that_no_check_enters_gives_unknown() -> None:
-    verdict = ask(Request(guarded_by("i > 1_000_000"), properties=["low"]), "every-n").verdict("low")
+    verdict = run_engine(Request(guarded_by("i > 1_000_000"), properties=["low"]), "every-n").verdict("low")
     assert verdict.outcome is Outcome.UNKNOWN
     assert "enters a branch that needs n=1000002 or more" in verdict.reason
     assert verdict.position is not None and verdict.position.line == 9
@@ -77,10 +77,10 @@ def test_a_branch_that_no_check_enters_gives_unknown() -> None:
 @pytest.mark.parametrize("is_too_hard", [False, True])
 def test_a_mistake_that_shows_with_eight_nodes_is_found(monkeypatch: pytest.MonkeyPatch, is_too_hard: bool) -> None:
     if is_too_hard:
-        monkeypatch.setattr(refinement, "AT_ONCE", 0)
-        monkeypatch.setattr(refinement, "IN_PARTS", 0)
-    mistaken(monkeypatch, frames.gathered, "merged(run, path, names, found, node)", "found")
-    with pytest.raises(Wrong, match="with n=8"):
+        monkeypatch.setattr(refinement, "WHOLE_RULE_RLIMIT", 0)
+        monkeypatch.setattr(refinement, "SPLIT_RULE_RLIMIT", 0)
+    mistaken(monkeypatch, frames.merge_exits, "merged(run, path, names, found, node)", "found")
+    with pytest.raises(TranslationMismatch, match="with n=8"):
         validated(late_claims.Continue())
 
 
@@ -102,8 +102,8 @@ def test_a_loop_carried_local_is_tracked_per_iteration() -> None:
 
 
 def test_inconclusive_checks_are_named(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(refinement, "AT_ONCE", 0)
-    monkeypatch.setattr(refinement, "IN_PARTS", 0)
+    monkeypatch.setattr(refinement, "WHOLE_RULE_RLIMIT", 0)
+    monkeypatch.setattr(refinement, "SPLIT_RULE_RLIMIT", 0)
     assert "compared in sampled states only: step go (n = " in validated(
         guarded_by("2 * sum(self.on[j] for j in self.Node) > self.n")
     )
@@ -111,10 +111,10 @@ def test_inconclusive_checks_are_named(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_a_step_that_a_proof_relies_on_must_exist() -> None:
     model = late_claims.SetBesideOr()
-    validator = Validator(model, rules := rules_of(model))
-    validator.check([], [], Ends([z3.Not(rules.steps[0].guard)], lambda rule: True))
-    with pytest.raises(Wrong, match="a run may end where the formulas have a further step"):
-        validator.check([], [], Ends([z3.Int("n") == 8], lambda rule: True))
+    validator = Validator(model, rules := translate_rules(model))
+    validator.check([], [], EndConditions([z3.Not(rules.steps[0].guard)], lambda rule: True))
+    with pytest.raises(TranslationMismatch, match="a run may end where the formulas have a further step"):
+        validator.check([], [], EndConditions([z3.Int("n") == 8], lambda rule: True))
 
 
 class Falls(Model):
@@ -161,7 +161,7 @@ def test_open_links_get_the_capacity_that_a_branch_needs() -> None:
 
 
 def test_a_history_lemma_can_be_checked_as_a_property() -> None:
-    prover = Prover(Promoted())
+    prover = InvariantProver(Promoted())
     proof = prover.prove(Promoted.only_the_first)
     assert isinstance(proof, dict)
     assert "sampled states only: only_the_first" in prover.validate(Promoted.only_the_first, proof)

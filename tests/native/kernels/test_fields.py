@@ -8,11 +8,11 @@ from typing import Any
 import numpy as np
 import pytest
 
-from conclave.native.kernels.fields import Struct, Structs, inside, on_a_line
-from conclave.native.kernels.kernel_compiler import KernelError, assembly
+from conclave.native.kernels.fields import Struct, Structs, cache_padded, inline_array
+from conclave.native.kernels.kernel_compiler import KernelError, compile_kernels
 from conclave.native.kernels.kernel_language import Halves, Kernel, Longs, Word, address_of
-from conclave.native.kernels.kernel_machine import add_shared
-from conclave.native.kernels.load_kernels import Kernels, machine_code
+from conclave.native.kernels.kernel_machine import fetch_add
+from conclave.native.kernels.load_kernels import Kernels, compile_object
 
 
 class Wheel(Struct):
@@ -26,11 +26,11 @@ class Cart(Struct, lines=True):
     """Something with fields of every kind."""
 
     weight: int
-    loads: Longs = inside(3)
+    loads: Longs = inline_array(3)
     wheels: Structs[Wheel]
     spare: Wheel
     labels: Halves
-    pushes: int = on_a_line()
+    pushes: int = cache_padded()
     last: int
 
 
@@ -48,7 +48,7 @@ def drive(cart: Cart, far: int) -> int:
     cart.spare.mask |= 1 << 63
     cart.labels[1] = 7
     cart.last = int(cart.spare) - int(cart.wheels[1])
-    return add_shared(address_of(cart.pushes), 2)
+    return fetch_add(address_of(cart.pushes), 2)
 
 
 def drive_wagon(wagon: Wagon, far: int) -> int:
@@ -57,7 +57,7 @@ def drive_wagon(wagon: Wagon, far: int) -> int:
 
 
 def test_kernels_and_python_see_the_same() -> None:
-    native = Kernels(machine_code(assembly([Kernel(one, is_exported=True) for one in (drive, drive_wagon)])))
+    native = Kernels(compile_object(compile_kernels([Kernel(one, is_exported=True) for one in (drive, drive_wagon)])))
     memory, labels = np.zeros((4, Wheel.size), np.int64), np.zeros(3, np.uint32)
     wheels = [Wheel(row) for row in memory]
     wagon = Wagon.new(weight=100, wheels=memory, spare=wheels[3], labels=labels, pushes=5, horses=2, last=-1)
@@ -75,7 +75,7 @@ def test_kernels_and_python_see_the_same() -> None:
 
 def test_offsets() -> None:
     """A number that many threads write has a line of the cache to itself, and a struct of lines fills them."""
-    places = {name: field.place for name, field in Wagon.fields.items()}
+    places = {name: field.offset for name, field in Wagon.fields.items()}
     assert places["loads"] == 1 and places["wheels"] == 4
     assert places["pushes"] % 8 == 0 and places["last"] == places["pushes"] + 8
     assert (Cart.size % 8, places["horses"], Wagon.size) == (0, Cart.size, Cart.size + 1)
@@ -121,7 +121,7 @@ def writes_a_whole_array(cart: Cart, loads: Longs) -> int:
 )
 def test_invalid_struct_use_is_rejected(function: Callable[..., Any], problem: str) -> None:
     with pytest.raises(KernelError, match=problem):
-        assembly([Kernel(function), Kernel(drive), Kernel(drive_wagon)])
+        compile_kernels([Kernel(function), Kernel(drive), Kernel(drive_wagon)])
 
 
 def test_no_such_field_in_python() -> None:

@@ -10,26 +10,26 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.native.kernels.kernel_compiler import KernelError, assembly
+from conclave.native.kernels.kernel_compiler import KernelError, compile_kernels
 from conclave.native.kernels.kernel_language import Bytes, Halves, Ints, Kernel, Longs, Word
 from conclave.native.kernels.kernel_machine import (
-    add_shared,
     claim_half,
+    compare_eight,
     copy_eight,
-    differ,
-    fold,
+    fetch_add,
+    folded_multiply,
     hash_eight,
     load,
+    load_acquire_half,
     load_byte,
     load_half,
-    load_shared_half,
-    match,
+    match_bytes,
     store,
     store_byte,
     store_half,
     trailing_zeros,
 )
-from conclave.native.kernels.load_kernels import Kernels, machine_code
+from conclave.native.kernels.load_kernels import Kernels, compile_object
 from tests.random_cases import cases
 
 WRAP = 1 << 64
@@ -87,19 +87,19 @@ def ordered(a: int, b: int) -> tuple[int, int]:
 
 def bits(a: int, b: int) -> int:
     word = Word(a) | 1
-    return trailing_zeros(word << 5) + 100 * int(fold(word, Word(b)) & 0xFFFF)
+    return trailing_zeros(word << 5) + 100 * int(folded_multiply(word, Word(b)) & 0xFFFF)
 
 
 def memory(a: int, b: int) -> int:
     """a: address of 256 bytes, aligned."""
     store(a, Word(b) + 5)
-    before = add_shared(a, 1)
+    before = fetch_add(a, 1)
     store_half(a + 8, b)
     store_byte(a + 12, 7)
-    taken = claim_half(a + 16, 9) + claim_half(a + 16, 8) + load_shared_half(a + 16) + load_half(a + 20)
+    taken = claim_half(a + 16, 9) + claim_half(a + 16, 8) + load_acquire_half(a + 16) + load_half(a + 20)
     copy_eight(a + 64, a)
     store(a + 72, 0)
-    found = int(differ(a, a + 64)) + 1000 * int(match(a, Word(7)))
+    found = int(compare_eight(a, a + 64)) + 1000 * int(match_bytes(a, Word(7)))
     return before + int(load(a)) + load_half(a + 8) + load_byte(a + 12) + taken + found + int(load(a + 80))
 
 
@@ -115,7 +115,9 @@ NEED_MEMORY = [memory, hashes]
 @pytest.fixture(scope="module")
 def native() -> Kernels:
     functions: list[Callable[..., Any]] = [*PLAIN, *NEED_MEMORY, bits, elements]
-    return Kernels(machine_code(assembly([*(Kernel(one, is_exported=True) for one in functions), Kernel(ordered)])))
+    return Kernels(
+        compile_object(compile_kernels([*(Kernel(one, is_exported=True) for one in functions), Kernel(ordered)]))
+    )
 
 
 def signed(value: int) -> int:
@@ -228,7 +230,7 @@ class Cut:
 
 def refused(function: Callable[..., Any]) -> str:
     with pytest.raises(KernelError) as problem:
-        assembly([Kernel(function)])
+        compile_kernels([Kernel(function)])
     return str(problem.value)
 
 
@@ -282,4 +284,4 @@ def test_unsupported_constructs_are_rejected() -> None:
     assert "for needs a range" in refused(loops_over_a_list)
     assert "unknown is unknown" in refused(reads_nothing)
     with pytest.raises(KernelError, match="same name"):
-        assembly([Kernel(mixes), Kernel(mixes)])
+        compile_kernels([Kernel(mixes), Kernel(mixes)])

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from conclave import check
-from conclave.base.cache import read_kept
+from conclave.base.cache import read_cached
 from conclave.native.kernels import load_kernels as library
-from conclave.native.kernels.optimizer import Optimizer
+from conclave.native.kernels.optimizer import BackgroundOptimizer
 from tests.native.kernels.another_processor import ARM_ELF, another_processor
 
 
@@ -36,9 +36,9 @@ def test_compiled_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, code: by
     monkeypatch.setattr(library, "compile_kernels", lambda optimized: compiled.append(optimized) or code)
     for _ in range(2):
         monkeypatch.setattr(library, "_loaded", [])
-        library.load_kernels().rename(0, 8, 0, 0, 0, 8)
+        library.load_kernels().repack(0, 8, 0, 0, 0, 8)
     assert compiled == [False]
-    assert len(list(library.cached().parent.iterdir())) == 1, "little work starts no optimizer"
+    assert len(list(library.kernel_cache_path().parent.iterdir())) == 1, "little work starts no optimizer"
 
 
 def test_search_switches_to_optimized_code(monkeypatch: pytest.MonkeyPatch, code: bytes) -> None:
@@ -47,7 +47,7 @@ def test_search_switches_to_optimized_code(monkeypatch: pytest.MonkeyPatch, code
     kernels = library.Kernels(code, lambda: next(answers))
     slot = ctypes.c_int64.from_address(kernels.slot("run"))
     first = slot.value
-    monkeypatch.setattr(library, "WORTH_OPTIMIZING", 0.0)
+    monkeypatch.setattr(library, "OPTIMIZE_AFTER_SECONDS", 0.0)
     monkeypatch.setattr(library, "_loaded", [kernels])
     assert check("bully", n=3, engine="explorer").figures.states == 862
     assert first != slot.value == kernels.address("run")
@@ -56,16 +56,18 @@ def test_search_switches_to_optimized_code(monkeypatch: pytest.MonkeyPatch, code
 @pytest.mark.full
 def test_one_process_optimizes_for_all(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("CONCLAVE_CACHE_DIR", str(tmp_path))
-    one, other = (Optimizer(library.cached(), library._keep_optimized, here=None) for _ in range(2))
-    assert one.code() is None and other.code() is None
+    one, other = (
+        BackgroundOptimizer(library.kernel_cache_path(), library._cache_optimized, fallback=None) for _ in range(2)
+    )
+    assert one.poll() is None and other.poll() is None
     assert other._process is None
     one._process.wait()
-    assert one.code() == other.code() == read_kept(library.cached()) is not None
+    assert one.poll() == other.poll() == read_cached(library.kernel_cache_path()) is not None
 
 
 def test_without_a_cache_the_search_optimizes_by_itself(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("CONCLAVE_CACHE_DIR", str(tmp_path / "missing"))
-    assert Optimizer(library.cached(), work=None, here=lambda: b"code").code() == b"code"
+    assert BackgroundOptimizer(library.kernel_cache_path(), work=None, fallback=lambda: b"code").poll() == b"code"
 
 
 @pytest.mark.parametrize("damage", ["cut", "changed", "empty", "foreign"])
@@ -94,14 +96,14 @@ def test_no_directory_for_the_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPa
     monkeypatch.setattr(library, "compile_kernels", lambda optimized: code)
     for _ in range(2):
         monkeypatch.setattr(library, "_loaded", [])
-        assert library.load_kernels().rename(0, 8, 0, 0, 0, 8) == 0
+        assert library.load_kernels().repack(0, 8, 0, 0, 0, 8) == 0
 
 
 def test_changed_sources_change_the_cache_key(monkeypatch: pytest.MonkeyPatch) -> None:
-    before = library.cached()
+    before = library.kernel_cache_path()
     original = Path.read_bytes
     monkeypatch.setattr(Path, "read_bytes", lambda path: original(path) + b" ")
-    assert library.cached() != before
+    assert library.kernel_cache_path() != before
 
 
 def test_nothing_is_loaded_before_a_search() -> None:

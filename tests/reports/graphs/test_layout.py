@@ -10,20 +10,24 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conclave.reports.graphs.layout import Layout, Sizes, layout_of
-from conclave.reports.graphs.levels import by_levels
-from conclave.reports.graphs.small_graph import GraphEdge, GraphNode, SmallGraph
+from conclave.reports.graphs.layout import BoxSizes, GraphLayout, layout_graph
+from conclave.reports.graphs.small_graph import GraphEdge, GraphVertex, SmallGraph
+from conclave.reports.graphs.sugiyama import layered_layout
 
 
 def graph(count: int, pairs: list[tuple[int, int]]) -> SmallGraph:
-    nodes = tuple(GraphNode(str(k), "", "", is_initial=k == 0) for k in range(count))
+    nodes = tuple(GraphVertex(str(k), "", "", is_initial=k == 0) for k in range(count))
     return SmallGraph("", nodes, tuple(GraphEdge(s, t, "step", "step", False) for s, t in pairs))
 
 
-def boxes(layout: Layout, sizes: Sizes) -> list[tuple[float, float, float, float]]:
+def boxes(layout: GraphLayout, sizes: BoxSizes) -> list[tuple[float, float, float, float]]:
     """Middle and size of all that has room of its own."""
-    words = [(*one.words, *size) for one, size in zip(layout.routes, sizes.words, strict=True) if one.words is not None]
-    return [*((x, y, *sizes.node) for x, y in layout.places), *words]
+    words = [
+        (*one.label_center, *size)
+        for one, size in zip(layout.routes, sizes.labels, strict=True)
+        if one.label_center is not None
+    ]
+    return [*((x, y, *sizes.vertex) for x, y in layout.centers), *words]
 
 
 EDGES = st.integers(1, 9).flatmap(
@@ -36,28 +40,30 @@ EDGES = st.integers(1, 9).flatmap(
 @given(EDGES, st.sampled_from([0.0, 30.0, 90.0]))
 def test_nothing_overlaps_and_lines_end_at_their_nodes(drawn: tuple[int, list[tuple[int, int]]], wide: float) -> None:
     count, pairs = drawn
-    sizes = Sizes((40.0, 24.0), [(wide, 13.0 if wide else 0.0)] * len(pairs))
-    layout = by_levels(graph(count, pairs), sizes)
+    sizes = BoxSizes((40.0, 24.0), [(wide, 13.0 if wide else 0.0)] * len(pairs))
+    layout = layered_layout(graph(count, pairs), sizes)
     for (x, y, w, h), (x2, y2, w2, h2) in combinations(boxes(layout, sizes), 2):
         assert abs(x - x2) >= (w + w2) / 2 - 4 or abs(y - y2) >= (h + h2) / 2 - 0.01
     for (source, target), route in zip(pairs, layout.routes, strict=True):
-        for (x, y), (to_x, to_y) in ((route.points[0], layout.places[source]), (route.tip, layout.places[target])):
+        for (x, y), (to_x, to_y) in ((route.points[0], layout.centers[source]), (route.tip, layout.centers[target])):
             assert abs(x - to_x) <= 20.01 and abs(y - to_y) <= 12.01
         assert len(route.points) % 3 == 1
 
 
 def test_edges_point_down_except_in_cycles() -> None:
-    places = by_levels(graph(4, [(0, 1), (0, 2), (2, 1), (1, 3)]), Sizes((40.0, 24.0), [(0.0, 0.0)] * 4)).places
+    places = layered_layout(
+        graph(4, [(0, 1), (0, 2), (2, 1), (1, 3)]), BoxSizes((40.0, 24.0), [(0.0, 0.0)] * 4)
+    ).centers
     heights = [y for _, y in places]
     assert heights[0] < heights[2] < heights[1] < heights[3]
 
 
 def test_falls_back_if_graphviz_fails(monkeypatch: pytest.MonkeyPatch) -> None:
-    one, sizes = graph(2, [(0, 1)]), Sizes((40.0, 24.0), [(0.0, 0.0)])
+    one, sizes = graph(2, [(0, 1)]), BoxSizes((40.0, 24.0), [(0.0, 0.0)])
 
     def fails(*_: object, **__: object) -> None:
         raise subprocess.TimeoutExpired("dot", 10)
 
     monkeypatch.setattr(shutil, "which", lambda name: name)
     monkeypatch.setattr(subprocess, "run", fails)
-    assert layout_of(one, sizes) == by_levels(one, sizes)
+    assert layout_graph(one, sizes) == layered_layout(one, sizes)

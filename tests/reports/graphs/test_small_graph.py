@@ -16,8 +16,8 @@ import pytest
 from conclave.base.errors import UsageError
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.reports.graphs.files import aldebaran, aldebaran_lines, dot, graphml, to_networkx
-from conclave.reports.graphs.small_graph import SmallGraph, fold, reachable_graph
+from conclave.reports.graphs.export import aldebaran_lines, to_aldebaran, to_dot, to_graphml, to_networkx
+from conclave.reports.graphs.small_graph import SmallGraph, fold_graph, reachable_graph
 from conclave.reports.graphs.svg import small_graph_svg
 from conclave.runs.interpreter import Interpreter
 from tests.reports.browser import Browser
@@ -32,9 +32,9 @@ def hasty() -> SmallGraph:
 def test_graph_matches_the_model() -> None:
     interpreter = Interpreter(Hasty(n=2, crashes=1))
     numbers = {state: k for k, state in enumerate(hasty().states)}
-    assert len(numbers) == len(hasty().nodes)
+    assert len(numbers) == len(hasty().vertices)
     for state, k in numbers.items():
-        found = sorted((e.words, e.target) for e in hasty().edges if e.source == k)
+        found = sorted((e.text, e.target) for e in hasty().edges if e.source == k)
         assert found == sorted((str(o.step), numbers[o.state]) for o in interpreter.outcomes(state))
     assert {e.rule for e in hasty().edges if e.is_fault} == {"crash"}
 
@@ -42,44 +42,46 @@ def test_graph_matches_the_model() -> None:
 def test_sizes_match_independent_counts() -> None:
     """Chang and Roberts, three nodes, every order of identities, counted by SPIN, TLC and Rumur."""
     graph = reachable_graph(ChangRoberts(n=3))
-    terminal = sum(node.is_terminal for node in graph.nodes)
-    assert (len(graph.nodes), len(graph.edges), max(graph.depths), terminal) == (150, 300, 6, 6)
+    terminal = sum(node.is_terminal for node in graph.vertices)
+    assert (len(graph.vertices), len(graph.edges), max(graph.depths), terminal) == (150, 300, 6, 6)
 
 
 def test_a_graph_that_is_too_large_is_refused() -> None:
     with pytest.raises(UsageError, match="more than 20 states"):
-        reachable_graph(Hasty(n=2), most=20)
+        reachable_graph(Hasty(n=2), max_states=20)
 
 
 def test_folding_by_leader() -> None:
-    folded = fold(hasty())
-    assert sum(node.count for node in folded.nodes) == len(hasty().nodes)
-    assert {node.group for node in folded.nodes} == {"nobody leads", "0 leads", "1 leads", "0 and 1 lead"}
-    keys = [node.group for node in hasty().nodes]
+    folded = fold_graph(hasty())
+    assert sum(node.count for node in folded.vertices) == len(hasty().vertices)
+    assert {node.group for node in folded.vertices} == {"nobody leads", "0 leads", "1 leads", "0 and 1 lead"}
+    keys = [node.group for node in hasty().vertices]
     for edge in folded.edges:
-        ends = folded.nodes[edge.source].group, folded.nodes[edge.target].group
+        ends = folded.vertices[edge.source].group, folded.vertices[edge.target].group
         assert edge.count == sum((keys[e.source], keys[e.target]) == ends for e in hasty().edges)
     assert not any(edge.source == edge.target for edge in folded.edges)
 
 
 def test_folding_by_a_custom_key() -> None:
-    folded = fold(hasty(), lambda number, node: "first" if number == 0 else "rest")
-    assert [node.count for node in folded.nodes] == [1, len(hasty().nodes) - 1]
+    folded = fold_graph(hasty(), lambda number, node: "first" if number == 0 else "rest")
+    assert [node.count for node in folded.vertices] == [1, len(hasty().vertices) - 1]
 
 
-@pytest.mark.parametrize("make", [hasty, lambda: fold(hasty()), lambda: reachable_graph(Hostile(), most=4000)])
+@pytest.mark.parametrize(
+    "make", [hasty, lambda: fold_graph(hasty()), lambda: reachable_graph(Hostile(), max_states=4000)]
+)
 def test_files_of_other_tools(make: Callable[[], SmallGraph]) -> None:
     graph = make()
-    read = networkx.read_graphml(io.BytesIO(graphml(graph).encode()), node_type=int, force_multigraph=True)
-    assert (len(read), read.number_of_edges()) == (len(graph.nodes), len(graph.edges))
+    read = networkx.read_graphml(io.BytesIO(to_graphml(graph).encode()), node_type=int, force_multigraph=True)
+    assert (len(read), read.number_of_edges()) == (len(graph.vertices), len(graph.edges))
     assert read.nodes[0]["initial"] is True
     assert to_networkx(graph).number_of_edges() == len(graph.edges)
-    lines = dot(graph).splitlines()
+    lines = to_dot(graph).splitlines()
     assert sum(" -> " in line and line.endswith("];") for line in lines) == len(graph.edges)
     for line in lines[2:-1]:
         assert len(re.findall(r'(?<!\\)(?:\\\\)*"', line)) == 4 or " -> " in line, "quotes in names are escaped"
-    head, *rest = aldebaran(graph).splitlines()
-    assert head == f"des (0, {len(graph.edges)}, {len(graph.nodes)})"
+    head, *rest = to_aldebaran(graph).splitlines()
+    assert head == f"des (0, {len(graph.edges)}, {len(graph.vertices)})"
     assert all(re.fullmatch(r'\(\d+, "[^"]+", \d+\)', line) for line in rest)
 
 
@@ -94,7 +96,7 @@ def test_the_picture_shows_every_state_and_step() -> None:
     groups = [g.get("class", "") for g in top.iter("{http://www.w3.org/2000/svg}g")]
     assert sum(name.startswith("edge") for name in groups) == len(graph.edges)
     swatches = 3
-    assert sum(name.startswith("node") for name in groups) == len(graph.nodes) + swatches
+    assert sum(name.startswith("node") for name in groups) == len(graph.vertices) + swatches
 
 
 def test_larger_graph_is_folded_by_messages_in_transit() -> None:
@@ -113,8 +115,8 @@ def test_larger_graph_is_folded_by_messages_in_transit() -> None:
 
 def test_a_large_graph_is_drawn_folded() -> None:
     graph = reachable_graph(Hasty(n=2, crashes=1, restarts=1))
-    assert len(graph.nodes) > 300
-    assert small_graph_svg(graph) == small_graph_svg(fold(graph))
+    assert len(graph.vertices) > 300
+    assert small_graph_svg(graph) == small_graph_svg(fold_graph(graph))
 
 
 _HIDDEN = """
@@ -132,7 +134,7 @@ return all.flatMap(([e, a], k) => all.slice(k + 1)
     "make",
     [
         hasty,
-        lambda: fold(hasty()),
+        lambda: fold_graph(hasty()),
         lambda: reachable_graph(ChangRoberts(n=2)),
         lambda: reachable_graph(ChangRoberts(n=3)),
         lambda: reachable_graph(Bully(n=2, crashes=1, restarts=1)),

@@ -9,7 +9,7 @@ import pytest
 
 from conclave.language.properties import Property, Scope
 from conclave.reports.live.server import LiveServer
-from conclave.reports.live.session import Session
+from conclave.reports.live.session import ExplorerSession
 from conclave.specs.election import uniqueness
 from tests.reports.browser import Browser
 from tests.reports.examples import Hasty, made_run, two_leaders
@@ -17,7 +17,9 @@ from tests.reports.examples import Hasty, made_run, two_leaders
 
 @pytest.fixture
 def address() -> Iterator[str]:
-    session = Session(Hasty(n=3), [Property("uniqueness", Scope.ALWAYS, uniqueness)], lambda: made_run(two_leaders()))
+    session = ExplorerSession(
+        Hasty(n=3), [Property("uniqueness", Scope.ALWAYS, uniqueness)], lambda: made_run(two_leaders())
+    )
     with LiveServer(session, "hasty n=3", "an election") as made:
         threading.Thread(target=made.serve_forever, args=(0.02,), daemon=True).start()
         yield made.address

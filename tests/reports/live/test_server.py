@@ -14,15 +14,17 @@ import pytest
 
 from conclave.language.properties import Property, Scope
 from conclave.reports.live.server import LiveServer
-from conclave.reports.live.session import Session
-from conclave.runs.choose import state_properties
+from conclave.reports.live.session import ExplorerSession
+from conclave.runs.property_selection import state_properties
 from conclave.specs.election import uniqueness
 from tests.reports.examples import Hasty, Served, made_run, two_leaders
 
 
 @pytest.fixture
 def server() -> Iterator[LiveServer]:
-    session = Session(Hasty(n=3), [Property("uniqueness", Scope.ALWAYS, uniqueness)], lambda: made_run(two_leaders()))
+    session = ExplorerSession(
+        Hasty(n=3), [Property("uniqueness", Scope.ALWAYS, uniqueness)], lambda: made_run(two_leaders())
+    )
     with LiveServer(session, "hasty n=3", "an election") as made:
         threading.Thread(target=made.serve_forever, args=(0.02,), daemon=True).start()
         yield made
@@ -135,7 +137,7 @@ def test_internal_error_is_reported_to_the_page(server: LiveServer, capfd: pytes
     def fails(model: Hasty) -> bool:
         raise SystemError("out of order")
 
-    server.session._answers["run"] = fails  # type: ignore[assignment]
+    server.session._handlers["run"] = fails  # type: ignore[assignment]
     assert said(server, "run", b"{}").endswith("500 SystemError: out of order\n")
     assert capfd.readouterr().err == ""
 
@@ -183,15 +185,15 @@ def test_responses(server: LiveServer) -> None:
 def test_violations_are_reported() -> None:
     """A property of quiescent states is asked where only faults are enabled."""
     model = Hasty(n=3)
-    session = Session(model, state_properties(model))
-    assert session.answer("next", {"steps": []})["violated"] == []
-    assert session.answer("next", {"steps": two_leaders().names})["violated"] == ["uniqueness"]
+    session = ExplorerSession(model, state_properties(model))
+    assert session.handle("next", {"steps": []})["violated"] == []
+    assert session.handle("next", {"steps": two_leaders().names})["violated"] == ["uniqueness"]
 
 
 def test_a_server_that_is_no_node() -> None:
-    session = Session(Served(n=2))
-    assert ">server<" in session.answer("run", {"steps": ["ask(i=0)"]})["picture"]
-    possible = session.answer("next", {"steps": ["ask(i=0)"]})["possible"]
+    session = ExplorerSession(Served(n=2))
+    assert ">server<" in session.handle("run", {"steps": ["ask(i=0)"]})["picture"]
+    possible = session.handle("next", {"steps": ["ask(i=0)"]})["possible"]
     assert [(one["name"].split("(")[0], one["node"]) for one in possible] == [("ask", "1"), ("answer", "server")]
 
 

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from conclave import UNLIMITED
 from conclave.language.data_types import ClassType
-from conclave.language.ever_sent import SaidType
+from conclave.language.ever_sent import SentSetType
 from conclave.language.types import (
     BagType,
     BoolType,
@@ -50,7 +50,7 @@ NUMBER = IntType(0, 3)
         (SetType(NUMBER), frozenset({3, 1}), {"#set": [{"#bigint": "1"}, {"#bigint": "3"}]}),
         (BagType(NUMBER, 3), (2, 2), [{"#bigint": "2"}, {"#bigint": "2"}]),
         (FifoType(BoolType(), 3), (True, False), [True, False]),
-        (SaidType(NUMBER, BoolType()), (1, 3), {"#set": [{"#bigint": "1"}, {"#bigint": "3"}]}),
+        (SentSetType(NUMBER, BoolType()), (1, 3), {"#set": [{"#bigint": "1"}, {"#bigint": "3"}]}),
     ],
 )
 def test_values(of: Type, value: Plain, written: object) -> None:

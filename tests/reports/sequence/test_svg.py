@@ -7,8 +7,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import UNLIMITED, Clocks, Network, receive, rule
-from conclave.reports.flow import flow_of
-from conclave.reports.sequence.svg import draw, sequence_svg
+from conclave.reports.flow import message_flow
+from conclave.reports.sequence.svg import draw_sequence, sequence_svg
 from tests.reports.examples import Hasty, busy_run, random_run, run, two_leaders
 from tests.reports.measure import drawn, troubles
 
@@ -73,4 +73,4 @@ def test_duplication_is_marked_on_the_arrow(n: int) -> None:
 
 def test_zero_width_still_gives_a_diagram() -> None:
     for trace in (run(Hasty(n=3)), two_leaders()):
-        assert troubles(draw(flow_of(trace), "✗ violated", room=0).body) == []
+        assert troubles(draw_sequence(message_flow(trace), "✗ violated", max_width=0).body) == []

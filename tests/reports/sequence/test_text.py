@@ -23,11 +23,11 @@ from conclave import (
     rule,
     when,
 )  # fmt: skip
-from conclave.reports.flow import flow_of
+from conclave.reports.flow import message_flow
 from conclave.reports.sequence.svg import sequence_svg
 from conclave.reports.sequence.text import diagram_text
 from conclave.reports.text import trace_text
-from conclave.runs.words import content_words
+from conclave.runs.trace_text import format_content
 from tests.reports.examples import Hasty, Served, busy_run, run, two_leaders
 
 
@@ -214,8 +214,8 @@ def test_ticks_span_all_lanes_and_faults_use_the_lane_of_their_target() -> None:
 def test_message_contents_are_complete_in_narrow_lanes() -> None:
     trace = busy_run(4, 2)
     text = diagram_text(trace, 60)
-    for arrow in flow_of(trace).arrows:
-        assert content_words(trace.model, arrow.message) in text
+    for arrow in message_flow(trace).arrows:
+        assert format_content(trace.model, arrow.message) in text
     assert "…" not in text
 
 

@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 
 from conclave import explore
-from conclave.checking.find_model import find_model
-from conclave.language.parameter_words import parse_parameters
+from conclave.checking.loading.find_model import find_model
+from conclave.language.parameter_text import parse_parameters
 from tests.reports.browser import browser
 
 DOCS = Path(__file__).parents[3] / "docs"

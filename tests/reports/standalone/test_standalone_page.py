@@ -182,7 +182,7 @@ def test_unbounded_counters_show_their_actual_values(chromium: Browser, tmp_path
 
 
 def test_a_model_with_too_many_steps_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(standalone_page, "MOST_STEPS", 3)
+    monkeypatch.setattr(standalone_page, "MAX_INSTANCES", 3)
     with pytest.raises(UsageError, match="different steps; a page can hold 3"):
         explore(Hasty, n=2)
 

@@ -8,11 +8,11 @@ from pathlib import Path
 from typing import Any
 
 from conclave.language.properties import Property
-from conclave.native.compiled import Native
+from conclave.native.compiled import NativeSystem
 from conclave.runs.request import Request
-from conclave.search.cluster.cluster_search import PartLost
-from conclave.search.cluster.lasting_search import LastingSearch
-from conclave.search.cluster.part import Heard, Part, Words
+from conclave.search.cluster.cluster_search import WorkerLost
+from conclave.search.cluster.fault_tolerant_search import FaultTolerantSearch
+from conclave.search.cluster.partition import Partition, PartitionReport, Words
 from conclave.search.disk.checkpoint import Checkpoint
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.sleep_sets import Footprint
@@ -32,25 +32,25 @@ class LocalCrew:
         memory: int = MEMORY,
     ) -> None:
         self.size, self._left = size, lost_after
-        self._parts = [Part(problem, part, size, memory, footprints) for part in range(size)]
+        self._parts = [Partition(problem, part, size, memory, footprints) for part in range(size)]
         self._incoming: list[list[Words]] = [[] for _ in self._parts]
-        self._heard: list[Heard] = []
+        self._heard: list[PartitionReport] = []
 
     def explore(self, is_next_level: bool) -> None:
         found = [part.explore(is_next_level, rows) for part, rows in zip(self._parts, self._incoming, strict=True)]
         self._heard = [heard for heard, _ in found]
         self._incoming = [[rows[part] for _, rows in found] for part in range(self.size)]
 
-    def heard(self, seconds: float) -> list[Heard] | None:
+    def reports(self, seconds: float) -> list[PartitionReport] | None:
         self._lose()
         return self._heard
 
-    def ask(self, name: str, *arguments: Any) -> list[Any]:
-        return [self.ask_one(part, name, *arguments) for part in range(self.size)]
+    def call_all(self, name: str, *arguments: Any) -> list[Any]:
+        return [self.call_one(part, name, *arguments) for part in range(self.size)]
 
-    def ask_one(self, part: int, name: str, *arguments: Any) -> Any:
+    def call_one(self, partition: int, name: str, *arguments: Any) -> Any:
         self._lose()
-        return getattr(self._parts[part], name)(*arguments)
+        return getattr(self._parts[partition], name)(*arguments)
 
     def close(self) -> None:
         self._parts = []
@@ -59,7 +59,7 @@ class LocalCrew:
         if self._left is not None:
             self._left -= 1
             if self._left < 0:
-                raise PartLost("killed by a test")
+                raise WorkerLost("killed by a test")
 
 
 @dataclass
@@ -76,11 +76,11 @@ class InParts:
         self,
         request: Request,
         properties: Sequence[Property],
-        native: Native,
+        native: NativeSystem,
         problem: SearchProblem,
         footprints: Callable[[], Sequence[Footprint]],
         decided_after: int | None,
-    ) -> LastingSearch:
+    ) -> FaultTolerantSearch:
         kept = Checkpoint(self.directory / "checkpoint", {"title": request.title})
 
         def hire() -> LocalCrew:
@@ -89,4 +89,4 @@ class InParts:
             self.hired += 1
             return LocalCrew(problem, footprints(), size, lost_after)
 
-        return LastingSearch(problem, hire, kept, False, 0.0, decided_after)
+        return FaultTolerantSearch(problem, hire, kept, False, 0.0, decided_after)

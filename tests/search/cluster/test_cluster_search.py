@@ -13,14 +13,14 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.search.cluster import part as module_of_parts
+from conclave.search.cluster import partition as module_of_parts
 from conclave.search.cluster.cluster_search import ClusterSearch
-from conclave.search.cluster.lasting_search import MOST_ATTEMPTS, LastingSearch
-from conclave.search.cluster.part import Part
+from conclave.search.cluster.fault_tolerant_search import MAX_ATTEMPTS, FaultTolerantSearch
+from conclave.search.cluster.partition import Partition
 from conclave.search.disk.checkpoint import Checkpoint
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.resumable import ResumableSearch
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 from tests.random_cases import cases
 from tests.search.cluster.crew import MEMORY, LocalCrew
 from tests.search.memory.machines import chang_roberts, table_machine
@@ -36,8 +36,8 @@ def five() -> SearchProblem:
     return SearchProblem(*machine.arguments(), 1, 4, 4)
 
 
-def finished(search: ClusterSearch | LastingSearch) -> Status:
-    while (status := search.advance(1.0)) is Status.RUNNING:
+def finished(search: ClusterSearch | FaultTolerantSearch) -> SearchStatus:
+    while (status := search.advance(1.0)) is SearchStatus.RUNNING:
         pass
     return status
 
@@ -50,9 +50,11 @@ def figures(search: Any) -> tuple[int, int, int]:
 def test_partitions_agree_with_a_single_search(size: int) -> None:
     crew = LocalCrew(five(), (), size)
     search = ClusterSearch(five(), crew)
-    assert finished(search) is Status.DONE
+    assert finished(search) is SearchStatus.DONE
     assert figures(search) == FIGURES
-    own = [len(np.concatenate([crew.ask_one(part, "states_of_level", 7, k) for k in range(8)])) for part in range(size)]
+    own = [
+        len(np.concatenate([crew.call_one(part, "states_of_level", 7, k) for k in range(8)])) for part in range(size)
+    ]
     assert max(own) < 1.3 * min(own)
 
 
@@ -61,7 +63,7 @@ def test_frequent_exchanges_change_nothing(monkeypatch: pytest.MonkeyPatch) -> N
     for name, value in (("PORTION", 500), ("MOST_ROWS", 50), ("MOST_SENT", 16)):
         monkeypatch.setattr(module_of_parts, name, value)
     search = ClusterSearch(five(), LocalCrew(five(), (), 3))
-    assert finished(search) is Status.DONE
+    assert finished(search) is SearchStatus.DONE
     assert figures(search) == FIGURES
 
 
@@ -69,17 +71,17 @@ def test_memory_adds_up() -> None:
     """541 992 states do not fit into 10 MB, but into twice as much on two machines."""
     machine = chang_roberts([list(order) for order in permutations(range(1, 7))])
     problem = SearchProblem(*machine.arguments(), 1, 4, 4)
-    assert finished(ClusterSearch(problem, LocalCrew(problem, (), 1, memory=10 << 20))) is Status.OUT_OF_MEMORY
+    assert finished(ClusterSearch(problem, LocalCrew(problem, (), 1, memory=10 << 20))) is SearchStatus.OUT_OF_MEMORY
     search = ClusterSearch(problem, LocalCrew(problem, (), 2, memory=10 << 20))
-    assert finished(search) is Status.DONE
+    assert finished(search) is SearchStatus.DONE
     assert search.states == 541_992
 
 
 def test_a_partition_out_of_memory() -> None:
     crew = LocalCrew(five(), (), 2)
-    crew._parts[1] = Part(five(), 1, 2, 1 << 20, ())
+    crew._parts[1] = Partition(five(), 1, 2, 1 << 20, ())
     search = ClusterSearch(five(), crew)
-    assert finished(search) is Status.OUT_OF_MEMORY
+    assert finished(search) is SearchStatus.OUT_OF_MEMORY
 
 
 @settings(max_examples=cases(80), deadline=None)
@@ -88,7 +90,7 @@ def test_random_tables(table: dict[str, Any], masks: tuple[int, int, int], size:
     machine = table_machine(**table)
     naive, problem = Naive(table, masks), SearchProblem(*machine.arguments(), *masks)
     search = ClusterSearch(problem, LocalCrew(problem, (), size))
-    assert finished(search) is (Status.DONE if naive.error_level < 0 else Status.MODEL_ERROR)
+    assert finished(search) is (SearchStatus.DONE if naive.error_level < 0 else SearchStatus.MODEL_ERROR)
     if naive.error_level < 0:
         assert search.error_state == -1
         assert (search.states, search.transitions) == (len(naive.level), naive.transitions)
@@ -114,13 +116,13 @@ def test_random_tables(table: dict[str, Any], masks: tuple[int, int, int], size:
 # Parts are lost.
 
 
-def lasting(directory: Path, losses: list[int], sizes: list[int]) -> LastingSearch:
+def lasting(directory: Path, losses: list[int], sizes: list[int]) -> FaultTolerantSearch:
     """A search that is saved at each opportunity, of which a part is lost after so many questions, again and again."""
 
     def hire() -> LocalCrew:
         return LocalCrew(five(), (), sizes.pop(0), losses.pop(0) if losses else None)
 
-    return LastingSearch(five(), hire, Checkpoint(directory, {}), True, 0.0, None)
+    return FaultTolerantSearch(five(), hire, Checkpoint(directory, {}), True, 0.0, None)
 
 
 @settings(max_examples=cases(12), deadline=None)
@@ -128,7 +130,7 @@ def lasting(directory: Path, losses: list[int], sizes: list[int]) -> LastingSear
 def test_lost_workers_change_nothing(losses: list[int], sizes: list[int]) -> None:
     with TemporaryDirectory() as directory:
         search = lasting(Path(directory), losses, sizes)
-        assert finished(search) is Status.DONE
+        assert finished(search) is SearchStatus.DONE
         assert figures(search.current) == FIGURES
         search.close(is_done=True)
         assert not any(Path(directory).iterdir())
@@ -136,8 +138,8 @@ def test_lost_workers_change_nothing(losses: list[int], sizes: list[int]) -> Non
 
 def test_repeated_worker_loss_counts_as_out_of_memory(tmp_path: Path) -> None:
     search = lasting(tmp_path, [4] * 9, [1] * 9)
-    assert finished(search) is Status.OUT_OF_MEMORY
-    assert len(search.notes) == MOST_ATTEMPTS - 1
+    assert finished(search) is SearchStatus.OUT_OF_MEMORY
+    assert len(search.notes) == MAX_ATTEMPTS - 1
     with pytest.raises(MemoryError, match="workers were killed"):
         lasting(tmp_path / "other", [0] * 9, [1] * 9)
 
@@ -154,6 +156,6 @@ def test_one_machine_and_a_cluster_resume_each_others_checkpoints(tmp_path: Path
         search.close(is_done=False)
     search = alone()
     assert search.resumed is not None and search.resumed > 120
-    while search.advance(1.0) is Status.RUNNING:
+    while search.advance(1.0) is SearchStatus.RUNNING:
         pass
     assert figures(search.current) == FIGURES

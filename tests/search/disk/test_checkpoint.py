@@ -21,7 +21,7 @@ def written(directory: Path) -> RowFile:
     writer = checkpoint.store.writer(1)
     for begin in range(0, 40_000, 1000):
         writer.append(np.arange(begin, begin + 1000, dtype=np.uint64).reshape(-1, 1))
-    file = checkpoint.store.take(writer.finish())
+    file = checkpoint.store.register(writer.finish())
     checkpoint.commit({"kind": "test"}, [file])
     checkpoint.store.writer(1).append(np.zeros((3, 1), np.uint64))
     (directory / "manifest.json.new").write_text("{")

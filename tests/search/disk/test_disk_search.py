@@ -15,9 +15,9 @@ from hypothesis import strategies as st
 
 from conclave.search.disk import disk_search as module
 from conclave.search.disk.disk_search import DiskSearch
-from conclave.search.disk.files import Store
+from conclave.search.disk.files import FileStore
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 from tests.random_cases import cases
 from tests.search.memory.machines import Machine, chang_roberts, table_machine
 from tests.search.memory.naive import Naive, tables
@@ -28,17 +28,17 @@ TINY = 1
 
 def disk_search(machine: Machine, masks: tuple[int, int, int], memory: int, directory: Path) -> DiskSearch:
     own = Path(mkdtemp(dir=directory))
-    search = DiskSearch(SearchProblem(*machine.arguments(), *masks), memory, Store(own, durable=False))
+    search = DiskSearch(SearchProblem(*machine.arguments(), *masks), memory, FileStore(own, durable=False))
     search.begin()
-    while search.advance(0.2) is Status.RUNNING:
+    while search.advance(0.2) is SearchStatus.RUNNING:
         pass
     return search
 
 
-@pytest.fixture(params=[3, module.MOST_FILES], ids=["few files", "many files"])
+@pytest.fixture(params=[3, module.MAX_FILES], ids=["few files", "many files"])
 def files(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Iterator[int]:
-    monkeypatch.setattr(module, "MOST_FILES", request.param)
-    monkeypatch.setattr(module, "_MERGED_AT_ONCE", max(2, request.param * 2 // 3))
+    monkeypatch.setattr(module, "MAX_FILES", request.param)
+    monkeypatch.setattr(module, "_MERGE_WIDTH", max(2, request.param * 2 // 3))
     yield request.param
 
 
@@ -56,7 +56,7 @@ def test_chang_roberts_all_orders(
 ) -> None:
     machine = chang_roberts([list(order) for order in permutations(range(1, n + 1))])
     search = disk_search(machine, (1, 4, 4), memory, tmp_path)
-    assert search.status is Status.DONE
+    assert search.status is SearchStatus.DONE
     assert (search.states, search.transitions, search.depth) == (states, transitions, depth)
     assert search.first_violation == [-1] * 62
     assert search.terminal_states == search.quiescent_states
@@ -83,7 +83,7 @@ def test_random_tables(table: dict[str, Any], masks: tuple[int, int, int]) -> No
     naive = Naive(table, masks)
     with TemporaryDirectory() as directory:
         search = disk_search(machine, masks, TINY, Path(directory))
-        assert search.status is (Status.DONE if naive.error_level < 0 else Status.MODEL_ERROR)
+        assert search.status is (SearchStatus.DONE if naive.error_level < 0 else SearchStatus.MODEL_ERROR)
         if naive.error_level < 0:
             assert search.error_state == -1
             assert search.states == len(naive.level)

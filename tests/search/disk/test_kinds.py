@@ -21,13 +21,13 @@ from conclave.search.disk import disk_search as module
 from conclave.search.disk import files as module_of_files
 from conclave.search.disk.checkpoint import Checkpoint
 from conclave.search.disk.disk_search import DiskSearch
-from conclave.search.disk.files import Store
-from conclave.search.memory.label_kinds import Kinds
+from conclave.search.disk.files import FileStore
+from conclave.search.memory.label_kinds import LabelKinds
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import Footprint, commuting
+from conclave.search.memory.sleep_sets import Footprint, group_footprints
 from conclave.search.resumable import ResumableSearch
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 from tests.random_cases import cases
 from tests.search.memory.components import ENABLED, VALUES, Components, Part, components
 from tests.search.memory.test_sleep_sets import demand_nearest_error, levels_of
@@ -35,7 +35,7 @@ from tests.search.memory.test_sleep_sets import demand_nearest_error, levels_of
 TINY, PLENTY = 1, 1 << 24
 """Bytes: so few that tables are written again and again; so many that none is."""
 
-SHORT, LONG = 256, module_of_files.BLOCK
+SHORT, LONG = 256, module_of_files.BLOCK_BYTES
 """Bytes that are read at once: a few states, which are expanded together; or a whole level."""
 
 _STEP = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * 3, ctypes.c_uint64, ctypes.c_void_p)
@@ -46,10 +46,10 @@ Footprints = Callable[[], Sequence[Footprint]]
 @pytest.fixture(autouse=True)
 def small(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Edges are skipped from the start, blocks are short, and there are few files."""
-    monkeypatch.setattr(module, "COMMUTING_AFTER", 0)
-    monkeypatch.setattr(module_of_files, "BLOCK", SHORT)
-    monkeypatch.setattr(module, "MOST_FILES", 4)
-    monkeypatch.setattr(module, "_MERGED_AT_ONCE", 3)
+    monkeypatch.setattr(module, "SLEEP_SETS_AFTER", 0)
+    monkeypatch.setattr(module_of_files, "BLOCK_BYTES", SHORT)
+    monkeypatch.setattr(module, "MAX_FILES", 4)
+    monkeypatch.setattr(module, "_MERGE_WIDTH", 3)
     yield
 
 
@@ -72,9 +72,9 @@ class Counting:
 
 
 def on_disk(subject: SearchProblem, memory: int, directory: str | Path, footprints: Footprints | None) -> DiskSearch:
-    search = DiskSearch(subject, memory, Store(Path(directory), durable=False), footprints)
+    search = DiskSearch(subject, memory, FileStore(Path(directory), durable=False), footprints)
     search.begin()
-    while search.advance(1) is Status.RUNNING:
+    while search.advance(1) is SearchStatus.RUNNING:
         pass
     return search
 
@@ -84,7 +84,7 @@ def found(search: DiskSearch) -> dict[tuple[int, ...], int]:
     level: dict[tuple[int, ...], int] = {}
     for depth, file in enumerate(search._levels):
         for block in file.blocks():
-            for row in search._plain(block).tolist():
+            for row in search._unscramble(block).tolist():
                 assert tuple(row[:-1]) not in level
                 level[tuple(row[:-1])] = depth
     return level
@@ -104,7 +104,7 @@ def wanted(machine: Components) -> tuple[list[int], list[int], int, int]:
 
 def edges_followed(machine: Components) -> int:
     """How many edges are left to follow if each state remembers what all of those say that led there."""
-    groups = commuting(machine.footprints())
+    groups = group_footprints(machine.footprints())
     level = dict.fromkeys(machine.initial, 0)
     count, now = 0, dict.fromkeys(machine.initial, 0)
     while now:
@@ -115,7 +115,7 @@ def edges_followed(machine: Components) -> int:
                     continue
                 count += 1
                 if level.setdefault(target, level[state] + 1) > level[state]:
-                    after[target] = after.get(target, 0) | groups.below[groups.group[label]]
+                    after[target] = after.get(target, 0) | groups.sleep_sets[groups.group[label]]
         now = after
     return count
 
@@ -126,12 +126,12 @@ def test_random_components(seed: int, faults: bool, memory: int, block: int) -> 
     machine = components(seed, faults)
     level, failed = levels_of(machine)
     counting = Counting(machine)
-    with TemporaryDirectory() as directory, patch.object(module_of_files, "BLOCK", block):
+    with TemporaryDirectory() as directory, patch.object(module_of_files, "BLOCK_BYTES", block):
         search = on_disk(counting.subject, memory, directory, machine.footprints)
         if failed:
             demand_nearest_error(search, level, failed)
             return
-        assert search.status is Status.DONE
+        assert search.status is SearchStatus.DONE
         assert found(search) == level
         assert counting.followed == edges_followed(machine)
         figures = (search.taken.tolist(), search.enabled.tolist(), search.transitions, search.terminal_states)
@@ -161,9 +161,11 @@ def test_sleep_sets_from_all_files_are_merged(
 ) -> None:
     machine = grid(7)
     counting = Counting(machine)
-    monkeypatch.setattr(module_of_files, "BLOCK", block)
+    monkeypatch.setattr(module_of_files, "BLOCK_BYTES", block)
     merged = []
-    monkeypatch.setattr(module, "merged", lambda *given, inner=module.merged: merged.append(given[1]) or inner(*given))
+    monkeypatch.setattr(
+        module, "merge_files", lambda *given, inner=module.merge_files: merged.append(given[1]) or inner(*given)
+    )
     search = on_disk(counting.subject, memory, tmp_path, machine.footprints)
     assert any(chosen[0].width == search._words + 1 for chosen in merged) == (memory == TINY)
     assert found(search) == levels_of(machine)[0]
@@ -197,10 +199,10 @@ def test_sleep_sets_survive_a_kill(again: str, tmp_path: Path) -> None:
             counting.subject, TINY, None, Checkpoint(tmp_path, {}), 1e9, footprints=machine.footprints
         )
         kills = within = 0
-        while long.advance(1e-5) is Status.RUNNING:
+        while long.advance(1e-5) is SearchStatus.RUNNING:
             before = long.current
             assert isinstance(before, DiskSearch)
-            if not before.may_save or not before._kinds.commute:
+            if not before.can_save or not before._kinds.has_groups:
                 continue
             long._save()
             masks, position, kinds = masks_of(before), before._position, before._kinds
@@ -210,12 +212,12 @@ def test_sleep_sets_survive_a_kill(again: str, tmp_path: Path) -> None:
             after = long.current
             assert isinstance(after, DiskSearch)
             assert (masks_of(after), after._position) == (masks, position)
-            assert after._kinds.of.tolist() == kinds.of.tolist()
-            assert after._kinds.below.tolist() == kinds.below.tolist()
+            assert after._kinds.by_label.tolist() == kinds.by_label.tolist()
+            assert after._kinds.sleep_sets.tolist() == kinds.sleep_sets.tolist()
             kills += 1
             within += 0 < position < len(masks)
         search = long.current
-        assert isinstance(search, DiskSearch) and search.status is Status.DONE
+        assert isinstance(search, DiskSearch) and search.status is SearchStatus.DONE
         assert kills > within > 10
         assert found(search) == levels_of(machine)[0]
         taken, enabled, transitions, terminal = wanted(machine)
@@ -230,18 +232,18 @@ def test_a_level_from_memory_is_expanded_whole(tmp_path: Path) -> None:
     machine = grid(6)
     counting = Counting(machine)
     kept = Checkpoint(tmp_path, {})
-    with patch("conclave.search.memory.memory_search.QUEUE", 16):
+    with patch("conclave.search.memory.memory_search.MIN_QUEUE", 16):
         long = ResumableSearch(counting.subject, 1 << 28, None, kept, 0, 1, machine.footprints)
         while isinstance(long.current, MemorySearch) and long.current.depth < 3:
             long.advance(1e-5)
-            long._saving_takes = 0.0  # the next checkpoint is not put off
+            long._save_seconds = 0.0  # the next checkpoint is not put off
     long.close(is_done=False)
     long = ResumableSearch(counting.subject, TINY, None, Checkpoint(tmp_path, {}), 1e9, footprints=machine.footprints)
     search = long.current
     assert isinstance(search, DiskSearch) and search._masks is None
     given = search.depth
     assert 0 < given < max(levels_of(machine)[0].values()) - 1
-    while long.advance(1e-5) is Status.RUNNING:
+    while long.advance(1e-5) is SearchStatus.RUNNING:
         assert (search._masks is None) == (search.depth == given)
     assert found(search) == levels_of(machine)[0]
     assert (search.taken.tolist(), search.enabled.tolist(), search.transitions, search.terminal_states) == wanted(
@@ -251,14 +253,18 @@ def test_a_level_from_memory_is_expanded_whole(tmp_path: Path) -> None:
 
 
 def test_no_edge_is_skipped_before_groups_are_computed() -> None:
-    kinds = Kinds(np.array([0, 2, 3], np.uint32))
-    assert (kinds.of >> np.uint32(GROUP_BITS)).tolist() == [0, 0, 1]
-    assert not kinds.commute and not kinds.below.any()
+    kinds = LabelKinds(np.array([0, 2, 3], np.uint32))
+    assert (kinds.by_label >> np.uint32(GROUP_BITS)).tolist() == [0, 0, 1]
+    assert not kinds.has_groups and not kinds.sleep_sets.any()
     assert kinds.as_dict() is None
     kinds.learn([Footprint(0, 1, 1, 1), Footprint(1, 1, 2, 2), Footprint(2, 1, 3, 3)])
-    assert (kinds.of >> np.uint32(GROUP_BITS)).tolist() == [0, 0, 1]
-    again = Kinds(np.array([0, 2, 3], np.uint32))
+    assert (kinds.by_label >> np.uint32(GROUP_BITS)).tolist() == [0, 0, 1]
+    again = LabelKinds(np.array([0, 2, 3], np.uint32))
     content: Any = kinds.as_dict()
     again.restore(content)
-    assert again.commute and again.of.tolist() == kinds.of.tolist() and again.below.tolist() == kinds.below.tolist()
-    assert sum(bin(mask).count("1") for mask in kinds.below.tolist()) == 1, "one pair of labels commutes"
+    assert (
+        again.has_groups
+        and again.by_label.tolist() == kinds.by_label.tolist()
+        and again.sleep_sets.tolist() == kinds.sleep_sets.tolist()
+    )
+    assert sum(bin(mask).count("1") for mask in kinds.sleep_sets.tolist()) == 1, "one pair of labels commutes"

@@ -13,8 +13,8 @@ from hypothesis import strategies as st
 
 from conclave.native.kernels.load_kernels import load_kernels
 from conclave.search.disk import files as module_of_files
-from conclave.search.disk.files import RowFile, Store, Words, rows_of_block
-from conclave.search.disk.sorted_files import Known
+from conclave.search.disk.files import FileStore, RowFile, Words, rows_per_block
+from conclave.search.disk.sorted_files import VisitedFiles
 from tests.random_cases import cases
 
 State = tuple[int, ...]
@@ -22,14 +22,14 @@ State = tuple[int, ...]
 
 @pytest.fixture(autouse=True)
 def short_blocks(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    monkeypatch.setattr(module_of_files, "BLOCK", 256)
+    monkeypatch.setattr(module_of_files, "BLOCK_BYTES", 256)
     yield
 
 
-def written(store: Store, states: list[State], words: int) -> RowFile:
+def written(store: FileStore, states: list[State], words: int) -> RowFile:
     writer = store.writer(words)
     writer.append(np.array(states, np.uint64).reshape(-1, words))
-    return store.take(writer.finish())
+    return store.register(writer.finish())
 
 
 def dropped(rows: list[State], files: list[list[State]], words: int) -> list[int]:
@@ -40,11 +40,11 @@ def dropped(rows: list[State], files: list[list[State]], words: int) -> list[int
     table[:, words] = range(1, len(rows) + 1)
     before = table.copy()
     with TemporaryDirectory() as directory:
-        store = Store(Path(directory), durable=False)
+        store = FileStore(Path(directory), durable=False)
         kept = [written(store, states, words) for states in files]
-        room = np.empty((rows_of_block(words), words), np.uint64)
-        with Known(load_kernels(), kept, room) as known:
-            for _ in known.drop(table):
+        room = np.empty((rows_per_block(words), words), np.uint64)
+        with VisitedFiles(load_kernels(), kept, room) as known:
+            for _ in known.drop_duplicates(table):
                 pass
     assert np.array_equal(table[:, :words], before[:, :words])
     return [int(tag) for tag in table[:, words]]
@@ -84,10 +84,10 @@ def test_rows_and_states_of_any_density(many: int, few: int) -> None:
 
 
 def test_files_are_closed_on_exit(tmp_path: Path) -> None:
-    file = written(Store(tmp_path, durable=False), [(1,), (2,)], 1)
-    room = np.empty((rows_of_block(1), 1), np.uint64)
-    with Known(load_kernels(), [file], room) as known:
-        (reader, _), *_ = known._files
+    file = written(FileStore(tmp_path, durable=False), [(1,), (2,)], 1)
+    room = np.empty((rows_per_block(1), 1), np.uint64)
+    with VisitedFiles(load_kernels(), [file], room) as known:
+        (reader, _), *_ = known._readers
         assert len(reader.read(0, room)) == 2
     with pytest.raises(ValueError, match="closed"):
         reader.read(0, room)

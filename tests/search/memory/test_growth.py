@@ -10,7 +10,7 @@ from conclave.native.kernels import structs
 from conclave.search.memory import growth
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 from tests.search.memory.interrupts import Interrupting
 from tests.search.memory.machines import chang_roberts
 
@@ -23,8 +23,8 @@ def entries(search: MemorySearch) -> int:
     found = 0
     for shard in search.shards:
         slots = shard.fields.slots
-        for k in range(shard.fields.total):
-            tags = ctypes.string_at(shard.fields.buckets + structs.LINE * k, slots)
+        for k in range(shard.fields.bucket_count):
+            tags = ctypes.string_at(shard.fields.buckets + structs.CACHE_LINE * k, slots)
             found += slots - tags.count(0)
     return found
 
@@ -32,14 +32,14 @@ def entries(search: MemorySearch) -> int:
 @pytest.mark.parametrize("kernel", ["refill", "empty"])
 def test_interrupted_while_buckets_are_filled(monkeypatch: pytest.MonkeyPatch, kernel: str) -> None:
     """Right after a kernel has done its work, of which nobody has taken note: every state is there once in the end."""
-    monkeypatch.setattr(growth, "LEAST_CAPACITY", 1 << 7)
-    monkeypatch.setattr(growth, "FEW", 0)
-    monkeypatch.setattr(growth, "DOUBLING", 0)
-    monkeypatch.setattr(growth, "REFILL", 50)
+    monkeypatch.setattr(growth, "MIN_CAPACITY", 1 << 7)
+    monkeypatch.setattr(growth, "FAST_GROWTH_UNTIL", 0)
+    monkeypatch.setattr(growth, "DOUBLING_UNTIL", 0)
+    monkeypatch.setattr(growth, "REHASH_CHUNK", 50)
     search = MemorySearch(SearchProblem(*chang_roberts(ORDER).arguments(), 1, 6, 4), MEMORY, threads=1)
     interrupts = 0
     search.kernels = Interrupting(search.kernels, kernel, lambda call: call % 13 == 5, after=True)  # type: ignore[assignment]
-    while search.status is Status.RUNNING:
+    while search.status is SearchStatus.RUNNING:
         try:
             search.advance(1)
         except KeyboardInterrupt:

@@ -7,14 +7,14 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from conclave.native.kernels.kernel_compiler import assembly
+from conclave.native.kernels.kernel_compiler import compile_kernels
 from conclave.native.kernels.kernel_language import Kernel, Word, kernels
-from conclave.native.kernels.load_kernels import Kernels, load_kernels, machine_code
-from conclave.native.kernels.structs import LINE, Shard
+from conclave.native.kernels.load_kernels import Kernels, compile_object, load_kernels
+from conclave.native.kernels.structs import CACHE_LINE, Shard
 from conclave.search.memory import kernels_buckets, kernels_rows, kernels_tree
-from conclave.search.memory.kernels_buckets import bucket_of, find, insert
+from conclave.search.memory.allocation import reserve
+from conclave.search.memory.kernels_buckets import bucket_of, find_state, insert
 from conclave.search.memory.kernels_tree import store_root
-from conclave.search.memory.memory import reserve
 from tests.random_cases import cases
 
 BUCKETS = 3
@@ -24,13 +24,13 @@ ROOM = BUCKETS * 14 - 1
 
 
 def look_up(root: int, key: int, shard: Shard, root_size: int) -> int:
-    state, _ = find(Word(root), Word(key), bucket_of(Word(key), shard), shard, root_size, shard.slots)
+    state, _ = find_state(Word(root), Word(key), bucket_of(Word(key), shard), shard, root_size, shard.slots)
     return state
 
 
 def look_up_or_insert(root: int, key: int, shard: Shard, root_size: int, state: int) -> int:
     first = bucket_of(Word(key), shard)
-    known, bucket = find(Word(root), Word(key), first, shard, root_size, shard.slots)
+    known, bucket = find_state(Word(root), Word(key), first, shard, root_size, shard.slots)
     if known < 0:
         insert(bucket, Word(key), state, shard.slots)
         store_root(shard.roots, root_size, state, Word(root))
@@ -44,7 +44,7 @@ def native() -> Kernels:
     own = [Kernel(look_up, is_exported=True), Kernel(look_up_or_insert, is_exported=True)]
     modules = {kernels_buckets.__name__, kernels_tree.__name__, kernels_rows.__name__}
     below = [k for k in kernels if k.function.__module__ in modules and not k.is_exported]
-    return Kernels(machine_code(assembly([*below, *own])))
+    return Kernels(compile_object(compile_kernels([*below, *own])))
 
 
 @pytest.fixture(scope="module")
@@ -81,9 +81,9 @@ def test_states_are_found_again(
     """
     slots, bits = layout
     random = np.random.Generator(np.random.PCG64(seed))
-    memory = np.zeros((BUCKETS + 1) * LINE // 8, np.uint64)
-    begin = -(-memory.ctypes.data // LINE) * LINE
-    shard = Shard.new(buckets=begin, total=BUCKETS, slots=slots, roots=roots)
+    memory = np.zeros((BUCKETS + 1) * CACHE_LINE // 8, np.uint64)
+    begin = -(-memory.ctypes.data // CACHE_LINE) * CACHE_LINE
+    shard = Shard.new(buckets=begin, bucket_count=BUCKETS, slots=slots, roots=roots)
     states = sorted({state % (1 << bits) for state in drawn})
     keys = random.integers(0, 1 << 63, len(states) + 1)
     if has_one_key:
@@ -97,6 +97,6 @@ def test_states_are_found_again(
         assert native.look_up(999, int(keys[k]), *where) == -1
     ends = (
         memory.view(np.uint8)[: begin - memory.ctypes.data],
-        memory.view(np.uint8)[begin - memory.ctypes.data + BUCKETS * LINE :],
+        memory.view(np.uint8)[begin - memory.ctypes.data + BUCKETS * CACHE_LINE :],
     )
     assert not any(end.any() for end in ends)

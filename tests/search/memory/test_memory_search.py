@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 from tests.random_cases import cases
 from tests.search.memory.machines import Machine, chang_roberts, table_machine
 from tests.search.memory.naive import Naive, tables
@@ -24,7 +24,7 @@ MEMORY = 1 << 30
 
 def run(machine: Machine, masks: tuple[int, int, int] = (0, 0, 0), relevant=None, **options: Any) -> MemorySearch:
     search = MemorySearch(SearchProblem(*machine.arguments(), *masks, relevant), MEMORY, **options)
-    while search.advance(0.2) is Status.RUNNING:
+    while search.advance(0.2) is SearchStatus.RUNNING:
         pass
     return search
 
@@ -60,7 +60,7 @@ def test_random_tables(table: dict[str, Any], masks: tuple[int, int, int]) -> No
     machine = table_machine(**table)
     search = run(machine, masks)
     naive = Naive(table, masks)
-    assert search.status is (Status.DONE if naive.error_level < 0 else Status.MODEL_ERROR)
+    assert search.status is (SearchStatus.DONE if naive.error_level < 0 else SearchStatus.MODEL_ERROR)
     names = [int(search.state(i)[0]) for i in range(search.states)]
     levels = [search.level(i) for i in range(search.states)]
     assert len(set(names)) == len(names)
@@ -139,9 +139,9 @@ def test_many_initial_states() -> None:
 def test_the_memory_limit_ends_the_search() -> None:
     machine = chang_roberts([[3 * i % 13 + 1 for i in range(13)]])
     search = MemorySearch(SearchProblem(*machine.arguments(), 0, 0, 0), 6 << 20)
-    while search.advance(0.2) is Status.RUNNING:
+    while search.advance(0.2) is SearchStatus.RUNNING:
         pass
-    assert search.status is Status.OUT_OF_MEMORY
+    assert search.status is SearchStatus.OUT_OF_MEMORY
     assert 100_000 < search.states < 574_828
     assert search.memory <= 6 << 20
 
@@ -149,7 +149,7 @@ def test_the_memory_limit_ends_the_search() -> None:
 def test_a_search_may_stop_when_all_is_decided() -> None:
     machine = chang_roberts([[3 * i % 10 + 1 for i in range(10)]])
     search = run(machine, (2, 0, 0), decided_after=0)
-    assert search.status is Status.DECIDED
+    assert search.status is SearchStatus.DECIDED
     whole = run(machine, (2, 0, 0))
     assert search.first_violation == whole.first_violation
     assert search.transitions < whole.transitions
@@ -161,7 +161,7 @@ def test_advance_returns_in_time_and_may_be_called_again() -> None:
     machine = chang_roberts([[3 * i % 10 + 1 for i in range(10)]])
     search = MemorySearch(SearchProblem(*machine.arguments(), 0, 0, 0), MEMORY)
     expanded = []
-    while search.advance(0.0005) is Status.RUNNING:
+    while search.advance(0.0005) is SearchStatus.RUNNING:
         assert 0 <= search.frontier <= search.states
         expanded.append(search.states - search.frontier)
     assert expanded == sorted(expanded) and any(0 < count < 32935 for count in expanded)

@@ -26,7 +26,7 @@ def test_all_numbers(sizes: list[list[int]]) -> None:
     assert numbering.states == len(expected)
     for number, (level, shard, state) in enumerate(expected):
         assert numbering.level(number) == level
-        assert numbering.place(number) == (shard, state)
+        assert numbering.locate(number) == (shard, state)
         assert numbering.number(shard, state) == number
     for number in (-1, len(expected)):
         with pytest.raises(IndexError):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from conclave.native.kernels import structs
-from conclave.search.memory.scratch import Scratch
+from conclave.search.memory.scratch import ScratchBuffers
 
 NODES = 5
 
@@ -13,9 +13,9 @@ NODES = 5
 @pytest.mark.parametrize(("field", "count"), [("numbers", structs.BATCH * 2 * NODES), ("stocks", 2 * NODES)])
 def test_cached_row_ids_are_invalidated(field: str, count: int) -> None:
     """Those of a tree mean nothing in another one."""
-    scratch = Scratch(structs.Scratch.new(), 7, NODES, 3, 100)
+    scratch = ScratchBuffers(structs.Scratch.new(), 7, NODES, 3, 100)
     numbers = scratch._arrays[field]
     assert getattr(scratch.fields, field) == numbers.ctypes.data and numbers.size >= count
     numbers[:count] = 9
-    scratch.forget()
+    scratch.invalidate()
     assert not numbers.any()

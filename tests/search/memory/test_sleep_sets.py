@@ -13,11 +13,11 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from conclave import Bool, Fifo, Model, Range, Var, rule, when
-from conclave.base.deadline import Deadline, until
+from conclave.base.deadline import Deadline, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import Evaluation
-from conclave.compiler.expr import Expr, Terms, descend
+from conclave.compiler.evaluate_expr import StepEvaluator
+from conclave.compiler.expr import Expr, Terms, postorder
 from conclave.compiler.system import CellState, TransitionSystem
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
@@ -25,17 +25,17 @@ from conclave.models.garcia_molina import GarciaMolina
 from conclave.models.itai_rodeh import ItaiRodeh
 from conclave.models.lamport import Lamport
 from conclave.models.ring import Ring
-from conclave.native.compiled import Native, compile_native
-from conclave.native.kernels.structs import CROWDED, EXPAND, MOST_GROUPS
+from conclave.native.compiled import NativeSystem, compile_native
+from conclave.native.kernels.structs import EXPAND, MAX_GROUPS, NEEDS_CAPACITY
 from conclave.search.memory import memory_search as module
 from conclave.search.memory import sleep_sets as commuting_module
-from conclave.search.memory.growth import done, refill
+from conclave.search.memory.growth import rehash, run_to_end
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import Footprint, commuting, footprints_of
+from conclave.search.memory.sleep_sets import Footprint, footprints_of, group_footprints
 from conclave.search.memory.state_graph import build_graph
-from conclave.search.memory.tree_migration import make_room
-from conclave.search.search import Status
+from conclave.search.memory.tree_migration import ensure_capacity
+from conclave.search.search import SearchStatus
 from tests.random_cases import cases
 from tests.random_models import model_of
 from tests.search.memory.components import DISABLED, ENABLED, Components, Part, components
@@ -46,9 +46,9 @@ MEMORY = 1 << 30
 @pytest.fixture(autouse=True)
 def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Edges are skipped from the start, rounds are small, and all threads work."""
-    monkeypatch.setattr(module, "COMMUTING_AFTER", 0)
-    monkeypatch.setattr(module, "FOR_ALL_THREADS", 0)
-    monkeypatch.setattr(module, "QUEUE", 16)
+    monkeypatch.setattr(module, "SLEEP_SETS_AFTER", 0)
+    monkeypatch.setattr(module, "PARALLEL_FROM", 0)
+    monkeypatch.setattr(module, "MIN_QUEUE", 16)
 
 
 def run(machine: Components, skips: bool, threads: int = 1) -> MemorySearch:
@@ -56,7 +56,7 @@ def run(machine: Components, skips: bool, threads: int = 1) -> MemorySearch:
     search = MemorySearch(
         SearchProblem(*machine.machine.arguments(), 1, 0, 0), MEMORY, threads=threads, footprints=footprints
     )
-    while search.advance(1) is Status.RUNNING:
+    while search.advance(1) is SearchStatus.RUNNING:
         pass
     return search
 
@@ -84,7 +84,7 @@ def found(search: MemorySearch) -> dict[tuple[int, ...], int]:
 
 def demand_nearest_error(search: Any, level: dict[tuple[int, ...], int], failed: set[tuple[int, ...]]) -> None:
     """A search of any kind ended in a model error, and no error is fewer steps away."""
-    assert search.status is Status.MODEL_ERROR
+    assert search.status is SearchStatus.MODEL_ERROR
     error = tuple(int(word) for word in search.state(search.error_state)[:-1])
     assert error in failed
     assert search.level(search.error_state) == level[error] == min(level[state] for state in failed)
@@ -99,7 +99,7 @@ def test_random_components(seed: int, faults: bool, threads: int) -> None:
     if failed:
         demand_nearest_error(search, level, failed)
         return
-    assert search.status is Status.DONE
+    assert search.status is SearchStatus.DONE
     assert found(search) == level
     plain = run(machine, False)
     assert found(plain) == level
@@ -136,7 +136,7 @@ def test_known_sizes(model: Any, states: int, transitions: int, depth: int) -> N
     assert (search.states, search.transitions, search.depth) == (states, transitions, depth)
 
 
-def searched(system: TransitionSystem) -> tuple[MemorySearch, Native]:
+def searched(system: TransitionSystem) -> tuple[MemorySearch, NativeSystem]:
     """A whole search, which skips edges, and the code that it must not outlive."""
     native = compile_native(system)
     search = MemorySearch(
@@ -155,7 +155,7 @@ def searched(system: TransitionSystem) -> tuple[MemorySearch, Native]:
         MEMORY,
         footprints=lambda: footprints_of(system),
     )
-    while search.advance(1) is Status.RUNNING:
+    while search.advance(1) is SearchStatus.RUNNING:
         pass
     return search, native
 
@@ -172,23 +172,23 @@ def looked_up(machine: Components, skips: bool) -> int:
     """How many successors are queued in the course of a search."""
     search = MemorySearch(SearchProblem(*machine.machine.arguments(), 0, 0, 0), MEMORY, footprints=machine.footprints)
     if skips:
-        search._let_commute(machine.footprints())
+        search._enable_sleep_sets(machine.footprints())
     native, total = search.kernels, 0
 
     def expand() -> int:
         """The first half of a round: a search that has no room for more rounds pauses before the second."""
-        control, most_rounds = search.control, search.control.most_rounds
-        control.threads, control.next_shard, control.most_rounds = 1, 0, 0
+        control, most_rounds = search.control, search.control.max_rounds
+        control.threads, control.next_shard, control.max_rounds = 1, 0, 0
         reason = native.run(control)
-        control.most_rounds = most_rounds
+        control.max_rounds = most_rounds
         return reason
 
     while True:
-        while expand() == CROWDED and search.control.phase == EXPAND:
-            assert done(make_room(search))
+        while expand() == NEEDS_CAPACITY and search.control.phase == EXPAND:
+            assert run_to_end(ensure_capacity(search))
         total += sum(shard.fields.lengths[k] for shard in search.shards for k in range(len(search.shards)))
-        assert done(make_room(search))
-        refill(search, float("inf"))
+        assert run_to_end(ensure_capacity(search))
+        rehash(search, float("inf"))
         if native.absorb_all(search.control) == 0 and native.begin_level(search.control) == 0:
             return total
 
@@ -196,32 +196,32 @@ def looked_up(machine: Components, skips: bool) -> int:
 def test_the_order_ends_with_independent_groups() -> None:
     """A chain of neighbors: every other one is independent of the others."""
     footprints = [Footprint(k, 1, 3 << k, 3 << k) for k in range(6)]
-    found = commuting(footprints)
+    found = group_footprints(footprints)
     last = [k for k in range(6) if found.group[k] >= 3]
     assert all(abs(a - b) > 1 for a in last for b in last if a != b)
     for k, group in enumerate(found.group):
         for j, other in enumerate(found.group):
-            assert (found.below[group] >> other & 1) == (other < group and abs(j - k) > 1)
+            assert (found.sleep_sets[group] >> other & 1) == (other < group and abs(j - k) > 1)
 
 
 def test_masks_have_no_bits_for_groups_in_none_of_them() -> None:
     """Two steps that commute with each other, and three that commute with none, in whatever order."""
     footprints = [Footprint(k, 1, cells, cells) for k, cells in enumerate((7, 1, 3, 2, 15))]
-    found = commuting(footprints)
-    assert sorted(found.below) == [0, 0, 0, 0, 1]
+    found = group_footprints(footprints)
+    assert sorted(found.sleep_sets) == [0, 0, 0, 0, 1]
     assert sorted(found.group) == [0, 1, 2, 3, 4]
-    assert {found.group[1], found.group[3]} == {0, found.below.index(1)}
+    assert {found.group[1], found.group[3]} == {0, found.sleep_sets.index(1)}
 
 
 def test_too_many_footprints_share_groups() -> None:
     """What is said of a group is true of all its members."""
     footprints = [Footprint(k, 1, 1 << k % 50 | 1 << 60, 1 << k % 50) for k in range(100)]
-    found = commuting(footprints)
-    assert len(found.below) == MOST_GROUPS
+    found = group_footprints(footprints)
+    assert len(found.sleep_sets) == MAX_GROUPS
     for k, one in enumerate(footprints):
         for j, other in enumerate(footprints):
-            if found.below[found.group[k]] >> found.group[j] & 1:
-                assert one.may_go_first(other)
+            if found.sleep_sets[found.group[k]] >> found.group[j] & 1:
+                assert one.left_commutes(other)
 
 
 @pytest.mark.parametrize("seed", range(5))
@@ -236,26 +236,26 @@ def test_very_many_footprints(seed: int) -> None:
         writes, pushes, pops = cells(), cells(), cells()
         return Footprint(k, 1, cells() | writes, writes, pushes & writes & ~pops, pops & writes & ~pushes)
 
-    footprints = [footprint(k) for k in range(3 * commuting_module.MOST_TOLD_APART)]
-    found = commuting(footprints)
+    footprints = [footprint(k) for k in range(3 * commuting_module.MAX_FOOTPRINTS)]
+    found = group_footprints(footprints)
     for one, group in zip(footprints, found.group, strict=True):
         for other, other_group in zip(footprints, found.group, strict=True):
-            assert not found.below[group] >> other_group & 1 or other.may_go_first(one)
+            assert not found.sleep_sets[group] >> other_group & 1 or other.left_commutes(one)
 
 
 def test_a_thousand_steps_are_grouped_quickly() -> None:
     footprints = [Footprint(k, 1, 1, 1) for k in range(1200)]
-    with until(Deadline(5)):
-        assert set(commuting(footprints).below) == {0}
+    with interruptible(Deadline(5)):
+        assert set(group_footprints(footprints).sleep_sets) == {0}
 
 
 def test_a_read_conflicts_with_a_write() -> None:
     reads, changes, elsewhere = Footprint(0, 1, 1, 2), Footprint(1, 1, 1, 1), Footprint(2, 1, 4, 4)
-    assert not reads.may_go_first(changes) and not changes.may_go_first(reads)
+    assert not reads.left_commutes(changes) and not changes.left_commutes(reads)
     for one in (reads, changes):
-        assert one.may_go_first(elsewhere) and elsewhere.may_go_first(one)
-    assert not Footprint(0, 1, 0, 1).may_go_first(Footprint(1, 1, 0, 1))
-    assert Footprint(0, 1, 3, 0).may_go_first(Footprint(1, 1, 3, 0))
+        assert one.left_commutes(elsewhere) and elsewhere.left_commutes(one)
+    assert not Footprint(0, 1, 0, 1).left_commutes(Footprint(1, 1, 0, 1))
+    assert Footprint(0, 1, 3, 0).left_commutes(Footprint(1, 1, 3, 0))
 
 
 class Lines(Model):
@@ -396,10 +396,10 @@ def test_a_push_left_commutes_with_a_pop() -> None:
     assert {name for name, one in found.items() if one.pops} == takes | {"pass_back"}
     for put in ("put", "put_if_open", "put_two"):
         for take in takes:
-            assert found[put].may_go_first(found[take])
-            assert not found[take].may_go_first(found[put])
-    assert not found["pass_back"].may_go_first(found["pass_on"])
-    assert not found["turn"].may_go_first(found["put_if_open"])
+            assert found[put].left_commutes(found[take])
+            assert not found[take].left_commutes(found[put])
+    assert not found["pass_back"].left_commutes(found["pass_on"])
+    assert not found["turn"].left_commutes(found["put_if_open"])
 
 
 def test_a_pop_may_read_only_the_head() -> None:
@@ -431,7 +431,7 @@ def test_a_pop_may_read_only_the_head() -> None:
 
 def looked_into(*roots: Expr) -> set[int]:
     """The last one is what the queue becomes."""
-    return commuting_module._looked_into(roots[:-1], list(descend(roots)))
+    return commuting_module._inspected_queues(roots[:-1], list(postorder(roots)))
 
 
 SMALL = [
@@ -450,7 +450,7 @@ LARGER = [Ring(n=3, crashes=1), Bully(n=3, crashes=1, restarts=1)]
 
 def levels_by_the_slow_way(system: TransitionSystem, most: int) -> list[int] | None:
     """How many states there are on each level, as far as the first with a fault; None if there are too many."""
-    evaluation = Evaluation(system)
+    evaluation = StepEvaluator(system)
     level = set(islice(system.initial_states(), most + 1))
     seen, sizes = set(level), []
     while level and len(seen) <= most:
@@ -475,7 +475,7 @@ def demand_all_levels(model: Any, most: int) -> bool:
     search, _native = searched(system)
     numbers = [search.level(index) for index in range(search.states)]
     if sizes[-1] < 0:
-        assert search.status is Status.MODEL_ERROR
+        assert search.status is SearchStatus.MODEL_ERROR
         assert search.level(search.error_state) == len(sizes) - 2
         sizes = sizes[:-1]
         numbers = [level for level in numbers if level < len(sizes)]
@@ -506,7 +506,7 @@ def demand_both_orders(model: Any, most: int) -> int:
         system = compile_model(model, [])
     except ModelMistake:
         return 0
-    evaluation = Evaluation(system)
+    evaluation = StepEvaluator(system)
     footprints = {one.first + k: one for one in footprints_of(system) for k in range(one.count)}
     known: dict[CellState, dict[int, CellState | None]] = {}
 
@@ -527,7 +527,7 @@ def demand_both_orders(model: Any, most: int) -> int:
                 seen.add(between)
                 waiting.append(between)
             for first, target in steps(between).items():
-                if footprints[first] is footprints[later] or not footprints[first].may_go_first(footprints[later]):
+                if footprints[first] is footprints[later] or not footprints[first].left_commutes(footprints[later]):
                     continue
                 pairs += 1
                 elsewhere = steps(state).get(first)

@@ -16,7 +16,7 @@ from conclave.search.memory import edge_log, memory_search
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.state_graph import build_graph, evaluate, has_expanded
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 from tests.random_cases import cases
 from tests.search.memory.components import components
 from tests.search.memory.machines import chang_roberts, table_machine
@@ -29,7 +29,7 @@ from tests.search.memory.test_memory_search import MEMORY, run
 def test_random_tables(table: dict[str, Any]) -> None:
     machine = table_machine(**table)
     search = run(machine)
-    if search.status is not Status.DONE:
+    if search.status is not SearchStatus.DONE:
         with pytest.raises(ValueError, match="done"):
             build_graph(search)
         return
@@ -48,8 +48,8 @@ def test_random_tables(table: dict[str, Any]) -> None:
 
 def noting(machine: Any, memory: int = MEMORY, **options: Any) -> MemorySearch:
     search = MemorySearch(SearchProblem(*machine.arguments(), 0, 0, 0), memory, **options)
-    search.note_transitions()
-    while search.advance(0.2) is Status.RUNNING:
+    search.log_transitions()
+    while search.advance(0.2) is SearchStatus.RUNNING:
         pass
     return search
 
@@ -67,14 +67,14 @@ def demand_same_graph(search: MemorySearch) -> None:
 def test_logged_transitions_of_random_tables(table: dict[str, Any]) -> None:
     machine = table_machine(**table)
     search = noting(machine)
-    if search.status is Status.DONE:
+    if search.status is SearchStatus.DONE:
         assert search.log is not None
         demand_same_graph(search)
 
 
 @pytest.mark.parametrize(("threads", "room"), [(1, 1 << 29), (2, 1 << 29), (2, 1 << 20)])
 def test_logged_transitions_of_many_rounds(monkeypatch: pytest.MonkeyPatch, threads: int, room: int) -> None:
-    monkeypatch.setattr(edge_log, "MOST_BYTES", room)
+    monkeypatch.setattr(edge_log, "MAX_BYTES", room)
     machine = chang_roberts([[3 * i % 11 + 1 for i in range(11)]])
     search = noting(machine, 1 << 30, threads=threads)
     assert (search.log is not None) == (room > 8 * search.transitions)
@@ -82,10 +82,10 @@ def test_logged_transitions_of_many_rounds(monkeypatch: pytest.MonkeyPatch, thre
 
 
 def test_a_skipped_edge_ends_the_log(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(memory_search, "COMMUTING_AFTER", 0)
+    monkeypatch.setattr(memory_search, "SLEEP_SETS_AFTER", 0)
     machines = [components(seed, False) for seed in range(20)]
     searches = [noting(one.machine, footprints=one.footprints) for one in machines]
-    searches = [search for search in searches if search.status is Status.DONE]
+    searches = [search for search in searches if search.status is SearchStatus.DONE]
     assert any(search.log is None for search in searches)
     for search in searches:
         demand_same_graph(search)
@@ -102,7 +102,7 @@ def test_searches_of_models_with_counters_log_their_transitions(model: Any) -> N
 def test_chang_roberts() -> None:
     machine = chang_roberts([[3 * i % 11 + 1 for i in range(11)]])
     search = MemorySearch(SearchProblem(*machine.arguments(), 0, 0, 0), MEMORY)
-    while search.advance(1) is Status.RUNNING:
+    while search.advance(1) is SearchStatus.RUNNING:
         pass
     graph = build_graph(search)
     again = build_graph(search, threads=1)
@@ -123,11 +123,11 @@ def test_a_search_stopped_while_resizing_has_no_graph() -> None:
     )
     while search.depth < 4:
         search.advance(1e-4)
-    assert search.status is Status.RUNNING
-    while search.is_making_room:
+    assert search.status is SearchStatus.RUNNING
+    while search.is_resizing:
         search.advance(1e-4)
     assert has_expanded(search, 3)
     assert build_graph(search, levels=3).offsets.size > 10
-    search.buckets.renew(search.shards, 1 << 13, least=1 << 12)
+    search.buckets.reallocate(search.shards, 1 << 13, min_capacity=1 << 12)
     with pytest.raises(ValueError, match="done"):
         build_graph(search, levels=3)

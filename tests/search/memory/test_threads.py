@@ -14,7 +14,7 @@ from conclave.search.memory import memory_search as module
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.state_graph import build_graph, evaluate
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 from tests.random_cases import cases
 from tests.search.memory.machines import Machine, chang_roberts, table_machine
 from tests.search.memory.naive import tables
@@ -26,13 +26,13 @@ ORDER = [[3 * i % 8 + 1 for i in range(8)]]
 @pytest.fixture
 def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """All threads work from the start, in small rounds."""
-    monkeypatch.setattr(module, "FOR_ALL_THREADS", 0)
-    monkeypatch.setattr(module, "QUEUE", 64)
+    monkeypatch.setattr(module, "PARALLEL_FROM", 0)
+    monkeypatch.setattr(module, "MIN_QUEUE", 64)
 
 
 def run(machine: Machine, masks: tuple[int, int, int], threads: int, **options: Any) -> MemorySearch:
     search = MemorySearch(SearchProblem(*machine.arguments(), *masks), MEMORY, threads=threads, **options)
-    while search.advance(0.2) is Status.RUNNING:
+    while search.advance(0.2) is SearchStatus.RUNNING:
         pass
     return search
 
@@ -93,7 +93,7 @@ def test_an_interrupt_between_the_threads(at_once: None, monkeypatch: pytest.Mon
 
     search.kernels = Interrupted()  # type: ignore[assignment]
     interrupts = 0
-    while search.status is Status.RUNNING:
+    while search.status is SearchStatus.RUNNING:
         try:
             search.advance(0.002)
         except KeyboardInterrupt:
@@ -112,4 +112,4 @@ def test_threads_end_with_the_search(at_once: None) -> None:
 def test_small_spaces_stay_on_one_thread() -> None:
     search = run(chang_roberts(ORDER), (0, 0, 0), 2)
     assert search.frontier == 0
-    assert search.team._pool is None
+    assert search.pool._executor is None

@@ -15,12 +15,12 @@ from conclave.runs.request import Request
 from conclave.search.exploration import explore
 from conclave.search.memory import growth
 from conclave.search.memory import memory_search as module
-from conclave.search.memory import shape as shapes
 from conclave.search.memory import tree as dictionaries
+from conclave.search.memory import tree_shape as shapes
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.shape import plain_shape
-from conclave.search.search import Status
+from conclave.search.memory.tree_shape import default_shape
+from conclave.search.search import SearchStatus
 from tests.random_cases import cases, large
 from tests.search.memory.components import components
 from tests.search.memory.interrupts import Interrupting
@@ -34,12 +34,12 @@ from tests.search.memory.test_tree_tuning import ORDER, run
 def test_tags_of_some_bits(monkeypatch: pytest.MonkeyPatch, tags: int, threads: int) -> None:
     """None, as in a dictionary of as many rows as can be numbered, or two, or all that are free; small tables grow."""
     before = everything(run(chang_roberts(ORDER)))
-    monkeypatch.setattr(dictionaries, "_ENTRY", tags)
-    monkeypatch.setattr(dictionaries, "_LEAST_ENTRIES", 1 << 4)
-    monkeypatch.setattr(dictionaries, "_PART", 100)
-    monkeypatch.setattr(growth, "FEW", 0)
-    monkeypatch.setattr(growth, "DOUBLING", 0)
-    monkeypatch.setattr(module, "FOR_ALL_THREADS", 0)
+    monkeypatch.setattr(dictionaries, "_ENTRY_MASK", tags)
+    monkeypatch.setattr(dictionaries, "_MIN_ENTRIES", 1 << 4)
+    monkeypatch.setattr(dictionaries, "_REHASH_CHUNK", 100)
+    monkeypatch.setattr(growth, "FAST_GROWTH_UNTIL", 0)
+    monkeypatch.setattr(growth, "DOUBLING_UNTIL", 0)
+    monkeypatch.setattr(module, "PARALLEL_FROM", 0)
     assert everything(run(chang_roberts(ORDER), threads)) == before
 
 
@@ -49,7 +49,7 @@ def test_random_components(seed: int) -> None:
     machine = components(seed, faults=False)
     before = everything(run(machine.machine))
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(dictionaries, "_ENTRY", 0)
+        patch.setattr(dictionaries, "_ENTRY_MASK", 0)
         patch.setattr(dictionaries, "_PAIR_BYTES", 1)
         patch.setattr(shapes, "LEAF_WORDS", 2)
         patch.setattr(module, "RESHAPE_EARLY", 5)
@@ -63,7 +63,7 @@ def test_pairs_of_any_width(monkeypatch: pytest.MonkeyPatch, threads: int) -> No
     before = everything(run(machine))
     monkeypatch.setattr(shapes, "LEAF_WORDS", 2)
     monkeypatch.setattr(dictionaries, "_PAIR_BYTES", 1)
-    monkeypatch.setattr(module, "FOR_ALL_THREADS", 0)
+    monkeypatch.setattr(module, "PARALLEL_FROM", 0)
     search = run(machine, threads)
     assert everything(search) == before
     widths = [node.stride for node in search.tree.nodes[4:]]
@@ -76,7 +76,7 @@ def test_no_more_rows_than_pairs_can_address(monkeypatch: pytest.MonkeyPatch) ->
     """Neither on the left nor on the right, whichever has more."""
     monkeypatch.setattr(dictionaries, "_PAIR_BYTES", 1)
     for crowded in (0, 1):
-        tree = dictionaries.Tree(load_kernels(), plain_shape(20), 1 << 26)
+        tree = dictionaries.CompressionTree(load_kernels(), default_shape(20), 1 << 26)
         for rows in (1, 16, 300, 5000):
             tree.nodes[crowded].count = rows
             assert tree.grow(5, 1 << 26)
@@ -89,15 +89,15 @@ def test_no_more_rows_than_pairs_can_address(monkeypatch: pytest.MonkeyPatch) ->
 def test_an_interrupt_while_a_table_grows(monkeypatch: pytest.MonkeyPatch) -> None:
     """The table before it goes on to be the one."""
     before = everything(run(chang_roberts(ORDER)))
-    monkeypatch.setattr(dictionaries, "_LEAST_ENTRIES", 1 << 4)
-    monkeypatch.setattr(dictionaries, "_PART", 100)
-    monkeypatch.setattr(growth, "FEW", 0)
-    monkeypatch.setattr(growth, "DOUBLING", 0)
+    monkeypatch.setattr(dictionaries, "_MIN_ENTRIES", 1 << 4)
+    monkeypatch.setattr(dictionaries, "_REHASH_CHUNK", 100)
+    monkeypatch.setattr(growth, "FAST_GROWTH_UNTIL", 0)
+    monkeypatch.setattr(growth, "DOUBLING_UNTIL", 0)
     search = MemorySearch(SearchProblem(*chang_roberts(ORDER).arguments(), 1, 6, 4), 1 << 30, threads=1)
     interrupts = 0
     due = (3, 10, 11, 30)
     search.tree._kernels = Interrupting(search.tree._kernels, "grow_table", due.__contains__)  # type: ignore[assignment]
-    while search.status is Status.RUNNING:
+    while search.status is SearchStatus.RUNNING:
         try:
             search.advance(1)
         except KeyboardInterrupt:
@@ -108,7 +108,7 @@ def test_an_interrupt_while_a_table_grows(monkeypatch: pytest.MonkeyPatch) -> No
 
 def test_a_table_grows_in_few_steps_where_little_memory_is_left() -> None:
     """With no more than twice what it takes itself."""
-    tree = dictionaries.Tree(load_kernels(), plain_shape(4), 1 << 26)
+    tree = dictionaries.CompressionTree(load_kernels(), default_shape(4), 1 << 26)
     table = tree.nodes[0]
     sizes = set()
     while table.count < 400_000:
@@ -138,7 +138,7 @@ def test_states_of_very_many_words(n: int) -> None:
     """More than one leaf for each bit of a mask would have room for, and leaves of more than eight words."""
     exploration = explore(Request(Doors(n=n), memory=1 << 30))
     search = exploration.search.all_in_memory
-    assert (search.words, search.status) == (n, Status.DONE)
+    assert (search.words, search.status) == (n, SearchStatus.DONE)
     assert (search.states, search.transitions) == (1 + n + comb(n, 2), n + n * (n - 1))
     for number in range(0, search.states, 5000):
         opened, keys = exploration.state(number)

@@ -16,11 +16,11 @@ from conclave.search.memory import memory_search as module
 from conclave.search.memory import tree_tuning as choosing
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.shape import NUMBER_BITS, ROOT_BITS, Shape, nibbles_of_root, plain_shape
 from conclave.search.memory.state_graph import build_graph
-from conclave.search.memory.tree import Tree
-from conclave.search.memory.tree_tuning import TreeSample, best_shape, cost_of
-from conclave.search.search import Status
+from conclave.search.memory.tree import CompressionTree
+from conclave.search.memory.tree_shape import MAX_ID_BITS, ROOT_BITS, TreeShape, default_shape, nibbles_of_root
+from conclave.search.memory.tree_tuning import TreeSample, best_shape, estimate_cost
+from conclave.search.search import SearchStatus
 from tests.random_cases import cases, large
 from tests.search.memory.components import components
 from tests.search.memory.interrupts import Interrupting
@@ -34,7 +34,7 @@ ORDER = [[5 * i % N + 1 for i in range(N)]]
 
 def run(machine: Machine, threads: int = 1) -> MemorySearch:
     search = MemorySearch(SearchProblem(*machine.arguments(), 1, 6, 4), MEMORY, threads=threads)
-    while search.advance(1) is Status.RUNNING:
+    while search.advance(1) is SearchStatus.RUNNING:
         pass
     return search
 
@@ -43,7 +43,7 @@ def run(machine: Machine, threads: int = 1) -> MemorySearch:
 def plain() -> dict[str, Any]:
     """What a search finds that stays with its tree."""
     search = run(chang_roberts(ORDER))
-    assert search.tree.shape == plain_shape(N)
+    assert search.tree.shape == default_shape(N)
     return everything(search)
 
 
@@ -53,17 +53,17 @@ def often(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "RESHAPE_EARLY", 10)
     monkeypatch.setattr(module, "RESHAPE_AT", 10)
     monkeypatch.setattr(module, "WASTE", 0)
-    monkeypatch.setattr(tree_migration, "WORTHWHILE", 1e9)
-    monkeypatch.setattr(tree_migration, "SAMPLE", 256)
-    monkeypatch.setattr(tree_migration, "STRETCH", 50)
-    monkeypatch.setattr(module, "FOR_ALL_THREADS", 0)
+    monkeypatch.setattr(tree_migration, "MAX_COST_RATIO", 1e9)
+    monkeypatch.setattr(tree_migration, "MAX_SAMPLE", 256)
+    monkeypatch.setattr(tree_migration, "MIGRATION_CHUNK", 50)
+    monkeypatch.setattr(module, "PARALLEL_FROM", 0)
 
 
 @pytest.mark.parametrize("threads", [1, 2])
 def test_chang_roberts(often: None, plain: dict[str, Any], monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
     machine = chang_roberts(ORDER)
     other = run(machine, threads)
-    assert other.tree.shape != plain_shape(N)
+    assert other.tree.shape != default_shape(N)
     assert everything(other) == plain
     monkeypatch.undo()
     for a, b in zip(vars(build_graph(run(machine))).values(), vars(build_graph(other)).values(), strict=True):
@@ -75,45 +75,45 @@ def test_in_slices_and_interrupted(often: None, plain: dict[str, Any]) -> None:
     machine = chang_roberts(ORDER)
     search = MemorySearch(SearchProblem(*machine.arguments(), 1, 6, 4), MEMORY, threads=1)
     halfway = interrupts = 0
-    search.kernels = Interrupting(search.kernels, "replant", (7, 40, 60).__contains__)  # type: ignore[assignment]
-    while search.status is Status.RUNNING:
+    search.kernels = Interrupting(search.kernels, "recompress", (7, 40, 60).__contains__)  # type: ignore[assignment]
+    while search.status is SearchStatus.RUNNING:
         try:
             search.advance(1e-5)
         except KeyboardInterrupt:
             interrupts += 1
-            assert not search.is_making_room
+            assert not search.is_resizing
             search._reshape_at = search.states  # another attempt
-        if search.is_making_room:
+        if search.is_resizing:
             halfway += 1
     assert halfway > 10
     assert interrupts > 1
-    assert search.tree.shape != plain_shape(N)
+    assert search.tree.shape != default_shape(N)
     assert everything(search) == plain
 
 
 SHAPES = [
-    Shape(((0, 1, 2), (3, 4, 5), (6, 7, 8)), (), ((0, 7), (1, 7), (2, 7))),
-    Shape(((8, 1, 3), (0,), (2, 4, 5, 6, 7)), ((1, 2),), ((3, 8), (0, 7))),
-    Shape((tuple(range(8, -1, -1)),), (), ((0, 8),)),
+    TreeShape(((0, 1, 2), (3, 4, 5), (6, 7, 8)), (), ((0, 7), (1, 7), (2, 7))),
+    TreeShape(((8, 1, 3), (0,), (2, 4, 5, 6, 7)), ((1, 2),), ((3, 8), (0, 7))),
+    TreeShape((tuple(range(8, -1, -1)),), (), ((0, 8),)),
 ]
 
 
 @pytest.mark.parametrize("shape", SHAPES)
 @pytest.mark.parametrize("has_spare_bits", [True, large(False)])
 def test_a_root_that_gets_too_narrow(
-    monkeypatch: pytest.MonkeyPatch, plain: dict[str, Any], shape: Shape, has_spare_bits: bool
+    monkeypatch: pytest.MonkeyPatch, plain: dict[str, Any], shape: TreeShape, has_spare_bits: bool
 ) -> None:
     """The numbers of rows outgrow their few bits, in the midst of rounds: they get more, or there is another tree."""
     if not has_spare_bits:
-        monkeypatch.setattr(Tree, "shared", lambda tree, room, growth=1: None)
+        monkeypatch.setattr(CompressionTree, "plan_root", lambda tree, room, growth=1: None)
     machine = chang_roberts(ORDER)
-    wide = Shape(shape.leaves, shape.pairs, tuple((node, NUMBER_BITS // len(shape.tops)) for node, _ in shape.tops))
+    wide = TreeShape(shape.leaves, shape.pairs, tuple((node, MAX_ID_BITS // len(shape.tops)) for node, _ in shape.tops))
     for start in (wide, shape):
-        monkeypatch.setattr(module, "plain_shape", lambda words, start=start: start)
-        monkeypatch.setattr(tree_migration, "SAMPLE", 300)
+        monkeypatch.setattr(module, "default_shape", lambda words, start=start: start)
+        monkeypatch.setattr(tree_migration, "MAX_SAMPLE", 300)
         search = MemorySearch(SearchProblem(*machine.arguments(), 1, 6, 4), MEMORY, threads=1)
-        monkeypatch.setattr(module, "plain_shape", plain_shape)
-        while search.advance(1) is Status.RUNNING:
+        monkeypatch.setattr(module, "default_shape", default_shape)
+        while search.advance(1) is SearchStatus.RUNNING:
             pass
         assert search.tree.shape != shape
         if start == shape:
@@ -144,7 +144,7 @@ def test_roots_are_repacked(bits: list[tuple[int, int]], count: int) -> None:
     kept = roots[end:].copy()
     shifts = [np.cumsum([0, *(pair[k] for pair in bits)]) for k in (0, 1)]
     moves = np.array([(shifts[0][k], (1 << pair[0]) - 1, shifts[1][k]) for k, pair in enumerate(bits)], np.uint64)
-    load_kernels().rename(roots.ctypes.data, before, count, moves.ctypes.data, len(bits), after)
+    load_kernels().repack(roots.ctypes.data, before, count, moves.ctypes.data, len(bits), after)
     whole = after * count // 2
     assert roots[:whole].tolist() == wanted[:whole].tolist()
     if after * count % 2:
@@ -155,26 +155,26 @@ def test_roots_are_repacked(bits: list[tuple[int, int]], count: int) -> None:
 @pytest.mark.parametrize("threads", [1, 2])
 def test_roots_get_shorter(monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
     """As short as can be, early on, when most rows are not there yet, so that they have to get longer again."""
-    monkeypatch.setattr(module, "QUEUE", 16)
+    monkeypatch.setattr(module, "MIN_QUEUE", 16)
     machine = chang_roberts(ORDER)
     before = everything(run(machine))
     monkeypatch.setattr(module, "RESHAPE_EARLY", 300)
     monkeypatch.setattr(module, "RESHAPE_AT", 300)
     monkeypatch.setattr(module, "WASTE", 1e9)
     monkeypatch.setattr(module, "_SLICE", 1e-6)
-    monkeypatch.setattr(tree_migration, "GROWTH", 1)
-    monkeypatch.setattr(tree_migration, "rows_of_a_batch", lambda search: 0)
-    monkeypatch.setattr(module, "FOR_ALL_THREADS", 0)
+    monkeypatch.setattr(tree_migration, "ROOT_GROWTH", 1)
+    monkeypatch.setattr(tree_migration, "row_headroom", lambda search: 0)
+    monkeypatch.setattr(module, "PARALLEL_FROM", 0)
     renamed = []
-    rename = tree_migration._rename
+    rename = tree_migration._repack_roots
 
     def noted(search: MemorySearch, tops: tuple[tuple[int, int], ...]) -> None:
         renamed.append(nibbles_of_root(tops))
         rename(search, tops)
 
-    monkeypatch.setattr(tree_migration, "_rename", noted)
+    monkeypatch.setattr(tree_migration, "_repack_roots", noted)
     search = run(machine, threads)
-    assert search.tree.shape.leaves == plain_shape(N).leaves
+    assert search.tree.shape.leaves == default_shape(N).leaves
     assert 4 >= renamed[0] < renamed[-1] == search.tree.shape.root_nibbles < 16
     assert everything(search) == before
 
@@ -187,12 +187,12 @@ def test_roots_get_no_longer_than_there_is_memory_for(plain: dict[str, Any]) -> 
     shape = search.tree.shape
     assert shape.root_nibbles < 16
     search.limit = search.memory
-    assert not tree_migration.share_root(search, 1 << 20)
+    assert not tree_migration.widen_roots(search, 1 << 20)
     assert search.tree.shape == shape
     search.limit = MEMORY
-    assert tree_migration.share_root(search, 1 << 20)
+    assert tree_migration.widen_roots(search, 1 << 20)
     assert search.tree.shape.root_nibbles > shape.root_nibbles
-    while search.advance(1) is Status.RUNNING:
+    while search.advance(1) is SearchStatus.RUNNING:
         pass
     assert everything(search) == plain
 
@@ -211,15 +211,15 @@ def test_states_of_a_word_keep_their_roots(often: None, monkeypatch: pytest.Monk
 @pytest.mark.parametrize("threads", [1, 2])
 def test_buckets_with_wider_ids(plain: dict[str, Any], monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
     """A shard that gets more states than numbers of the shorter kind would name."""
-    monkeypatch.setattr(buckets, "LAYOUTS", ((structs.MANY_SLOTS, 9), (structs.FEW_SLOTS, 28)))
-    monkeypatch.setattr(growth, "LEAST_CAPACITY", 1 << 7)
-    monkeypatch.setattr(growth, "FEW", 0)
-    monkeypatch.setattr(growth, "DOUBLING", 0)
+    monkeypatch.setattr(buckets, "LAYOUTS", ((structs.SLOTS_24, 9), (structs.SLOTS_28, 28)))
+    monkeypatch.setattr(growth, "MIN_CAPACITY", 1 << 7)
+    monkeypatch.setattr(growth, "FAST_GROWTH_UNTIL", 0)
+    monkeypatch.setattr(growth, "DOUBLING_UNTIL", 0)
     search = MemorySearch(SearchProblem(*chang_roberts(ORDER).arguments(), 1, 6, 4), MEMORY, threads=threads)
-    assert {shard.fields.slots for shard in search.shards} == {structs.MANY_SLOTS}
-    while search.advance(1) is Status.RUNNING:
+    assert {shard.fields.slots for shard in search.shards} == {structs.SLOTS_24}
+    while search.advance(1) is SearchStatus.RUNNING:
         pass
-    assert {shard.fields.slots for shard in search.shards} == {structs.FEW_SLOTS}
+    assert {shard.fields.slots for shard in search.shards} == {structs.SLOTS_28}
     assert everything(search) == plain
     assert build_graph(search).offsets[-1] == plain["sizes"][1]
 
@@ -232,18 +232,20 @@ def test_random_components(seed: int) -> None:
         patch.setattr(module, "RESHAPE_EARLY", 5)
         patch.setattr(module, "RESHAPE_AT", 5)
         patch.setattr(module, "WASTE", 0)
-        patch.setattr(tree_migration, "WORTHWHILE", 1e9)
-        patch.setattr(tree_migration, "SAMPLE", 64)
+        patch.setattr(tree_migration, "MAX_COST_RATIO", 1e9)
+        patch.setattr(tree_migration, "MAX_SAMPLE", 64)
         other = run(machine.machine)
     assert everything(run(machine.machine)) == everything(other)
 
 
 def test_no_memory_for_two_trees(often: None, plain: dict[str, Any], monkeypatch: pytest.MonkeyPatch) -> None:
     """The search stays with the tree that it has, and goes on."""
-    grow = Tree.grow
-    monkeypatch.setattr(Tree, "grow", lambda tree, room, left, factor=1, more=0: not more and grow(tree, room, left))
+    grow = CompressionTree.grow
+    monkeypatch.setattr(
+        CompressionTree, "grow", lambda tree, room, left, factor=1, more=0: not more and grow(tree, room, left)
+    )
     search = run(chang_roberts(ORDER))
-    assert search.tree.shape.leaves == plain_shape(N).leaves
+    assert search.tree.shape.leaves == default_shape(N).leaves
     assert everything(search) == plain
 
 
@@ -260,7 +262,7 @@ def test_words_that_vary_together_share_a_leaf() -> None:
     together = [set(leaf) for leaf in shape.leaves]
     assert sorted(word for leaf in shape.leaves for word in leaf) == list(range(7))
     assert not any({0, 1} <= leaf or {3, 4} <= leaf for leaf in together)
-    assert cost_of(sample, shape) < cost_of(sample, plain_shape(7)) / 4
+    assert estimate_cost(sample, shape) < estimate_cost(sample, default_shape(7)) / 4
     assert sum(bits for _, bits in shape.tops) <= ROOT_BITS
 
 
@@ -287,18 +289,18 @@ def test_any_sample_has_a_shape(words: int, seed: int) -> None:
 
 
 def test_default_shapes() -> None:
-    assert plain_shape(1) == Shape((), (), ())
-    assert plain_shape(3) == Shape(((0,), (1, 2)), (), ((0, 32), (1, 32)))
-    large = plain_shape(70)
+    assert default_shape(1) == TreeShape((), (), ())
+    assert default_shape(3) == TreeShape(((0,), (1, 2)), (), ((0, 32), (1, 32)))
+    large = default_shape(70)
     assert len(large.leaves) == 16 and len(large.tops) == 2
     assert [word for leaf in large.leaves for word in leaf] == list(range(70)) and max(map(len, large.leaves)) <= 8
-    assert len(plain_shape(700).leaves) == 64
+    assert len(default_shape(700).leaves) == 64
 
 
 def test_a_sample_is_made_of_states_that_were_found() -> None:
     search = run(chang_roberts(ORDER))
     every = {tuple(search.state(i).tolist()) for i in range(search.states)}
-    sample = {tuple(row) for row in tree_migration.some_states(search, 2000).tolist()}
+    sample = {tuple(row) for row in tree_migration.random_states(search, 2000).tolist()}
     assert sample <= every and len(sample) > 1200
 
 
@@ -309,4 +311,6 @@ def test_distinct_values_are_estimated(values: int, count: int) -> None:
     random = np.random.Generator(np.random.PCG64(values + count))
     hashes = random.integers(0, 1 << 64, min(values, count), np.uint64)[random.integers(0, min(values, count), count)]
     exact = len(set(hashes.tolist()))
-    assert choosing._different(hashes) == pytest.approx(exact, rel=0.03, abs=0.5 if values <= 3 < 100 <= count else 2)
+    assert choosing._count_distinct(hashes) == pytest.approx(
+        exact, rel=0.03, abs=0.5 if values <= 3 < 100 <= count else 2
+    )

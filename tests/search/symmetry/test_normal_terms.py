@@ -6,7 +6,7 @@ import pytest
 
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import Evaluation, evaluate
+from conclave.compiler.evaluate_expr import StepEvaluator, evaluate
 from conclave.compiler.expr import Expr, TooLarge
 from conclave.compiler.system import CellState, TransitionSystem
 from conclave.search.symmetry.normal_terms import NormalTerms
@@ -20,7 +20,7 @@ MOST = 30
 
 
 def first_states(system: TransitionSystem) -> list[CellState]:
-    evaluation, found = Evaluation(system), dict.fromkeys(system.initial_states())
+    evaluation, found = StepEvaluator(system), dict.fromkeys(system.initial_states())
     waiting = list(found)[:MOST]
     for state in waiting:
         for _, _, after in evaluation.successors(state):
@@ -38,8 +38,8 @@ def differences(system: TransitionSystem) -> list[str]:
     def normal(expr: Expr) -> Expr:
         return terms.rebuild(expr, cells, known)
 
-    asked = [(one.fault, terms.true, [one.value]) for one in system.predicates]
-    asked += [(one.fault, one.guard, [one.sends, *one.updates.values()]) for one in system.instances]
+    asked = [(one.error, terms.true, [one.value]) for one in system.predicates]
+    asked += [(one.error, one.guard, [one.sends, *one.updates.values()]) for one in system.instances]
     found = []
     for state in first_states(system):
         for fault, guard, others in asked:

@@ -14,7 +14,7 @@ from conclave.compiler.system import Instance, TransitionSystem
 from conclave.language.model import State
 from conclave.language.properties import Property
 from conclave.runs.interpreter import Interpreter
-from conclave.search.symmetry.proof import Prover
+from conclave.search.symmetry.proof import SymmetryProver
 from tests.random_cases import cases
 from tests.search.symmetry.alike_models import NODES, alike_model, renamed
 
@@ -72,7 +72,7 @@ def test_random_models(part: int, is_spoiled: bool) -> None:
     for seed in range(part, cases(32), 2):
         made, source, properties = alike_model(seed, is_spoiled)
         model = made()
-        prover = Prover(compile_model(model, properties), made.Node)  # type: ignore[attr-defined]
+        prover = SymmetryProver(compile_model(model, properties), made.Node)  # type: ignore[attr-defined]
         for to in (EXCHANGE, TURN):
             if prover.is_symmetry(to):
                 assert not is_refuted(Interpreter(model), properties, to), f"seed {seed}, {to}\n{source}"

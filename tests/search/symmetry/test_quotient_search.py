@@ -10,11 +10,11 @@ from conclave.language.model import Model
 from conclave.language.properties import Property
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
-from conclave.runs.choose import choose
+from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
 from conclave.search.exploration import Exploration, explore
-from conclave.search.search import Status
-from conclave.search.symmetry import alike_search
+from conclave.search.search import SearchStatus
+from conclave.search.symmetry import symmetry_reduction
 from conclave.search.symmetry.quotient_search import QuotientSearch
 from tests.random_cases import cases
 from tests.search.symmetry.alike_models import alike_model
@@ -27,8 +27,8 @@ def both(
     model: Model, properties: list[Property], monkeypatch: pytest.MonkeyPatch, memory: int = MEMORY
 ) -> tuple[Exploration, Exploration]:
     """The search of all states, and one that looks for symmetry at once."""
-    monkeypatch.setattr(alike_search, "AFTER", 0)
-    monkeypatch.setattr(alike_search, "LEAST_SECONDS", 100.0)
+    monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
+    monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 100.0)
     request = Request(model, "model", (), memory, threads=1)
     return explore(request, properties), explore(request, properties, may_reduce=True)
 
@@ -41,7 +41,7 @@ def told(found: Exploration) -> dict[str, Any]:
         "violated": [search.level(state) if state >= 0 else -1 for state in search.first_violation],
         "error": search.level(search.error_state) if search.error_state >= 0 else -1,
     }
-    if search.status is Status.DONE:
+    if search.status is SearchStatus.DONE:
         about |= {
             "sizes": (search.states, search.transitions, search.depth, search.frontier),
             "ends": (search.terminal_states, search.quiescent_states),
@@ -56,7 +56,7 @@ def told(found: Exploration) -> dict[str, Any]:
     ids=["on a ring", "exchanged"],
 )
 def test_shipped_models(model: Model, representatives: int, states: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    whole, reduced = both(model, list(choose(model, ()).states), monkeypatch)
+    whole, reduced = both(model, list(select_properties(model, ()).states), monkeypatch)
     assert isinstance(reduced.search, QuotientSearch)
     assert (reduced.search.representatives, reduced.search.states) == (representatives, states)
     assert told(reduced) == told(whole)
@@ -64,17 +64,19 @@ def test_shipped_models(model: Model, representatives: int, states: int, monkeyp
 
 def test_raft(monkeypatch: pytest.MonkeyPatch) -> None:
     """As many as TLC finds with its ``SYMMETRY``."""
-    monkeypatch.setattr(alike_search, "AFTER", 0)
-    monkeypatch.setattr(alike_search, "LEAST_SECONDS", 100.0)
+    monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
+    monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 100.0)
     model = RaftElection(n=5)
-    found = explore(Request(model, "raft", (), MEMORY), list(choose(model, ()).states), may_reduce=True).search
-    assert isinstance(found, QuotientSearch) and found.status is Status.DONE
+    found = explore(
+        Request(model, "raft", (), MEMORY), list(select_properties(model, ()).states), may_reduce=True
+    ).search
+    assert isinstance(found, QuotientSearch) and found.status is SearchStatus.DONE
     assert (found.representatives, found.states, found.transitions) == (35_866, 3_777_928, 15_272_960)
 
 
 def test_a_counterexample_is_a_run_of_the_model(monkeypatch: pytest.MonkeyPatch) -> None:
     model = ForgetfulRaft(n=3, crashes=1, restarts=1)
-    whole, reduced = both(model, list(choose(model, ()).states), monkeypatch)
+    whole, reduced = both(model, list(select_properties(model, ()).states), monkeypatch)
     assert isinstance(reduced.search, QuotientSearch)
     assert told(reduced) == told(whole)
     lengths = [len(reduced.trace(state)) for state in reduced.search.first_violation if state >= 0]
@@ -87,7 +89,7 @@ def test_random_models(part: int, monkeypatch: pytest.MonkeyPatch) -> None:
     for seed in range(part, cases(48), 2):
         made, source, properties = alike_model(seed, seed % 3 == 0)
         whole, some = both(made(), properties, monkeypatch, LITTLE)
-        if whole.search.status is Status.OUT_OF_MEMORY:
+        if whole.search.status is SearchStatus.OUT_OF_MEMORY:
             continue
         assert told(some) == told(whole), f"seed {seed}\n{source}"
         reduced += isinstance(some.search, QuotientSearch)

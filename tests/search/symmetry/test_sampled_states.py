@@ -8,7 +8,7 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
-from conclave.search.symmetry.proof import Prover
+from conclave.search.symmetry.proof import SymmetryProver
 from conclave.search.symmetry.renaming import Renaming
 from conclave.search.symmetry.sampled_states import SampledStates
 from tests.random_cases import cases
@@ -35,11 +35,11 @@ def test_no_symmetry_is_wrongly_refuted() -> None:
         made, source, properties = alike_model(seed, seed % 2 == 0)
         found = explore(Request(made(), "model", (), 12 << 20, threads=1), properties)
         node = made.Node  # type: ignore[attr-defined]
-        assert found.search.nearest is not None
-        samples = SampledStates(found.native, node, found.search.nearest)
-        prover = Prover(compile_model(made(), properties), node)
+        assert found.search.unreduced is not None
+        samples = SampledStates(found.native, node, found.search.unreduced)
+        prover = SymmetryProver(compile_model(made(), properties), node)
         for to in (EXCHANGE, TURN):
-            if samples.show_a_difference(to):
+            if samples.refutes(to):
                 assert not prover.is_symmetry(to), f"seed {seed}, {to}\n{source}"
                 refuted += 1
     assert refuted > 2
@@ -47,7 +47,7 @@ def test_no_symmetry_is_wrongly_refuted() -> None:
 
 def test_no_proof_is_attempted_if_identities_differ() -> None:
     found = explore(Request(ChangRoberts(n=4, identities=(2, 4, 1, 3)), "model", (), 12 << 20, threads=1))
-    assert found.search.nearest is not None
-    samples = SampledStates(found.native, ChangRoberts.Node, found.search.nearest)
-    assert samples.show_a_difference((1, 0, 2, 3))
-    assert samples.show_a_difference((1, 2, 3, 0))
+    assert found.search.unreduced is not None
+    samples = SampledStates(found.native, ChangRoberts.Node, found.search.unreduced)
+    assert samples.refutes((1, 0, 2, 3))
+    assert samples.refutes((1, 2, 3, 0))

@@ -7,9 +7,9 @@ from typing import Any
 
 from conclave.language.steps import Step
 from conclave.language.types import MapType
-from conclave.language.values import lift
+from conclave.language.values import to_view
 from conclave.runs.interpreter import Interpreter
-from conclave.systems.conformance.plan import plain_python
+from conclave.systems.conformance.scripted_runs import plain_python
 
 
 class Mirror:
@@ -52,9 +52,11 @@ class Mirror:
         for (name, of), value in zip(self.model.variables.items(), self.state, strict=True):
             if name in self.model.declared_variables and name not in self.model.networks:
                 is_own = isinstance(of, MapType) and i in of.domain
-                found[name] = plain_python(of.of, value[of.keys.index(i)]) if is_own else plain_python(of, value)
+                found[name] = (
+                    plain_python(of.element_type, value[of.keys.index(i)]) if is_own else plain_python(of, value)
+                )
         return found
 
 
 def _lifted(step: Step) -> list[Any]:
-    return [lift(one.type, one.value) for one in step.arguments]
+    return [to_view(one.type, one.value) for one in step.arguments]

@@ -12,10 +12,10 @@ from conclave import check, conformance
 from conclave.base.errors import UsageError
 from conclave.language.steps import Step
 from conclave.models.bully import Bully
-from conclave.systems.conformance.conform import along, shortened
-from conclave.systems.conformance.pair import Pair
-from conclave.systems.conformance.side_by_side import Difference, side_by_side
-from conclave.systems.conformance.ways import Place
+from conclave.systems.conformance.conform import replay_steps, shrink
+from conclave.systems.conformance.lazy_graph import PackedState
+from conclave.systems.conformance.lockstep import Difference, start_lockstep
+from conclave.systems.conformance.setup import ConformanceSetup
 from tests.systems.conformance.bully_system import (
     MISTAKES,
     MISTAKES_AFTER_CRASHES,
@@ -32,12 +32,12 @@ FAULTS: dict[str, Any] = {"crashes": 1, "restarts": 1}
 
 def shortest(system: type[System], faults: dict[str, Any], most: int) -> int | None:
     """After how many steps a system differs from the model at the earliest: all runs are tried, one after the other."""
-    pair = Pair(Bully(n=3, **faults), system)
-    runs: list[tuple[Place, list[Step]]] = [(place, []) for place in pair.ways.initial]
+    pair = ConformanceSetup(Bully(n=3, **faults), system)
+    runs: list[tuple[PackedState, list[Step]]] = [(place, []) for place in pair.graph.initial]
     for length in range(most + 1):
-        if any(along(pair, pair.ways.initial[0], run) is not None for _, run in runs):
+        if any(replay_steps(pair, pair.graph.initial[0], run) is not None for _, run in runs):
             return length
-        runs = [(way.target, [*run, way.step]) for place, run in runs for way in pair.ways.out_of(place)]
+        runs = [(way.target, [*run, way.step]) for place, run in runs for way in pair.graph.edges_from(place)]
     return None
 
 
@@ -107,11 +107,11 @@ def test_all_model_constructs_are_supported(model: str, parameters: dict[str, An
     assert conformance(model, Mirror, **parameters, steps=200, runs=3)
 
 
-def by_chance(pair: Pair, random: Random) -> Difference | None:
+def by_chance(pair: ConformanceSetup, random: Random) -> Difference | None:
     """What a random run shows."""
     try:
-        with side_by_side(pair, random.choice(pair.ways.initial)) as run:
-            while ways := pair.ways.out_of(run.place):
+        with start_lockstep(pair, random.choice(pair.graph.initial)) as run:
+            while ways := pair.graph.edges_from(run.packed):
                 run.take(random.choice(ways))
     except Difference as difference:
         return difference
@@ -119,11 +119,11 @@ def by_chance(pair: Pair, random: Random) -> Difference | None:
 
 
 def test_the_run_has_no_step_too_many() -> None:
-    pair, random = Pair(Bully(n=3, crashes=1), with_nodes(LosesCount)), Random(0)
+    pair, random = ConformanceSetup(Bully(n=3, crashes=1), with_nodes(LosesCount)), Random(0)
     found = [one for one in (by_chance(pair, random) for _ in range(60)) if one is not None]
     long = max(found, key=lambda one: len(one.path))
-    short = shortened(pair, long)
+    short = shrink(pair, long)
     assert len(short.path) < len(long.path)
     for k in range(len(short.path)):
-        again = along(pair, short.start, [*short.path[:k], *short.path[k + 1 :]])
+        again = replay_steps(pair, short.start, [*short.path[:k], *short.path[k + 1 :]])
         assert again is None or len(again.path) >= len(short.path)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
-from conclave.systems.logs.files import Files
+from conclave.systems.logs.files import LogFiles
 
 LOGS = Path(__file__).parent
 MODELS = {"zookeeper": "zookeeper", "sentinel": "sentinel", "patroni": "patroni"}
@@ -20,7 +20,7 @@ def lines_of(system: str) -> dict[str, list[str]]:
 
 def explained_files(system: str, files: Iterable[Path]) -> Explanation:
     """What becomes of files with the logs of such a system."""
-    model, logs = find_model(MODELS.get(system, "raft")), Files([str(file) for file in files]).read()
+    model, logs = find_model(MODELS.get(system, "raft")), LogFiles([str(file) for file in files]).read()
     return explain(model(**parameters_for(model, logs, {})), logs)
 
 

@@ -10,10 +10,10 @@ from functools import cache
 from pathlib import Path
 
 from conclave.base.errors import UsageError
-from conclave.checking.find_model import find_model
-from conclave.command.show_explanation import explanation_as_dict, run_of
+from conclave.checking.loading.find_model import find_model
+from conclave.command.show_explanation import explanation_as_dict, explanation_result
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
-from conclave.systems.logs.files import Files
+from conclave.systems.logs.files import LogFiles
 from tests.systems.logs.explained_files import MODELS
 
 Lines = dict[str, list[str]]
@@ -49,9 +49,9 @@ def judged(sample: str, logs: Lines, folder: Path) -> tuple[int, Explanation | N
     name = MODELS.get(system_of(sample), "raft")
     model = find_model(name)
     try:
-        read = Files(saved(logs, folder), GROUPS.get(sample, ""), [name]).read()
+        read = LogFiles(saved(logs, folder), GROUPS.get(sample, ""), [name]).read()
     except UsageError:
         return 2, None
     found = explain(model(**parameters_for(model, read, {})), read)
-    explanation_as_dict(found, run_of(found, name))
+    explanation_as_dict(found, explanation_result(found, name))
     return 2 if found.doubts else 0 if found.is_explained else 1, found

@@ -10,7 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave.base.errors import UsageError
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
 from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
 from tests.random_cases import cases
@@ -37,7 +37,7 @@ def test_runs_of_a_model_are_explained(name: str, seed: int, steps: int) -> None
     logs = told_run(find_model(name)(**parameters), Random(seed), steps, variables)
     found = explained(name, logs)
     assert found.is_explained
-    assert {id(event) for event in found.told if event} == {id(event) for log in logs.nodes.values() for event in log}
+    assert {id(event) for event in found.events if event} == {id(event) for log in logs.nodes.values() for event in log}
 
 
 @pytest.mark.parametrize("seed", range(cases(8)))
@@ -53,7 +53,7 @@ def test_a_wrong_value_is_refused_at_its_line(seed: int) -> None:
     event.has["term"] += 10
     found = explained("raft", logs)
     assert not found.is_explained
-    assert event in [stuck.event for stuck in found.stuck if not stuck.obstacle.waits]
+    assert event in [stuck.event for stuck in found.stuck if not stuck.obstacle.awaits_message]
 
 
 def test_awaiting_a_message_is_distinguished_from_a_contradiction() -> None:
@@ -62,10 +62,10 @@ def test_awaiting_a_message_is_distinguished_from_a_contradiction() -> None:
     b = [Event("b", sender="a", message=vote, has={"voted_for": "c"})]
     c = [Event("c", sender="b", message=vote)]
     first, second = explained("raft", Logs({"a": a, "b": b, "c": c})).stuck
-    assert (first.event, first.obstacle.waits) == (b[0], False)
+    assert (first.event, first.obstacle.awaits_message) == (b[0], False)
     assert "voted_for[b] = a, not c" in first.obstacle.reason
     assert any(step.startswith("on_request(i=b, sender=a") for step in first.possible)
-    assert (second.event, second.obstacle.waits) == (c[0], True)
+    assert (second.event, second.obstacle.awaits_message) == (c[0], True)
 
 
 def test_a_log_without_times_is_put_in_order() -> None:

@@ -9,7 +9,7 @@ import pytest
 
 from conclave.base.errors import UsageError
 from conclave.systems.logs import lines
-from conclave.systems.logs.lines import Reader, stem
+from conclave.systems.logs.lines import LineReader, stem
 
 TEXT = "one word\nnothing\n\x1b[32mgreen\x1b[0m word\nthe last wörd, a word\n"
 WANTED = [(1, "one word"), (3, "green word"), (4, "the last wörd, a word")]
@@ -46,7 +46,7 @@ def test_lines_of_any_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, save
     monkeypatch.setattr(lines, "BLOCK", block)
     file = tmp_path / "a.log"
     file.write_bytes(saved)
-    reader = Reader(str(file))
+    reader = LineReader(str(file))
     assert list(reader.lines(["word", "last"])) == WANTED
     assert reader.total == 4
 
@@ -54,7 +54,7 @@ def test_lines_of_any_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, save
 def test_a_growing_file_is_read_incrementally(tmp_path: Path) -> None:
     file = tmp_path / "a.log"
     file.write_text("a word\nhalf a wo")
-    reader = Reader(str(file))
+    reader = LineReader(str(file))
     assert list(reader.lines(["word"], to_end=False)) == [(1, "a word")]
     with file.open("a") as more:
         more.write("rd\nword\n")
@@ -65,9 +65,9 @@ def test_a_damaged_file_is_named(tmp_path: Path) -> None:
     file = tmp_path / "a.log.gz"
     file.write_bytes(gzip.compress(b"word\n" * 1000)[:-12])
     with pytest.raises(UsageError, match=r"a\.log\.gz is damaged"):
-        list(Reader(str(file)).lines(["word"]))
+        list(LineReader(str(file)).lines(["word"]))
     with pytest.raises(UsageError, match="none cannot be read: No such file"):
-        list(Reader("none").lines(["word"]))
+        list(LineReader("none").lines(["word"]))
 
 
 @pytest.mark.parametrize(

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave.systems.logs.format import NOTHING
+from conclave.systems.logs.format import IRRELEVANT
 from conclave.systems.logs.unwrap import unwrap
 
 
@@ -26,6 +26,6 @@ def test_each_statement_is_classed(table: Path) -> None:
     for row in table.read_text().splitlines():
         expected, text = row.split(maxsplit=1)
         line = unwrap("a.log", 1, text)
-        name, _ = of.find(line) or ("unread" if of.looks(line) else NOTHING, None)
-        is_read = name != NOTHING and any(word in text for word in of.words)
+        name, _ = of.find(line) or ("unread" if of.is_relevant(line) else IRRELEVANT, None)
+        is_read = name != IRRELEVANT and any(word in text for word in of.keywords)
         assert (name if is_read else "-") == expected, text

@@ -31,7 +31,7 @@ def test_line_prefixes(before: str, origin: str, line: str) -> None:
     found = unwrap("a.log", 1, before + line)
     assert found.message.endswith("a became leader")
     assert (found.time, found.clock[:12], found.origin) == (TIME, "11:28:08.340", origin)
-    assert not found.broken
+    assert not found.is_malformed
 
 
 @pytest.mark.parametrize(
@@ -73,5 +73,5 @@ def test_a_zone_counts() -> None:
 
 
 def test_half_a_line_is_broken() -> None:
-    assert unwrap("a.log", 1, ZAP[:-20]).broken
-    assert not unwrap("a.log", 1, 'x.go:1\tjoined\t{"id": "a"}').broken
+    assert unwrap("a.log", 1, ZAP[:-20]).is_malformed
+    assert not unwrap("a.log", 1, 'x.go:1\tjoined\t{"id": "a"}').is_malformed

@@ -9,8 +9,8 @@ from random import Random
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.systems.logs.files import Files
-from conclave.systems.logs.rules import breaches
+from conclave.systems.logs.files import LogFiles
+from conclave.systems.logs.rules import find_breaches
 from tests.random_cases import cases, some
 from tests.systems.logs.samples import GROUPS, judged, samples, saved, system_of
 from tests.systems.logs.variants import VARIANTS
@@ -52,26 +52,26 @@ def test_no_variant_is_reported_as_a_violation(tmp_path: Path, system: str, vari
 def test_no_cut_breaks_a_rule(tmp_path: Path, system: str) -> None:
     """Without the search, many more cuts can be tried: each log on its own, and some logs left out."""
     for sample in some([name for name in SHORT if system_of(name) == system], 2):
-        files = Files(saved(HEALTHY[sample], tmp_path / sample), GROUPS.get(sample, ""))
+        files = LogFiles(saved(HEALTHY[sample], tmp_path / sample), GROUPS.get(sample, ""))
         files.read()
-        whole, random = {name: file.found for name, file in files.files.items()}, Random(sample)
+        whole, random = {name: file.entries for name, file in files.files.items()}, Random(sample)
         for attempt in range(cases(60)):
             for name, found in whole.items():
                 first, last = sorted(random.choices(range(len(found) + 1), k=2))
-                files.files[name].found = found[random.choice([0, first]) : random.choice([None, last])]
+                files.files[name].entries = found[random.choice([0, first]) : random.choice([None, last])]
             with suppress(UsageError):
-                assert not breaches(files.read().evidence), (sample, attempt)
+                assert not find_breaches(files.read().evidence), (sample, attempt)
 
 
 @pytest.mark.parametrize("system", SYSTEMS)
 def test_no_log_contradicts_itself_wherever_it_begins(tmp_path: Path, system: str) -> None:
     for sample in some([name for name in SHORT if system_of(name) == system], 2):
-        files = Files(saved(HEALTHY[sample], tmp_path / sample), GROUPS.get(sample, ""))
+        files = LogFiles(saved(HEALTHY[sample], tmp_path / sample), GROUPS.get(sample, ""))
         files.read()
-        whole = {name: file.found for name, file in files.files.items()}
+        whole = {name: file.entries for name, file in files.files.items()}
         for first in some(range(max(map(len, whole.values()))), 60):
             for name, found in whole.items():
-                files.files[name].found = found[first:]
+                files.files[name].entries = found[first:]
             with suppress(UsageError):
                 told = [(event.given, event.had, event.has) for log in files.read().nodes.values() for event in log]
                 assert "'both " not in repr(told), (sample, first)

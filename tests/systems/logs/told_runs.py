@@ -7,19 +7,19 @@ from random import Random
 from typing import Any
 
 from conclave.language import types
-from conclave.language.bound_rules import Action
+from conclave.language.bound_rules import RuleAction
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
 from conclave.language.types import Plain, Type
+from conclave.runs.absolute_counters import absolute_model
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.parties import node_type
-from conclave.runs.real_numbers import that_counts_on
 from conclave.systems.logs.event import Event, Line, Logs
 
 
 def told_run(bound: Model, random: Random, steps: int, variables: tuple[str, ...] = ()) -> Logs:
     """A run in which each step of a node is an event, with its message and some variables after it."""
-    model = that_counts_on(bound)
+    model = absolute_model(bound)
     interpreter, rules, nodes = Interpreter(model), {rule.name: rule for rule in model.rules}, node_type(model)
     assert nodes is not None
     logs: dict[Any, list[Event]] = {node: [] for node in nodes}
@@ -32,7 +32,7 @@ def told_run(bound: Model, random: Random, steps: int, variables: tuple[str, ...
         step, rule = outcome.step, rules[outcome.step.rule]
         assert outcome.state is not None
         state = outcome.state
-        if rule.actor is not None and rule.action is Action.METHOD:
+        if rule.actor is not None and rule.action is RuleAction.METHOD:
             event = Event(step.arguments[rule.actor].value, rule.name, time=time, lines=[Line("log", time, str(step))])
             if rule.kind is RuleKind.RECEIVE:
                 event.sender, event.message = (
@@ -41,7 +41,7 @@ def told_run(bound: Model, random: Random, steps: int, variables: tuple[str, ...
                 )
             values = dict(zip(model.variables, state, strict=True))
             place = list(nodes).index(event.node)
-            event.has = {name: told(model.variables[name].of, values[name][place]) for name in variables}  # type: ignore[attr-defined]
+            event.has = {name: told(model.variables[name].element_type, values[name][place]) for name in variables}  # type: ignore[attr-defined]
             logs[event.node].append(event)
     return Logs(logs)
 
@@ -51,9 +51,9 @@ def told(of: Type, value: Plain) -> Any:
     if isinstance(value, Enum):
         return value.name
     if isinstance(of, types.OptionalType):
-        return None if value is None else told(of.of, value)
+        return None if value is None else told(of.element_type, value)
     if isinstance(of, types.RecordType):
         return {name: told(part, one) for (name, part), one in zip(of.fields, value, strict=True)}
     if isinstance(of, types.SetType):
-        return [told(of.of, one) for one in value]
+        return [told(of.element_type, one) for one in value]
     return value

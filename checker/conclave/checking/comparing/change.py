@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from conclave.checking.ask import ask
-from conclave.checking.comparing.difference import BehaviorDifference, Tree, difference
-from conclave.checking.simplify_counterexample import retold
+from conclave.checking.comparing.difference import BehaviorDifference, EnterTree, behavior_difference
+from conclave.checking.run_engine import run_engine
+from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Verdict
 
@@ -20,8 +20,8 @@ class VersionChange:
     old: Run
     new: Run
     difference: BehaviorDifference
-    in_old: Tree
-    in_new: Tree
+    in_old: EnterTree
+    in_new: EnterTree
 
     @property
     def is_none(self) -> bool:
@@ -39,7 +39,7 @@ class VersionChange:
         old, new = ({verdict.property: verdict for verdict in result.verdicts} for result in (self.old, self.new))
         for name in dict.fromkeys([*old, *new]):
             before, after = old.get(name), new.get(name)
-            if before is None or after is None or _essence(before) != _essence(after):
+            if before is None or after is None or _comparison_key(before) != _comparison_key(after):
                 yield name, before, after
 
     def costs(self) -> Iterator[tuple[str, str, str]]:
@@ -54,18 +54,20 @@ class VersionChange:
                 yield cost.what, f"{cost.fewest} to {cost.most}", f"{new_cost.fewest} to {new_cost.most}"
 
 
-def _essence(verdict: Verdict) -> tuple[Outcome, int | None, bool]:
+def _comparison_key(verdict: Verdict) -> tuple[Outcome, int | None, bool]:
     length = None if verdict.trace is None or verdict.trace.loop_start is not None else len(verdict.trace)
     return verdict.outcome, length, verdict.vacuous is not None
 
 
-def change(title: str, old: Request, new: Request, visible: Sequence[str], in_old: Tree, in_new: Tree) -> VersionChange:
+def compare_versions(
+    title: str, old: Request, new: Request, visible: Sequence[str], in_old: EnterTree, in_new: EnterTree
+) -> VersionChange:
     """Check both versions and compare their ``visible`` behavior. Raises the errors of ``behavior_difference``."""
-    before, after = _checked(old, in_old), _checked(new, in_new)
+    before, after = _check_in_tree(old, in_old), _check_in_tree(new, in_new)
     old, new = replace(old, model=before.model), replace(new, model=after.model)  # with the sizes that were found
-    return VersionChange(title, before, after, difference(old, new, visible, in_old, in_new), in_old, in_new)
+    return VersionChange(title, before, after, behavior_difference(old, new, visible, in_old, in_new), in_old, in_new)
 
 
-def _checked(request: Request, in_tree: Tree) -> Run:
+def _check_in_tree(request: Request, in_tree: EnterTree) -> Run:
     with in_tree():
-        return retold(ask(replace(request, options={"exhaustive": True, "bounds": True})))
+        return simplify_traces(run_engine(replace(request, options={"exhaustive": True, "bounds": True})))

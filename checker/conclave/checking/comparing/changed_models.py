@@ -15,14 +15,14 @@ from conclave.base.sent_files import PACKAGE
 from conclave.checking.comparing.model_files import model_files
 from conclave.checking.comparing.old_tree import OldTree, old_tree
 from conclave.checking.comparing.repository import changed_since, files_in, root_of_repository
-from conclave.checking.comparing.versions import Version
-from conclave.checking.dependencies import dependencies_of
-from conclave.checking.find_model import models_in_file
+from conclave.checking.comparing.versions import ModelVersion
+from conclave.checking.loading.dependencies import dependencies_of
+from conclave.checking.loading.find_model import models_in_file
 from conclave.checking.suites.suite import Suite, is_suite, read_suite
 from conclave.language.model import Model
 
 
-class Fate(Enum):
+class SkipReason(Enum):
     NEW = "new"
     REMOVED = "REMOVED"
     UNKNOWN = "unknown"
@@ -36,9 +36,9 @@ class Fate(Enum):
 class NotCompared:
     """A model or file that does not have two valid versions."""
 
-    fate: Fate
+    reason: SkipReason
     name: str
-    why: str = ""
+    detail: str = ""
 
 
 def suites_of_repository(root: Path) -> list[Suite]:
@@ -60,48 +60,48 @@ class ChangedModels:
     """
 
     def __init__(self, revision: str, stack: ExitStack) -> None:
-        self._revision, self._held = revision, stack
+        self._revision, self._stack = revision, stack
         self.root = root_of_repository()
         self._changed = changed_since(self.root, revision)
         self.suites = suites_of_repository(self.root) if self._changed else []
 
-    def __iter__(self) -> Iterator[tuple[Version, Version] | NotCompared]:
+    def __iter__(self) -> Iterator[tuple[ModelVersion, ModelVersion] | NotCompared]:
         if not self._changed:
             return
         cwd = Path.cwd().resolve()
         for path in self._changed:
             if path.is_relative_to(cwd) and path.suffix == ".toml" and path.is_file() and is_suite(path):
                 read_suite(path)  # raises if the suite is invalid
-        named = [_file_of(suite) for suite in self.suites if suite.path.is_relative_to(cwd)]
-        candidates = [path for path in model_files(files_in(self.root, "*.py")) if _is_of(cwd, path)]
+        named = [_model_file(suite) for suite in self.suites if suite.path.is_relative_to(cwd)]
+        candidates = [path for path in model_files(files_in(self.root, "*.py")) if _is_user_file_in(cwd, path)]
         files = [path for path in candidates if path in self._changed or not self._is_test(path)]
-        removed = self._gone(cwd)
+        removed = self._removed_models(cwd)
         for file in dict.fromkeys([*files, *filter(None, named)]):
-            yield from self._in_file(file, removed)
-        yield from (NotCompared(Fate.REMOVED, f"{_shown(file)}:{name}") for file, name in removed)
+            yield from self._versions_in_file(file, removed)
+        yield from (NotCompared(SkipReason.REMOVED, f"{_relative(file)}:{name}") for file, name in removed)
 
     def has_suite(self, file: Path) -> bool:
-        return any(_file_of(suite) == file.resolve() for suite in self.suites)
+        return any(_model_file(suite) == file.resolve() for suite in self.suites)
 
     @cached_property
     def _tree(self) -> OldTree:
-        return self._held.enter_context(old_tree(self._revision))
+        return self._stack.enter_context(old_tree(self._revision))
 
-    def _in_file(
+    def _versions_in_file(
         self, file: Path, removed: dict[tuple[Path, str], type[Model]]
-    ) -> Iterator[tuple[Version, Version] | NotCompared]:
+    ) -> Iterator[tuple[ModelVersion, ModelVersion] | NotCompared]:
         try:
             models = models_in_file(file)
         except ConclaveError as mistake:
             was_valid = isinstance(self._old_models(file), dict)
             is_left_out = not (was_valid or file in self._changed or self.has_suite(file))
-            yield NotCompared(Fate.LEFT_OUT if is_left_out else Fate.MISTAKE, _shown(file), str(mistake))
+            yield NotCompared(SkipReason.LEFT_OUT if is_left_out else SkipReason.MISTAKE, _relative(file), str(mistake))
             return
-        has_new_suite = any(suite.path in self._changed and _file_of(suite) == file for suite in self.suites)
+        has_new_suite = any(suite.path in self._changed and _model_file(suite) == file for suite in self.suites)
         for model in models if has_new_suite else filter(self._may_have_changed, models):
             name, old = model.__name__, self._old_models(file)
             if isinstance(old, str):
-                yield NotCompared(Fate.UNKNOWN, f"{_shown(file)}:{name}", old)
+                yield NotCompared(SkipReason.UNKNOWN, f"{_relative(file)}:{name}", old)
                 continue
             # A new model that matches exactly one removed model was moved or renamed.
             matches = [key for key in removed if key[1] == name] or [key for key in removed if key[0] == file]
@@ -110,26 +110,26 @@ class ChangedModels:
             elif len(matches) == 1:
                 place, before = matches[0], removed.pop(matches[0])
             else:
-                yield NotCompared(Fate.NEW, f"{_shown(file)}:{name}")
+                yield NotCompared(SkipReason.NEW, f"{_relative(file)}:{name}")
                 continue
-            old_name = f"{self._revision}:{_shown(place[0])}:{place[1]}"
-            yield Version(old_name, before, self._tree), Version(f"{_shown(file)}:{name}", model)
+            old_name = f"{self._revision}:{_relative(place[0])}:{place[1]}"
+            yield ModelVersion(old_name, before, self._tree), ModelVersion(f"{_relative(file)}:{name}", model)
 
     def _may_have_changed(self, model: type[Model]) -> bool:
         dependencies = dependencies_of(model)
         paths = {p for path in dependencies.files for p in (path, path.resolve(), *path.resolve().parents)}
         # A deleted module or a redirected symlink does not show up among the loaded modules.
         is_moved = any(path.is_symlink() or (path.suffix == ".py" and not path.exists()) for path in self._changed)
-        return not dependencies.are_all or is_moved or not self._changed.isdisjoint(paths)
+        return not dependencies.is_complete or is_moved or not self._changed.isdisjoint(paths)
 
-    def _gone(self, cwd: Path) -> dict[tuple[Path, str], type[Model]]:
+    def _removed_models(self, cwd: Path) -> dict[tuple[Path, str], type[Model]]:
         """Return the models that changed files no longer define, keyed by file and name."""
-        changed = [path for path in sorted(self._changed) if path.suffix == ".py" and _is_of(cwd, path)]
+        changed = [path for path in sorted(self._changed) if path.suffix == ".py" and _is_user_file_in(cwd, path)]
         if not changed:
             return {}
         old_files = {*model_files(path for path in self._tree.folder.rglob("*.py") if path.is_file())}
         removed: dict[tuple[Path, str], type[Model]] = {}
-        for file in (file for file in changed if self._tree.place_of(file) in old_files):
+        for file in (file for file in changed if self._tree.old_path(file) in old_files):
             old = self._old_models(file)
             try:
                 names = {model.__name__ for model in models_in_file(file)} if file.is_file() else set()
@@ -141,7 +141,7 @@ class ChangedModels:
 
     def _old_models(self, file: Path) -> dict[str, type[Model]] | str:
         """Return the models in the old version of ``file`` by name, or the error message if it does not load."""
-        old = self._tree.place_of(file)
+        old = self._tree.old_path(file)
         if old is None or not old.is_file():
             return {}
         try:
@@ -156,14 +156,14 @@ class ChangedModels:
         return file.name.startswith("test_") or not {"test", "tests"}.isdisjoint(folders)
 
 
-def _is_of(folder: Path, file: Path) -> bool:
+def _is_user_file_in(folder: Path, file: Path) -> bool:
     return file.is_relative_to(folder) and not file.is_relative_to(PACKAGE.resolve())
 
 
-def _file_of(suite: Suite) -> Path | None:
+def _model_file(suite: Suite) -> Path | None:
     path = Path(suite.model if suite.model.endswith(".py") else suite.model.rpartition(":")[0])
     return path.resolve() if path.suffix == ".py" else None
 
 
-def _shown(file: Path) -> str:
+def _relative(file: Path) -> str:
     return os.path.relpath(file)

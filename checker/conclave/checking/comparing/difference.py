@@ -10,21 +10,21 @@ from itertools import groupby, pairwise
 import numpy as np
 
 from conclave.audit.by_coverage import audit_search
-from conclave.base.deadline import GaveUp, until
+from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import ModelFault
-from conclave.checking.comparing.bisimulation import Behavior, classes_of
+from conclave.checking.comparing.bisimulation import ObservedGraph, bisimulation_classes
 from conclave.checking.comparing.observations import (
     MESSAGES,
     PROPERTIES,
-    QUIET,
-    STUCK,
-    Names,
+    QUIESCENT,
+    TERMINAL,
+    ValueTable,
     columns_of,
-    seen_of,
-    titles_asked,
-    told,
+    describe_change,
+    observation_ids,
+    temporal_titles,
 )
-from conclave.checking.comparing.trace_inclusion import run_of_one_only
+from conclave.checking.comparing.trace_inclusion import find_unmatched_run
 from conclave.language.tables import has_tables
 from conclave.liveness.run_graph import RunGraph
 from conclave.runs.replay import replay
@@ -32,14 +32,14 @@ from conclave.runs.request import Request
 from conclave.runs.trace import Trace
 from conclave.search.exploration import explore
 
-SEEN = (MESSAGES, PROPERTIES)
+DEFAULT_OBSERVED = (MESSAGES, PROPERTIES)
 
-Tree = Callable[[], AbstractContextManager[None]]
+EnterTree = Callable[[], AbstractContextManager[None]]
 """Enters the source tree of a version; see ``ModelVersion.entered``."""
 
 
 @dataclass(frozen=True)
-class Parting:
+class DistinguishingRun:
     """A shortest run that the other version cannot match. ``last`` describes the observable effect of its last step."""
 
     trace: Trace
@@ -54,8 +54,8 @@ class BehaviorDifference:
     unknown: why the comparison is incomplete, or "".
     """
 
-    only_old: Parting | None = None
-    only_new: Parting | None = None
+    only_old: DistinguishingRun | None = None
+    only_new: DistinguishingRun | None = None
     unknown: str = ""
 
     @property
@@ -63,10 +63,10 @@ class BehaviorDifference:
         return self.only_old is None and self.only_new is None and not self.unknown
 
 
-class _Version:
+class _ExploredVersion:
     """A version with its complete state graph and the observations of each state."""
 
-    def __init__(self, request: Request, shared: set[str], observed: Sequence[str], table: Names) -> None:
+    def __init__(self, request: Request, shared: set[str], observed: Sequence[str], table: ValueTable) -> None:
         exploration = explore(request)
         if not exploration.is_complete:
             if exploration.search.error_state >= 0:
@@ -77,16 +77,20 @@ class _Version:
         self._columns, self._names = list(columns_of(self.runs, observed, table, shared)), table
         if not has_tables(request.model):
             audit_search(exploration)
-        self.behavior = Behavior(
+        self.behavior = ObservedGraph(
             np.asarray(graph.offsets, np.int64),
             np.asarray(graph.targets, np.int64),
             np.asarray(graph.initial, np.int64),
-            seen_of(graph.states, self._columns, table),
+            observation_ids(graph.states, self._columns, table),
         )
-        self._bare = seen_of(graph.states, [c for c in self._columns if c[0] not in (STUCK, QUIET)], table)
+        self._without_ending = observation_ids(
+            graph.states, [c for c in self._columns if c[0] not in (TERMINAL, QUIESCENT)], table
+        )
         """The observation of each state, ignoring whether a run may end there."""
 
-    def parting(self, states: Sequence[int] | None, counterpart: _Version) -> Parting | None:
+    def distinguishing_run(
+        self, states: Sequence[int] | None, counterpart: _ExploredVersion
+    ) -> DistinguishingRun | None:
         """Replay the path through ``states``, if any, and describe how it departs from ``other``."""
         if states is None:
             return None
@@ -96,18 +100,18 @@ class _Version:
             start, end = int(graph.offsets[state]), int(graph.offsets[state + 1])
             edge = start + int(np.flatnonzero(graph.targets[start:end] == target)[0])
             steps.append((int(graph.labels[edge]), int(target)))
-        trace = replay(self.runs.exploration.model, *self.runs.run(int(states[0]), tuple(steps)))
-        before = self.looks(states[-2]) if steps else counterpart.looks(int(counterpart.behavior.initial[0]))
-        after = self.looks(states[-1])
-        text = told(before, after, self._names)
-        if not after.get(STUCK) and not after.get(QUIET) and self._ends_elsewhere(states, counterpart):
+        trace = replay(self.runs.exploration.model, *self.runs.decode_path(int(states[0]), tuple(steps)))
+        before = self.observe(states[-2]) if steps else counterpart.observe(int(counterpart.behavior.initial[0]))
+        after = self.observe(states[-1])
+        text = describe_change(before, after, self._names)
+        if not after.get(TERMINAL) and not after.get(QUIESCENT) and self._may_end_in(states, counterpart):
             text += f"{text and '; '}the run goes on, where it may end in the other version"
-        return Parting(trace, text)
+        return DistinguishingRun(trace, text)
 
-    def _ends_elsewhere(self, states: Sequence[int], counterpart: _Version) -> bool:
+    def _may_end_in(self, states: Sequence[int], counterpart: _ExploredVersion) -> bool:
         """Return whether ``other`` has a run with the same observations, which must then differ in that it may end."""
-        wanted = [key for key, _ in groupby(self._bare[states].tolist())]
-        behavior, observations = counterpart.behavior, counterpart._bare
+        wanted = [key for key, _ in groupby(self._without_ending[states].tolist())]
+        behavior, observations = counterpart.behavior, counterpart._without_ending
         sources = np.repeat(np.arange(len(observations)), np.diff(behavior.offsets))
         reached = np.zeros(len(observations), np.bool_)
         reached[behavior.initial] = True
@@ -122,34 +126,38 @@ class _Version:
                 reached &= observations == observation
         return bool(reached.any())
 
-    def looks(self, state: int) -> dict[str, int]:
+    def observe(self, state: int) -> dict[str, int]:
         return {title: int(values[state]) for title, values in self._columns}
 
 
-def difference(
-    old: Request, new: Request, observed: Sequence[str] = SEEN, in_old: Tree = nullcontext, in_new: Tree = nullcontext
+def behavior_difference(
+    old: Request,
+    new: Request,
+    observed: Sequence[str] = DEFAULT_OBSERVED,
+    in_old: EnterTree = nullcontext,
+    in_new: EnterTree = nullcontext,
 ) -> BehaviorDifference:
     """Check trace inclusion in both directions between two versions with the same parameters.
 
     ``observed`` selects what is compared; see ``observations.py``. Like the explorer, this may raise ``ModelMistake``
     and ``UsageError``.
     """
-    table = Names()
+    table = ValueTable()
     try:
-        with until(old.deadline):
+        with interruptible(old.deadline):
             with in_new():
-                new_titles = titles_asked(new.model)
+                new_titles = temporal_titles(new.model)
             with in_old():
-                shared = new_titles & titles_asked(old.model)
-                before = _Version(old, shared, observed, table)
+                shared = new_titles & temporal_titles(old.model)
+                before = _ExploredVersion(old, shared, observed, table)
             with in_new():
-                after = _Version(new, shared, observed, table)
-            old_classes, new_classes = classes_of(before.behavior, after.behavior)
-            only_old = run_of_one_only(before.behavior, after.behavior, old_classes, new_classes)
-            only_new = run_of_one_only(after.behavior, before.behavior, new_classes, old_classes)
+                after = _ExploredVersion(new, shared, observed, table)
+            old_classes, new_classes = bisimulation_classes(before.behavior, after.behavior)
+            only_old = find_unmatched_run(before.behavior, after.behavior, old_classes, new_classes)
+            only_new = find_unmatched_run(after.behavior, before.behavior, new_classes, old_classes)
     except (GaveUp, MemoryError, ModelFault) as problem:
         return BehaviorDifference(unknown=str(problem))
     with in_old():
-        old_run = before.parting(only_old, after)
+        old_run = before.distinguishing_run(only_old, after)
     with in_new():
-        return BehaviorDifference(old_run, after.parting(only_new, before))
+        return BehaviorDifference(old_run, after.distinguishing_run(only_new, before))

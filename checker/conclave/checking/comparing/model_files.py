@@ -70,7 +70,7 @@ def _outline(text: bytes) -> _Outline | None:
                 outline.imports.add("__init__")
         elif isinstance(node, ast.ClassDef):
             outline.derived.append((node.name, _names_in(node.bases)))
-    for node in _at_top(tree.body):
+    for node in _top_level(tree.body):
         if isinstance(node, ast.ClassDef):
             outline.bases.update(_names_in(node.bases))
         elif isinstance(node, ast.FunctionDef):  # may be a class factory
@@ -81,11 +81,11 @@ def _outline(text: bytes) -> _Outline | None:
     return outline
 
 
-def _at_top(statements: Iterable[ast.AST]) -> Iterable[ast.AST]:
+def _top_level(statements: Iterable[ast.AST]) -> Iterable[ast.AST]:
     for node in statements:
         yield node
         if isinstance(node, ast.If | ast.Try | ast.With | ast.ExceptHandler):
-            yield from _at_top(ast.iter_child_nodes(node))
+            yield from _top_level(ast.iter_child_nodes(node))
 
 
 def _names_in(nodes: Iterable[ast.AST]) -> set[str]:

@@ -16,16 +16,20 @@ from pathlib import Path
 from types import ModuleType
 
 from conclave.base.errors import Position, UsageError
-from conclave.checking.sibling_modules import neighbors, package_of
+from conclave.checking.loading.sibling_modules import package_of, sibling_imports
 from conclave.language.election import Election
 from conclave.language.model import Model
 
-VIEW = (*(name for name, value in vars(Election).items() if callable(value)), "is_alive", "check_parameters")
+_OBSERVER_METHODS = (
+    *(name for name, value in vars(Election).items() if callable(value)),
+    "is_alive",
+    "check_parameters",
+)
 """Methods that properties call or that no step runs. They are never mutated."""
 
 
-Place = ast.stmt | ast.expr
-Mistake = tuple[Place, str, str]
+MutatedNode = ast.stmt | ast.expr
+Mutation = tuple[MutatedNode, str, str]
 """The syntax node, a description of the mutation, and the replacement text."""
 
 _COMPARISONS: dict[type[ast.cmpop], tuple[tuple[str, ast.cmpop], ...]] = {
@@ -44,7 +48,7 @@ _COMPARISONS: dict[type[ast.cmpop], tuple[tuple[str, ast.cmpop], ...]] = {
 _OPPOSITES = {"min": "max", "max": "min", "any": "all", "all": "any"}
 
 
-_BINDING: tuple[type[ast.expr], ...] = (ast.IfExp, ast.BoolOp, ast.Compare, ast.BinOp, ast.UnaryOp)
+_PRECEDENCE: tuple[type[ast.expr], ...] = (ast.IfExp, ast.BoolOp, ast.Compare, ast.BinOp, ast.UnaryOp)
 """Kinds of operators in order of increasing precedence."""
 
 
@@ -53,7 +57,7 @@ class Mutant:
     """A model in whose file the bytes ``start:end`` are replaced by ``text``. ``kind`` describes the mutation."""
 
     file: Path
-    title: str
+    class_name: str
     kind: str
     start: int
     end: int
@@ -83,9 +87,9 @@ class Mutant:
         linecache.cache[file] = (len(self.source), None, self.source.splitlines(keepends=True), file)
         module = sys.modules[name] = ModuleType(name)
         module.__file__, module.__package__ = str(self.file), package
-        with neighbors(self.file.parent, home), redirect_stdout(sys.stderr):
+        with sibling_imports(self.file.parent, home), redirect_stdout(sys.stderr):
             exec(compile(self.source, file, "exec", dont_inherit=True), module.__dict__)
-        model_class: type[Model] = getattr(module, self.title)
+        model_class: type[Model] = getattr(module, self.class_name)
         return model_class
 
 
@@ -103,9 +107,9 @@ def mutants_of(model: type[Model]) -> list[Mutant]:
         starts.append(starts[-1] + len(line))
     mutants = []
     functions = _functions(model, model.__module__, ast.parse(source))
-    targets = _done_by_steps(model)
+    targets = _step_only_functions(model)
     for function in (function for name, defs in functions.items() if name in targets for function in defs):
-        for node, kind, text in mistakes_in(function):
+        for node, kind, text in mutations_in(function):
             assert node.end_lineno is not None and node.end_col_offset is not None
             start, end = starts[node.lineno - 1] + node.col_offset, starts[node.end_lineno - 1] + node.end_col_offset
             if source[start - 1 : start] + source[end : end + 1] == b"()" and text.startswith("("):
@@ -120,19 +124,19 @@ Functions = dict[str, list[ast.FunctionDef]]
 def _functions(model: type[Model], module: str, tree: ast.Module) -> Functions:
     """Return a module's top-level functions and the methods that it contributes to ``model``."""
     functions: Functions = {}
-    for body in (tree.body, *_bodies(model, module, tree)):
+    for body in (tree.body, *_class_bodies(model, module, tree)):
         for node in body:
             if isinstance(node, ast.FunctionDef):
                 functions.setdefault(node.name, []).append(node)
     return functions
 
 
-def _bodies(model: type[Model], module: str, tree: ast.Module) -> list[list[ast.stmt]]:
+def _class_bodies(model: type[Model], module: str, tree: ast.Module) -> list[list[ast.stmt]]:
     names = {base.__name__ for base in model.__mro__ if base.__module__ == module}
     return [node.body for node in tree.body if isinstance(node, ast.ClassDef) and node.name in names]
 
 
-def _done_by_steps(model: type[Model]) -> set[str]:
+def _step_only_functions(model: type[Model]) -> set[str]:
     """Return the names of the functions, in any file, that rules call but declarations and properties do not."""
     functions: Functions = {}
     declared: list[ast.stmt] = []
@@ -140,12 +144,14 @@ def _done_by_steps(model: type[Model]) -> set[str]:
         tree = ast.parse(Path(sys.modules[module].__file__ or "").read_bytes())
         for name, definitions in _functions(model, module, tree).items():
             functions.setdefault(name, []).extend(definitions)
-        declared += [n for body in _bodies(model, module, tree) for n in body if not isinstance(n, ast.FunctionDef)]
-    observers = {*VIEW, *model.invariant_names, *model.temporal_names, *_names_in(declared)}
-    return _reached(functions, {*model.rule_names}) - _reached(functions, observers)
+        declared += [
+            n for body in _class_bodies(model, module, tree) for n in body if not isinstance(n, ast.FunctionDef)
+        ]
+    observers = {*_OBSERVER_METHODS, *model.invariant_names, *model.temporal_names, *_names_in(declared)}
+    return _call_closure(functions, {*model.rule_names}) - _call_closure(functions, observers)
 
 
-def _reached(functions: Functions, names: set[str]) -> set[str]:
+def _call_closure(functions: Functions, names: set[str]) -> set[str]:
     """Return the functions in ``names`` and all that they call transitively."""
     reached: set[str] = set()
     stack = [name for name in names if name in functions]
@@ -167,21 +173,25 @@ def _names_in(nodes: list[ast.stmt]) -> set[str]:
 # Mutation operators.
 
 
-def mistakes_in(function: ast.FunctionDef) -> Iterator[Mistake]:
+def mutations_in(function: ast.FunctionDef) -> Iterator[Mutation]:
     for outer in (node for statement in function.body for node in ast.walk(statement)):
         if isinstance(outer, ast.stmt):
-            yield from _in_statement(outer)
+            yield from _mutate_statement(outer)
         for node in (child for child in ast.iter_child_nodes(outer) if isinstance(child, ast.expr)):
-            for kind, mutated in _in_expression(node):
-                yield node, kind, f"({ast.unparse(mutated)})" if _binds_less(mutated, outer) else ast.unparse(mutated)
+            for kind, mutated in _mutate_expression(node):
+                yield (
+                    node,
+                    kind,
+                    f"({ast.unparse(mutated)})" if _needs_parentheses(mutated, outer) else ast.unparse(mutated),
+                )
 
 
-def _binds_less(inner: ast.AST, outer: ast.AST) -> bool:
+def _needs_parentheses(inner: ast.AST, outer: ast.AST) -> bool:
     kinds = (type(inner), type(outer))
-    return all(kind in _BINDING for kind in kinds) and _BINDING.index(kinds[0]) <= _BINDING.index(kinds[1])
+    return all(kind in _PRECEDENCE for kind in kinds) and _PRECEDENCE.index(kinds[0]) <= _PRECEDENCE.index(kinds[1])
 
 
-def _in_statement(node: ast.stmt) -> Iterator[Mistake]:
+def _mutate_statement(node: ast.stmt) -> Iterator[Mutation]:
     match node:
         case ast.Expr(ast.Call(ast.Name("when"))):
             yield node, "a guard is dropped", "pass"
@@ -194,7 +204,7 @@ def _in_statement(node: ast.stmt) -> Iterator[Mistake]:
             yield node, "a variable is not set", "pass"
 
 
-def _in_expression(node: ast.expr) -> Iterator[tuple[str, ast.expr]]:
+def _mutate_expression(node: ast.expr) -> Iterator[tuple[str, ast.expr]]:
     match node:
         case ast.Compare(left, [operator], right):
             for kind, second in _COMPARISONS[type(operator)]:

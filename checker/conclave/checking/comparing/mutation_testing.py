@@ -18,29 +18,29 @@ import numpy as np
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, NoProcessor, time_limit, uninterrupted
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.base.sent_files import here
-from conclave.checking.ask import ask
-from conclave.checking.comparing.difference import BehaviorDifference, difference
+from conclave.base.sent_files import local_path
+from conclave.checking.comparing.difference import BehaviorDifference, behavior_difference
 from conclave.checking.comparing.mutants import Mutant
-from conclave.checking.comparing.observations import words_of
-from conclave.checking.find_model import files_read, find_model
-from conclave.checking.sizing import fitted
-from conclave.checking.suites.check_suites import processes_for
+from conclave.checking.comparing.observations import packed_states
+from conclave.checking.loading.find_model import files_read, find_model
+from conclave.checking.run_engine import run_engine
+from conclave.checking.sizes.sizing import fit_sizes
+from conclave.checking.suites.check_suites import process_pool
 from conclave.checking.suites.compare import compare, dead_rules
 from conclave.checking.suites.suite import Configuration
 from conclave.language.model import Model
-from conclave.language.parameter_words import bind, parameters_of_table
+from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.liveness.run_graph import RunGraph
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
 from conclave.search.exploration import explore
 
 if TYPE_CHECKING:
-    from conclave.base.machines import Machines
+    from conclave.base.ray_cluster import RayCluster
 
 T = TypeVar("T")
 
-ENVIRONMENTS: tuple[Mapping[str, Any], ...] = (
+EXTRA_FAULTS: tuple[Mapping[str, Any], ...] = (
     {"crashes": 1},
     {"crashes": 1, "restarts": 1},
     {"losses": 1},
@@ -53,33 +53,33 @@ ENVIRONMENTS: tuple[Mapping[str, Any], ...] = (
 """Fault settings to try in addition, in case the suite omits them."""
 
 
-MEMORY = 1 << 27
+SEARCH_BYTES = 1 << 27
 """Memory per search, enough for a million states. A mutant may have infinitely many."""
 
 
-class End(Enum):
+class MutantStatus(Enum):
     CAUGHT = "caught by a property"
     NOTICED = "noticed by what is recorded alone"
     SURVIVED = "survived"
-    SAME = "does the same"
-    NO_MODEL = "is no model"
+    EQUIVALENT = "does the same"
+    INVALID = "is no model"
     LEFT_OUT = "left out"
 
 
 @dataclass(frozen=True)
-class MutantFate:
+class MutantResult:
     """The status of a mutant, with the configuration and the evidence that distinguish it from the original."""
 
     mutant: Mutant
-    end: End
+    status: MutantStatus
     configuration: str = ""
-    why: str = ""
-    is_forgotten: bool = False
+    evidence: str = ""
+    is_outside_suite: bool = False
     """Whether a property is violated, but in a configuration that no suite has."""
 
 
 @dataclass(frozen=True)
-class Trial:
+class Baseline:
     """A configuration to test mutants in, with the original's ``fingerprint``. ``is_new``: no suite has it."""
 
     configuration: Configuration
@@ -87,14 +87,14 @@ class Trial:
     is_new: bool = False
 
 
-def fates(
+def run_mutants(
     name: str,
     mutants: Sequence[Mutant],
     configurations: Sequence[Configuration],
     parameters: Mapping[str, Any],
     seconds: float | None,
     cluster: str = "",
-) -> Iterator[MutantFate]:
+) -> Iterator[MutantResult]:
     """Test the mutants and yield their results. The order is random, so that a time limit leaves a fair sample.
 
     parameters: the configuration to use if there is no suite.
@@ -105,73 +105,78 @@ def fates(
     end_time = None if seconds is None else time.time() + seconds
     omitted = [
         environment
-        for environment in ENVIRONMENTS
+        for environment in EXTRA_FAULTS
         if environment.keys() <= find_model(name).declared_parameters.keys()
         and not any(
             all(c.get(key) for key in environment) for c in (parameters, *(c.parameters for c in configurations))
         )
-        and _can_be(name, {**parameters, **environment})
+        and _accepts(name, {**parameters, **environment})
     ]
-    with _workers(cluster, seconds) as pool:  # compile nothing here: forking during compilation is unsafe
+    with _worker_pool(cluster, seconds) as pool:  # compile nothing here: forking during compilation is unsafe
         with uninterrupted():
-            listed = [pool.submit(expected, c) for c in configurations]
-            listed = listed or [pool.submit(as_it_is, name, parameters, False)]
-            extra = [pool.submit(as_it_is, name, {**parameters, **environment}, True) for environment in omitted]
-        bases = [_result(job) for job in listed]
-        bases += [base for job in extra if (base := _result(job)).fingerprint]  # fully explored ones only
+            listed = [pool.submit(baseline_from_suite, c) for c in configurations]
+            listed = listed or [pool.submit(baseline_from_original, name, parameters, False)]
+            extra = [
+                pool.submit(baseline_from_original, name, {**parameters, **environment}, True)
+                for environment in omitted
+            ]
+        bases = [_await(job) for job in listed]
+        bases += [base for job in extra if (base := _await(job)).fingerprint]  # fully explored ones only
         futures = [
-            pool.submit(fate_of, mutant, name, bases, end_time) for mutant in Random(0).sample(mutants, len(mutants))
+            pool.submit(run_mutant, mutant, name, bases, end_time) for mutant in Random(0).sample(mutants, len(mutants))
         ]
         for future in futures:
-            yield _result(future)
+            yield _await(future)
 
 
-def _can_be(name: str, parameters: Mapping[str, Any]) -> bool:
+def _accepts(name: str, parameters: Mapping[str, Any]) -> bool:
     """Return whether the model accepts ``parameters``. It rejects faults that have no effect on it."""
     model = find_model(name)
     try:
-        bind(model, parameters_of_table(model, parameters))
+        instantiate(model, parameters_from_table(model, parameters))
     except UsageError:
         return False
     return True
 
 
 @contextmanager
-def _workers(cluster: str, seconds: float | None) -> Iterator[ProcessPoolExecutor | Machines]:
-    from conclave.base.machines import machines
+def _worker_pool(cluster: str, seconds: float | None) -> Iterator[ProcessPoolExecutor | RayCluster]:
+    from conclave.base.ray_cluster import open_cluster
 
     try:
-        with machines(cluster, files_read(), Deadline(seconds)) if cluster else processes_for(usable_cores()) as pool:
+        with (
+            open_cluster(cluster, files_read(), Deadline(seconds)) if cluster else process_pool(usable_cores()) as pool
+        ):
             yield pool
     except NoProcessor as problem:
         raise UsageError(f"{problem}; give more with --seconds, or leave --cluster out") from None
 
 
-def _result(future: Future[T]) -> T:
+def _await(future: Future[T]) -> T:
     while not future.done():  # poll, so that Ctrl-C works
         wait([future], timeout=0.5)
     return future.result()
 
 
-def expected(configuration: Configuration) -> Trial:
+def baseline_from_suite(configuration: Configuration) -> Baseline:
     """Return the baseline of a suite's configuration. Raise ``UsageError`` if the original does not match it."""
     model, config = find_model(configuration.model), replace(configuration, bounds=None)
-    checked = compare(config, ask(_request(model, config)))
+    checked = compare(config, run_engine(_request(model, config)))
     if not checked.as_expected:
         place = f"{configuration.suite.name}: {configuration.name}"
         raise UsageError(
             f"{place}: {checked.differences[0]}; fix this first: mutants are detected by "
             "comparing with the expected results"
         )
-    return Trial(config, fingerprint(_request(model, config)))
+    return Baseline(config, fingerprint(_request(model, config)))
 
 
-def as_it_is(name: str, parameters: Mapping[str, Any], is_new: bool) -> Trial:
+def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: bool) -> Baseline:
     """Return the baseline of a configuration outside the suite, taking the original's results as expected."""
     model = find_model(name)
     title = " ".join(f"{key}={value}" for key, value in parameters.items()) or "with its defaults"
     blank = Configuration(Path(name), 0, name, title, dict(parameters), {}, {}, (), False, {}, {})
-    result = ask(_request(model, blank))
+    result = run_engine(_request(model, blank))
     if not is_new and any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts):
         raise UsageError(f"{result.title} has a model error: fix this first")
     recorded = replace(
@@ -180,58 +185,62 @@ def as_it_is(name: str, parameters: Mapping[str, Any], is_new: bool) -> Trial:
         never=tuple(dead_rules(result)),
         vacuous=tuple(verdict.property for verdict in result.verdicts if verdict.vacuous),
     )
-    return Trial(recorded, fingerprint(_request(model, blank)), is_new)
+    return Baseline(recorded, fingerprint(_request(model, blank)), is_new)
 
 
-def fate_of(mutant: Mutant, name: str, baselines: Sequence[Trial], end_time: float | None) -> MutantFate:
+def run_mutant(mutant: Mutant, name: str, baselines: Sequence[Baseline], end_time: float | None) -> MutantResult:
     """Test one mutant. ``end_time`` is the deadline on the clock of ``time.time``."""
     deadline = Deadline(None if end_time is None else max(0.0, end_time - time.time()))
-    if deadline.left == 0:
-        return MutantFate(mutant, End.LEFT_OUT)
+    if deadline.remaining == 0:
+        return MutantResult(mutant, MutantStatus.LEFT_OUT)
     try:
-        model = replace(mutant, file=here(mutant.file)).load()
+        model = replace(mutant, file=local_path(mutant.file)).load()
     except Exception:  # a mutated file may raise anything on import
-        return MutantFate(mutant, End.NO_MODEL)
+        return MutantResult(mutant, MutantStatus.INVALID)
     try:
         with time_limit(deadline):
-            return _fate(mutant, model, find_model(name), baselines, deadline)
+            return _classify(mutant, model, find_model(name), baselines, deadline)
     except GaveUp:
-        return MutantFate(mutant, End.LEFT_OUT)
+        return MutantResult(mutant, MutantStatus.LEFT_OUT)
     except (ModelMistake, UsageError):
-        return MutantFate(mutant, End.NO_MODEL)
+        return MutantResult(mutant, MutantStatus.INVALID)
 
 
-def _fate(
-    mutant: Mutant, model: type[Model], original: type[Model], baselines: Sequence[Trial], deadline: Deadline
-) -> MutantFate:
+def _classify(
+    mutant: Mutant, model: type[Model], original: type[Model], baselines: Sequence[Baseline], deadline: Deadline
+) -> MutantResult:
     different, noticed = [], False
     for base in baselines:
         if base.fingerprint and fingerprint(_request(model, base.configuration, deadline)) == base.fingerprint:
             continue
         different.append(base.configuration)
-        result = ask(_request(model, base.configuration, deadline))
+        result = run_engine(_request(model, base.configuration, deadline))
         deadline.check_time()
-        failure, differs = _told_by(base.configuration, result)
+        failure, differs = _compare_with_expected(base.configuration, result)
         if failure:
-            end = End.CAUGHT if not base.is_new else End.NOTICED if noticed else End.SURVIVED
-            return MutantFate(mutant, end, base.configuration.name, failure, base.is_new)
+            end = MutantStatus.CAUGHT if not base.is_new else MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED
+            return MutantResult(mutant, end, base.configuration.name, failure, base.is_new)
         noticed |= differs and not base.is_new
     for configuration in different:
-        diff = difference(_request(original, configuration, deadline), _request(model, configuration, deadline))
+        diff = behavior_difference(
+            _request(original, configuration, deadline), _request(model, configuration, deadline)
+        )
         deadline.check_time()
         if not diff.is_none:
-            return MutantFate(mutant, End.NOTICED if noticed else End.SURVIVED, configuration.name, _words(diff))
-    return MutantFate(mutant, End.SAME)
+            return MutantResult(
+                mutant, MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED, configuration.name, _describe(diff)
+            )
+    return MutantResult(mutant, MutantStatus.EQUIVALENT)
 
 
-def _told_by(configuration: Configuration, result: Run) -> tuple[str, bool]:
+def _compare_with_expected(configuration: Configuration, result: Run) -> tuple[str, bool]:
     """Return the first unexpected verdict as text (or ""), and whether anything differs from the record."""
     decided = {verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.UNKNOWN}
     differences = compare(configuration, result).differences
-    return next((str(diff) for diff in differences if diff.what in decided), ""), bool(differences)
+    return next((str(diff) for diff in differences if diff.subject in decided), ""), bool(differences)
 
 
-def _words(diff: BehaviorDifference) -> str:
+def _describe(diff: BehaviorDifference) -> str:
     if diff.unknown:
         return diff.unknown
     witness, side = (diff.only_new, "only with it") if diff.only_new else (diff.only_old, "only without it")
@@ -241,9 +250,9 @@ def _words(diff: BehaviorDifference) -> str:
 
 
 def _request(model: type[Model], configuration: Configuration, deadline: Deadline | None = None) -> Request:
-    bound = fitted(bind(model, parameters_of_table(model, configuration.parameters)))
+    bound = fit_sizes(instantiate(model, parameters_from_table(model, configuration.parameters)))
     return Request(
-        bound, configuration.model, memory=MEMORY, threads=1, deadline=deadline or Deadline(), has_company=True
+        bound, configuration.model, memory=SEARCH_BYTES, threads=1, deadline=deadline or Deadline(), has_company=True
     )
 
 
@@ -258,6 +267,6 @@ def fingerprint(request: Request) -> str:
         return ""
     places = exploration.native.layout.places
     digest = hashlib.sha256(repr((exploration.system.constants, [(k, places[k].fields) for k in places])).encode())
-    for part in (words_of(exploration), graph.offsets, graph.targets, graph.labels, graph.initial):
+    for part in (packed_states(exploration), graph.offsets, graph.targets, graph.labels, graph.initial):
         digest.update(np.ascontiguousarray(part).tobytes())
     return digest.hexdigest()

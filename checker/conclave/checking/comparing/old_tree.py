@@ -17,10 +17,10 @@ from types import ModuleType
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.sent_files import PACKAGE
 from conclave.checking.comparing.repository import root_of_repository, unpack
-from conclave.checking.dependencies import is_of_the_checker
-from conclave.checking.sibling_modules import FromSource, forget_neighbors_in, is_library
+from conclave.checking.loading.dependencies import is_checker_module
+from conclave.checking.loading.sibling_modules import NoBytecodeLoader, forget_folders_under, is_library
 
-_OF_A_MODEL = re.compile(r"\bmodel_[0-9a-f]{16}$")
+_MODEL_MODULE = re.compile(r"\bmodel_[0-9a-f]{16}$")
 """Matches the module name of a model file. The name is a hash of the path, so it cannot clash with a current module."""
 
 
@@ -31,7 +31,7 @@ class OldTree:
         self.revision, self.root, self.folder = revision, root, folder
         self._modules: dict[str, ModuleType] = {}
 
-    def place_of(self, path: Path | str) -> Path | None:
+    def old_path(self, path: Path | str) -> Path | None:
         """Map a path in the repository to the old tree. Return None for other paths and for installed libraries."""
         real = Path(path).resolve()
         if not real.is_relative_to(self.root) or real.is_relative_to(self.folder):
@@ -41,35 +41,35 @@ class OldTree:
     @contextlib.contextmanager
     def entered(self) -> Iterator[None]:
         """Redirect imports and relative paths from the repository to the old tree while the block runs."""
-        current = self._take_out(self.root)
-        _put_in(self._modules)
-        self._move_classes(self._suffix, "")
-        path, finder = sys.path[:], _Finder(self)
-        cwd = self.place_of(Path()) or self.folder
+        current = self._unload(self.root)
+        _install_modules(self._modules)
+        self._retag_classes(self._suffix, "")
+        path, finder = sys.path[:], _OldTreeFinder(self)
+        cwd = self.old_path(Path()) or self.folder
         cwd.mkdir(parents=True, exist_ok=True)
         # Child processes inherit the path, and must import this Conclave even if the repository holds an older one.
-        pinned = [entry for entry in path if self.place_of(entry) and Path(entry).resolve() == PACKAGE.resolve().parent]
-        sys.path[:] = [*map(os.path.abspath, pinned), *(str(self.place_of(entry) or entry) for entry in path)]
+        pinned = [entry for entry in path if self.old_path(entry) and Path(entry).resolve() == PACKAGE.resolve().parent]
+        sys.path[:] = [*map(os.path.abspath, pinned), *(str(self.old_path(entry) or entry) for entry in path)]
         sys.meta_path.insert(0, finder)
         try:
             with contextlib.chdir(cwd):
                 yield
         except ModelMistake as mistake:
-            raise ModelMistake(f"in {self.revision}: {self._told(mistake)}") from None
+            raise ModelMistake(f"in {self.revision}: {self._strip_folder(mistake)}") from None
         except UsageError as mistake:
-            raise UsageError(self._told(mistake)) from None
+            raise UsageError(self._strip_folder(mistake)) from None
         finally:
             sys.meta_path.remove(finder)
             sys.path[:] = path
-            self._modules = self._take_out(self.folder)
+            self._modules = self._unload(self.folder)
             sys.modules.update({name + self._suffix: module for name, module in self._modules.items()})
-            sys.modules.update({name: module for name, module in self._modules.items() if _OF_A_MODEL.search(name)})
-            self._move_classes("", self._suffix)
-            _put_in(current)
+            sys.modules.update({name: module for name, module in self._modules.items() if _MODEL_MODULE.search(name)})
+            self._retag_classes("", self._suffix)
+            _install_modules(current)
 
     def close(self) -> None:
-        forget_neighbors_in(self.folder)
-        self._take_out(self.folder)
+        forget_folders_under(self.folder)
+        self._unload(self.folder)
         for name in [name for name in sys.modules if name.endswith(self._suffix)]:
             del sys.modules[name]
 
@@ -77,20 +77,20 @@ class OldTree:
     def _suffix(self) -> str:
         return f" in {self.folder.name}"
 
-    def _told(self, mistake: Exception) -> str:
+    def _strip_folder(self, mistake: Exception) -> str:
         return str(mistake).replace(f"{self.folder}/", "")
 
-    def _take_out(self, top: Path) -> dict[str, ModuleType]:
+    def _unload(self, top: Path) -> dict[str, ModuleType]:
         """Remove the modules under ``top`` (the repository or the old tree) from ``sys.modules`` and return them."""
 
         def is_under_top(place: str) -> bool:
-            return self.place_of(place) is not None if top == self.root else Path(place).is_relative_to(top)
+            return self.old_path(place) is not None if top == self.root else Path(place).is_relative_to(top)
 
         modules = {
             name: module
             for name, module in list(sys.modules.items())
-            if name != "__main__" and not is_of_the_checker(name) and not name.endswith(self._suffix)
-            if any(not is_library(place) and is_under_top(place) for place in _places_of(module))
+            if name != "__main__" and not is_checker_module(name) and not name.endswith(self._suffix)
+            if any(not is_library(place) and is_under_top(place) for place in _module_paths(module))
         }
         for name, module in modules.items():
             del sys.modules[name]
@@ -99,7 +99,7 @@ class OldTree:
                 delattr(sys.modules[parent], child)
         return modules
 
-    def _move_classes(self, before: str, after: str) -> None:
+    def _retag_classes(self, before: str, after: str) -> None:
         """Change the suffix of the old classes' ``__module__``, by which ``inspect`` finds their source later."""
         for name, module in self._modules.items():
             for value in list(vars(module).values()):
@@ -119,31 +119,31 @@ def old_tree(revision: str) -> Iterator[OldTree]:
             yield tree
 
 
-class _Finder:
+class _OldTreeFinder:
     """Redirects imports that reach the repository without ``sys.path``, such as those of editable installations."""
 
     def __init__(self, tree: OldTree) -> None:
         self._tree = tree
 
     def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
-        if is_of_the_checker(name):
+        if is_checker_module(name):
             return None
         finders = (finder for finder in sys.meta_path if finder is not self and hasattr(finder, "find_spec"))
         spec = next(filter(None, (finder.find_spec(name, path, target) for finder in finders)), None)
         if spec is None or not spec.has_location:
             if spec is not None and spec.submodule_search_locations:  # a folder without __init__.py
                 folders = spec.submodule_search_locations
-                spec.submodule_search_locations = [str(self._tree.place_of(folder) or folder) for folder in folders]
+                spec.submodule_search_locations = [str(self._tree.old_path(folder) or folder) for folder in folders]
             return spec
-        old = self._tree.place_of(str(spec.origin))
+        old = self._tree.old_path(str(spec.origin))
         if old is None or old.suffix != ".py":  # build products are not committed
             return spec
         if not old.is_file():
             raise ModuleNotFoundError(f"No module named {name!r}", name=name)
-        return spec_from_file_location(name, old, loader=FromSource(name, str(old)))
+        return spec_from_file_location(name, old, loader=NoBytecodeLoader(name, str(old)))
 
 
-def _places_of(module: ModuleType) -> list[str]:
+def _module_paths(module: ModuleType) -> list[str]:
     """Return the file of a module, or the folders of a namespace package."""
     attributes = getattr(module, "__dict__", {})
     if isinstance(attributes.get("__file__"), str):
@@ -153,7 +153,7 @@ def _places_of(module: ModuleType) -> list[str]:
     return []
 
 
-def _put_in(modules: dict[str, ModuleType]) -> None:
+def _install_modules(modules: dict[str, ModuleType]) -> None:
     sys.modules.update(modules)
     for name, module in modules.items():
         parent, _, child = name.rpartition(".")

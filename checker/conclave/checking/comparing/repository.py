@@ -9,7 +9,7 @@ from tempfile import TemporaryDirectory
 
 from conclave.base.errors import UsageError
 
-_SUBMODULE = "160000"
+_SUBMODULE_MODE = "160000"
 
 
 def root_of_repository() -> Path:
@@ -18,14 +18,14 @@ def root_of_repository() -> Path:
 
 def files_in(root: Path, pattern: str) -> list[Path]:
     """Return the tracked and untracked files that match ``pattern`` and are not ignored."""
-    names = _names(root, "ls-files", "--cached", "--others", "--exclude-standard", "--", pattern)
+    names = _git_list(root, "ls-files", "--cached", "--others", "--exclude-standard", "--", pattern)
     return [path for name in sorted({*names}) if (path := root / name).is_file()]
 
 
 def changed_since(root: Path, revision: str) -> set[Path]:
     """Return the files and submodules that were changed, added or removed since ``revision``."""
-    changed = _names(root, "diff", "--name-only", "--no-renames", _tree_of(root, revision), "--")
-    return {root / name for name in (*changed, *_names(root, "ls-files", "--others", "--exclude-standard"))}
+    changed = _git_list(root, "diff", "--name-only", "--no-renames", _tree_of(root, revision), "--")
+    return {root / name for name in (*changed, *_git_list(root, "ls-files", "--others", "--exclude-standard"))}
 
 
 def unpack(root: Path, revision: str, directory: Path) -> None:
@@ -36,9 +36,9 @@ def unpack(root: Path, revision: str, directory: Path) -> None:
         index = {"GIT_INDEX_FILE": str(Path(folder) / "index")}
         _git(root, "-c", "core.sparseCheckout=false", "read-tree", tree, environment=index)
         _git(root, "checkout-index", "--all", f"--prefix={directory}/", environment=index)
-    for entry in _names(root, "ls-tree", "-r", tree):
+    for entry in _git_list(root, "ls-tree", "-r", tree):
         header, _, name = entry.partition("\t")
-        if header.startswith(_SUBMODULE) and (root / name / ".git").exists():
+        if header.startswith(_SUBMODULE_MODE) and (root / name / ".git").exists():
             unpack(root / name, header.split()[2], directory / name)
 
 
@@ -50,7 +50,7 @@ def _tree_of(root: Path, revision: str) -> str:
         raise UsageError(f"there is no commit {revision} in {root}: {remedy}") from None
 
 
-def _names(root: Path, command: str, *args: str) -> list[str]:
+def _git_list(root: Path, command: str, *args: str) -> list[str]:
     return _git(root, command, "-z", *args).split("\0")[:-1]
 
 

@@ -12,50 +12,52 @@ from functools import cache
 
 import numpy as np
 
-from conclave.base.deadline import keep_going
-from conclave.checking.comparing.bisimulation import Behavior, Ints, distinct
+from conclave.base.deadline import check_deadlines
+from conclave.checking.comparing.bisimulation import Ints, ObservedGraph, sorted_unique
 
 
 class _Quotient:
     """The quotient of a state graph by its bisimulation classes."""
 
-    def __init__(self, g: Behavior, classes: Ints) -> None:
-        sources = np.repeat(np.arange(len(g.seen)), np.diff(g.offsets))
+    def __init__(self, g: ObservedGraph, classes: Ints) -> None:
+        sources = np.repeat(np.arange(len(g.observations)), np.diff(g.offsets))
         count = int(classes.max(initial=0)) + 1
-        sources, targets = np.divmod(distinct(classes[sources] * count + classes[g.targets.astype(np.int64)]), count)
+        sources, targets = np.divmod(
+            sorted_unique(classes[sources] * count + classes[g.targets.astype(np.int64)]), count
+        )
         self._starts = np.searchsorted(sources, np.arange(count + 1)).tolist()
         self._targets: list[int] = targets.tolist()
         observations = np.zeros(count, np.int64)
-        observations[classes] = g.seen
-        self.seen = observations.tolist()
+        observations[classes] = g.observations
+        self.observations = observations.tolist()
         self.initial = list(dict.fromkeys(classes[g.initial].tolist()))
 
-    def after(self, state: int) -> list[int]:
+    def successors(self, state: int) -> list[int]:
         return self._targets[self._starts[state] : self._starts[state + 1]]
 
-    def closed(self, states: Iterable[int]) -> frozenset[int]:
+    def closure(self, states: Iterable[int]) -> frozenset[int]:
         reached = set(states)
         stack = list(reached)
         while stack:
             state = stack.pop()
-            for target in self.after(state):
-                if target not in reached and self.seen[target] == self.seen[state]:
+            for target in self.successors(state):
+                if target not in reached and self.observations[target] == self.observations[state]:
                     reached.add(target)
                     stack.append(target)
         return frozenset(reached)
 
 
-def run_of_one_only(a: Behavior, b: Behavior, classes_a: Ints, classes_b: Ints) -> list[int] | None:
+def find_unmatched_run(a: ObservedGraph, b: ObservedGraph, classes_a: Ints, classes_b: Ints) -> list[int] | None:
     """Return the states of a shortest run of ``a`` that ``b`` cannot match, or None.
 
-    The classes come from ``bisimulation_classes``. Raises the exceptions of ``keep_going``.
+    The classes come from ``bisimulation_classes``. Raises the exceptions of ``check_deadlines``.
     """
     qa, qb = _Quotient(a, classes_a), _Quotient(b, classes_b)
 
     @cache
     def advance(states: frozenset[int], observation: int) -> frozenset[int]:
         """Return the states in which ``b`` may be after the next observation."""
-        return qb.closed(t for s in states for t in qb.after(s) if qb.seen[t] == observation)
+        return qb.closure(t for s in states for t in qb.successors(s) if qb.observations[t] == observation)
 
     parents: dict[tuple[int, frozenset[int]], tuple[int, frozenset[int]] | None] = {}
     queue: deque[tuple[int, frozenset[int]]] = deque()
@@ -69,27 +71,27 @@ def run_of_one_only(a: Behavior, b: Behavior, classes_a: Ints, classes_b: Ints) 
         return not pair[1]
 
     for state in qa.initial:
-        start = qb.closed(s for s in qb.initial if qb.seen[s] == qa.seen[state])
+        start = qb.closure(s for s in qb.initial if qb.observations[s] == qa.observations[state])
         if visit((state, start), None):
-            return _lifted(a, classes_a, [state])
+            return _lift_path(a, classes_a, [state])
     while queue:
-        keep_going()
+        check_deadlines()
         pair = queue.popleft()
         state, matches = pair
-        for target in qa.after(state):
-            observation = qa.seen[target]
-            next_matches = matches if observation == qa.seen[state] else advance(matches, observation)
+        for target in qa.successors(state):
+            observation = qa.observations[target]
+            next_matches = matches if observation == qa.observations[state] else advance(matches, observation)
             if visit((target, next_matches), pair):
                 path = [target]
                 ancestor: tuple[int, frozenset[int]] | None = pair
                 while ancestor is not None:
                     path.append(ancestor[0])
                     ancestor = parents[ancestor]
-                return _lifted(a, classes_a, path[::-1])
+                return _lift_path(a, classes_a, path[::-1])
     return None
 
 
-def _lifted(graph: Behavior, classes: Ints, path: list[int]) -> list[int]:
+def _lift_path(graph: ObservedGraph, classes: Ints, path: list[int]) -> list[int]:
     """Lift a path of the quotient to a path of ``graph``."""
     state = next(s for s in graph.initial.tolist() if classes[s] == path[0])
     states = [state]

@@ -5,32 +5,34 @@ from __future__ import annotations
 from importlib.util import find_spec
 
 from conclave.base.errors import UsageError
-from conclave.checking.engine import DIAGRAMS, Engine
+from conclave.checking.engine import BDD, Engine
 from conclave.checking.engines.symbolic import CERTIFICATE
 from conclave.runs.request import Request
 from conclave.runs.verdict import Run
 
 
-def has_diagrams() -> bool:
+def has_bdd_library() -> bool:
     """Return whether OxiDD is installed. It has no wheel for some platforms."""
     return find_spec("oxidd") is not None
 
 
-def demand_diagrams() -> None:
-    if not has_diagrams():
+def require_bdd_library() -> None:
+    if not has_bdd_library():
         raise UsageError("decision diagrams need the package oxidd: pip install oxidd (without a wheel, it needs Rust)")
 
 
-class DiagramEngine(Engine):
+class BddEngine(Engine):
     """Finds an invariant and ranking functions, which Z3 confirms."""
 
-    name = DIAGRAMS
-    does = "decision diagrams, with links as sets or exactly: proves properties of states and of runs, without lemmas"
+    name = BDD
+    summary = (
+        "decision diagrams, with links as sets or exactly: proves properties of states and of runs, without lemmas"
+    )
     options = (CERTIFICATE,)
-    proves = True
+    can_prove = True
 
-    def answer(self, request: Request) -> Run:
-        demand_diagrams()
-        from conclave.checking.diagram_verdicts import DiagramRun
+    def check(self, request: Request) -> Run:
+        require_bdd_library()
+        from conclave.checking.verdicts.bdd import BddCheck
 
-        return DiagramRun(request, request.option(CERTIFICATE)).answer()
+        return BddCheck(request, request.option(CERTIFICATE)).check()

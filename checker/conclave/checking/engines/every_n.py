@@ -7,84 +7,84 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.deadline import GaveUp, Interrupted, until
+from conclave.base.deadline import GaveUp, Interrupted, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
-from conclave.checking.certificates import parameters_of, write_proof
-from conclave.checking.ending_verdicts import EndingVerdicts
+from conclave.checking.certificates.writing import parameters_except_n, write_every_n_certificate
 from conclave.checking.engine import Engine
 from conclave.checking.engines.symbolic import CERTIFICATE
-from conclave.checking.small_instances import violated_when_small
+from conclave.checking.verdicts.small_instances import small_violations
+from conclave.checking.verdicts.termination import TerminationVerdicts
 from conclave.language.coordination import FILES
-from conclave.language.formula import Formula, is_branching
-from conclave.language.lemmas import check_what_lemmas_prove
+from conclave.language.formula import Formula, is_ctl
+from conclave.language.lemmas import check_lemma_targets
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.language.sizes import open_sizes
-from conclave.runs.choose import state_properties, temporal_properties
-from conclave.runs.environment import scope_in_words
+from conclave.runs.property_selection import state_properties, temporal_properties
 from conclave.runs.request import Request
-from conclave.runs.verdict import Judge, Outcome, Run, Verdict
+from conclave.runs.scope_text import describe_scope
+from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
 
 if TYPE_CHECKING:
-    from conclave.every_n.prover import Prover
+    from conclave.every_n.prover import InvariantProver
 
-REPORT = "This is a bug in Conclave: please report it"
+BUG_NOTICE = "This is a bug in Conclave: please report it"
 
 
 class EveryNEngine(Engine):
     """Reports "holds" or "unknown". Violations are better found in small instances."""
 
     name = "every-n"
-    does = "proves properties for every number of nodes (ignores n=); cannot find violations"
+    summary = "proves properties for every number of nodes (ignores n=); cannot find violations"
     options = (CERTIFICATE,)
-    proves = True
+    can_prove = True
 
-    def decides(self, claim: Formula | None) -> bool:
-        return claim is None
+    def supports(self, formula: Formula | None) -> bool:
+        return formula is None
 
-    def answer(self, request: Request) -> Run:
-        from conclave.every_n.prover import Prover
+    def check(self, request: Request) -> Run:
+        from conclave.every_n.prover import InvariantProver
         from conclave.smt.solvers import session
 
-        states = [prop for prop in request.chosen.states if prop.is_plain]
+        states = [prop for prop in request.selection.states if prop.is_plain]
         invariants = [prop for prop in states if prop.scope is Scope.ALWAYS]
         liveness: list[Property | TemporalProperty] = [prop for prop in states if prop not in invariants]
-        liveness += [prop for prop, formula in request.chosen.temporal if not is_branching(formula)]
+        liveness += [prop for prop, formula in request.selection.temporal if not is_ctl(formula)]
         if request.option(CERTIFICATE) is not None and len([*invariants, *liveness]) != 1:
             raise UsageError("--certificate is about one property: name it with --property, such as uniqueness")
         names = [prop.name for prop in state_properties(request.model)]
         names += [prop.name for prop in temporal_properties(request.model)]
-        check_what_lemmas_prove(request.model, names)
-        builder = Judge(self.name, scope_of(request.model))
+        check_lemma_targets(request.model, names)
+        builder = VerdictBuilder(self.name, describe_proof_scope(request.model))
         verdicts: list[Verdict] = []
         notes: list[str] = []
         interrupted = False
         try:
-            with until(request.deadline), session():
-                prover = Prover(request.model) if invariants else None
+            with interruptible(request.deadline), session():
+                prover = InvariantProver(request.model) if invariants else None
                 for invariant in invariants:
                     assert prover is not None
-                    verdict, proof_notes = _decided(prover, invariant, builder, request)
+                    verdict, proof_notes = _prove_invariant(prover, invariant, builder, request)
                     verdicts.append(verdict)
                     notes += proof_notes
-                termination = EndingVerdicts(request, builder, REPORT)
+                termination = TerminationVerdicts(request, builder, BUG_NOTICE)
                 for prop in liveness:
-                    verdict, proof_notes = termination.about(prop)
+                    verdict, proof_notes = termination.decide(prop)
                     verdicts.append(verdict)
                     notes += proof_notes
         except ModelMistake:
             _check_predicates(request)
             raise
         except GaveUp as problem:
-            is_late = request.deadline.left == 0
+            is_late = request.deadline.remaining == 0
             interrupted = isinstance(problem, Interrupted) and not is_late
             timeout = f"out of time after {request.deadline.elapsed:.0f} s; give more with --seconds"
             reason = timeout if is_late else str(problem)
             undecided = [*invariants, *liveness][len(verdicts) :]
-            verdicts += [builder.says(prop, Outcome.UNKNOWN, reason) for prop in undecided]
+            verdicts += [builder.build(prop, Outcome.UNKNOWN, reason) for prop in undecided]
         if any(verdict.reason.startswith("no proof found") for verdict in verdicts):
             _check_predicates(request)
-        verdicts = _confirmed(request, verdicts)
+        verdicts = _test_proofs(request, verdicts)
         given = request.model.parameters.get("n")
         if given != getattr(request.model.declared_parameters.get("n"), "default", given):
             notes.append(f"n={given} is ignored: the proof is for every n")
@@ -92,30 +92,30 @@ class EveryNEngine(Engine):
         return Run(
             request.model,
             request.name,
-            parameters_of(request.model),
+            parameters_except_n(request.model),
             tuple(verdicts),
             notes=tuple(notes),
             interrupted=interrupted,
-            left_out=request.chosen.left_out,
+            left_out=request.selection.left_out,
         )
 
 
-def obstacle(model: Model) -> str | None:
+def translation_error(model: Model) -> str | None:
     """Return why the model's rules cannot be translated for every number of nodes, or None if they can."""
-    from conclave.every_n.translation.steps import rules_of
+    from conclave.every_n.translation.transitions import translate_rules
     from conclave.smt.solvers import session
 
     try:
         with session():
-            rules_of(model)
+            translate_rules(model)
     except ConclaveError as problem:
         return str(problem).partition("\n")[0]
     return None
 
 
-def scope_of(model: Model) -> str:
+def describe_proof_scope(model: Model) -> str:
     """Return a text such as "all interleavings, every n, at most 1 crash, runs without a model error"."""
-    scope = scope_in_words(model).replace(f"n={model.parameters.get('n')}", "every n", 1)
+    scope = describe_scope(model).replace(f"n={model.parameters.get('n')}", "every n", 1)
     files = " in which no client has a second file" if FILES in open_sizes(model) else ""
     return f"{scope}, runs without a model error{files}"
 
@@ -127,22 +127,22 @@ def _check_predicates(request: Request) -> None:
 
     model = request.model
     try:
-        with until(request.deadline):
+        with interruptible(request.deadline):
             small = type(model)(**{**model.parameters, "n": 3}) if model.parameters.get("n", 0) > 3 else model
-            compile_model(small, [prop for prop in request.chosen.states if prop.is_plain])
+            compile_model(small, [prop for prop in request.selection.states if prop.is_plain])
     except (GaveUp, ConclaveError) as problem:  # any other error may be due to this number of nodes
         if isinstance(problem, NoTruthValue):
             raise
 
 
-def _confirmed(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
+def _test_proofs(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
     """Downgrade to "unknown" the proofs that a small instance refutes. May raise ``AuditError``."""
     from conclave.audit.random_runs import RandomRunAudit
 
     proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS]
-    violated = violated_when_small(request.model, proved) if proved else {}
+    violated = small_violations(request.model, proved) if proved else {}
     if unrefuted := [name for name in proved if name not in violated]:
-        states = [prop for prop in request.chosen.states if prop.name in unrefuted]
+        states = [prop for prop in request.selection.states if prop.name in unrefuted]
         RandomRunAudit(request.model, states).confirm(unrefuted, request.deadline.elapsed)
     return [
         v
@@ -151,35 +151,37 @@ def _confirmed(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
             v,
             outcome=Outcome.UNKNOWN,
             certificate=None,
-            reason=f"the proof failed its test: {v.property} is violated with n={violated[v.property]}. {REPORT}",
+            reason=f"the proof failed its test: {v.property} is violated with n={violated[v.property]}. {BUG_NOTICE}",
         )
         for v in verdicts
     ]
 
 
-def _decided(prover: Prover, prop: Property, builder: Judge, request: Request) -> tuple[Verdict, list[str]]:
+def _prove_invariant(
+    prover: InvariantProver, prop: Property, builder: VerdictBuilder, request: Request
+) -> tuple[Verdict, list[str]]:
     """Return the verdict on an invariant, and notes on the lemmas that its proof uses."""
-    from conclave.every_n.invariants.proof import Gap
-    from conclave.every_n.validation.findings import Unchecked, Wrong
+    from conclave.every_n.invariants.proof import ProofGap
+    from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
 
     started, path = time.perf_counter(), request.option(CERTIFICATE)
     proof = prover.prove(prop.function)
     evidence: dict[str, Any] = {"seconds": time.perf_counter() - started}
-    if isinstance(proof, Gap):
-        subject = f'the lemma "{proof.lemma.said}"' if proof.lemma.said else prop.name
+    if isinstance(proof, ProofGap):
+        subject = f'the lemma "{proof.lemma.description}"' if proof.lemma.description else prop.name
         reason = f"no proof found: step {proof.step} may violate {subject}, and no lemma rules this out"
-        if state := prover.obstacle(prop.function, proof):
+        if state := prover.describe_cti(prop.function, proof):
             reason += f". Before the step: {state}; all else as it begins. If no run gets there, say why in a @lemma"
-        return builder.says(prop, Outcome.UNKNOWN, reason, **evidence), []
+        return builder.build(prop, Outcome.UNKNOWN, reason, **evidence), []
     try:
         validated = prover.validate(prop.function, proof)
-    except Unchecked as problem:
+    except NotCovered as problem:
         reason = f"the proof is not validated: {problem}"
-        return builder.says(prop, Outcome.UNKNOWN, reason, position=problem.position, **evidence), []
-    except Wrong as problem:
-        reason = f"the proof failed its test: {problem}. {REPORT}"
-        return builder.says(prop, Outcome.UNKNOWN, reason, position=problem.position, **evidence), []
-    notes = [f"the proof of {prop.name} uses the lemma: {lemma}" for lemma in prover.told(proof)]
+        return builder.build(prop, Outcome.UNKNOWN, reason, position=problem.position, **evidence), []
+    except TranslationMismatch as problem:
+        reason = f"the proof failed its test: {problem}. {BUG_NOTICE}"
+        return builder.build(prop, Outcome.UNKNOWN, reason, position=problem.position, **evidence), []
+    notes = [f"the proof of {prop.name} uses the lemma: {lemma}" for lemma in prover.describe_lemmas(proof)]
     notes.append(f"for {prop.name}, {validated}")
-    notes += write_proof(path, request, prop.name, partial(prover.certificate, proof))
-    return builder.says(prop, Outcome.HOLDS, certificate=path, **evidence), notes
+    notes += write_every_n_certificate(path, request, prop.name, partial(prover.certificate, proof))
+    return builder.build(prop, Outcome.HOLDS, certificate=path, **evidence), notes

@@ -8,19 +8,19 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import GaveUp, NoProcessor, end_alarm, uninterrupted
+from conclave.base.deadline import GaveUp, NoProcessor, cancel_alarm, uninterrupted
 from conclave.base.errors import UsageError
 from conclave.checking.engine import EXPLORER, Engine
-from conclave.checking.unknown_verdicts import not_compiled, nothing_known
+from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped
 from conclave.language.tables import has_tables
-from conclave.runs.memory_limit import more_memory
+from conclave.runs.memory_limit import memory_remedy
 from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Run
-from conclave.search.persistence import EVERY, Persistence, Source
+from conclave.search.persistence import CHECKPOINT_SECONDS, Persistence, SourceInfo
 
 if TYPE_CHECKING:
     from conclave.liveness.run_graph import RunGraph
-    from conclave.runs.chances import Chances
+    from conclave.runs.probabilistic_results import Chances
     from conclave.search.exploration import Exploration
     from conclave.search.persistence import OnCluster
 
@@ -47,7 +47,12 @@ CHECKPOINT = Option[Path | None](
     Path,
 )
 CHECKPOINT_EVERY = Option[float | None](
-    "checkpoint_every", None, f"approximate seconds between two saves (default: {EVERY:g})", "S", float, least=0
+    "checkpoint_every",
+    None,
+    f"approximate seconds between two saves (default: {CHECKPOINT_SECONDS:g})",
+    "S",
+    float,
+    least=0,
 )
 CLUSTER = Option("cluster", "", "search on all machines of a Ray cluster: auto, or its address", "ADDRESS", str)
 
@@ -56,80 +61,78 @@ class ExplorerEngine(Engine):
     """Explores the reachable states, then checks temporal properties on the state graph."""
 
     name = EXPLORER
-    does = "explicit-state model checking: all states and all fair runs"
+    summary = "explicit-state model checking: all states and all fair runs"
     options = (EXHAUSTIVE, NO_SYMMETRY, BOUNDS, CHANCES, UNTIL, UMB, DISK, CHECKPOINT, CHECKPOINT_EVERY, CLUSTER)
 
-    def answer(self, request: Request) -> Run:
-        from conclave.checking.draft_hints import hints, warn_of_emptiness
-        from conclave.checking.state_verdicts import violation_of
-        from conclave.frontend.class_body import never_asked
+    def check(self, request: Request) -> Run:
+        from conclave.checking.hints.common_mistakes import violation_hints, warn_if_trivial
+        from conclave.checking.verdicts.states import violation_verdict
+        from conclave.frontend.class_body import unchecked_predicates
         from conclave.search.exploration import explore
 
-        chosen, bounds, chances = request.chosen, request.option(BOUNDS), request.option(CHANCES)
+        chosen, bounds, chances = request.selection, request.option(BOUNDS), request.option(CHANCES)
         if not chances and (request.option(UNTIL) or request.option(UMB)):
             raise UsageError("--until NAME and --umb FILE go with --chances")
         needs_all = bool(request.option(EXHAUSTIVE) or bounds or chances or chosen.errors or chosen.temporal)
-        on_verdict = request.tell
+        on_verdict = request.on_verdict
         try:
             exploration = explore(
                 request,
                 chosen.states,
                 not needs_all,
                 _persistence(request),
-                None if on_verdict is None else lambda search, k: on_verdict(violation_of(search, k)),
+                None if on_verdict is None else lambda search, k: on_verdict(violation_verdict(search, k)),
                 may_reduce=not (request.option(NO_SYMMETRY) or bounds or chances or has_tables(request.model)),
                 for_graph=bool(chosen.temporal or bounds or chances),
             )
         except NoProcessor as problem:
-            return nothing_known(request, self.name, f"{problem}; give more with --seconds, or leave --cluster out")
+            return all_unknown(request, self.name, f"{problem}; give more with --seconds, or leave --cluster out")
         except GaveUp as problem:
-            return not_compiled(request, self.name, problem)
+            return compilation_stopped(request, self.name, problem)
         except MemoryError as problem:
-            remedy = f"{more_memory()}, go on with --disk DIR, or choose smaller parameters"
-            return nothing_known(
-                request, self.name, f"out of memory before the search could begin: {problem}; {remedy}"
-            )
+            remedy = f"{memory_remedy()}, go on with --disk DIR, or choose smaller parameters"
+            return all_unknown(request, self.name, f"out of memory before the search could begin: {problem}; {remedy}")
         from conclave.audit.by_coverage import audit_search
 
         is_done = False
         try:
-            result = _told(exploration)
+            result = _state_results(exploration)
             if chosen.temporal or bounds or chances:
-                from conclave.checking.run_verdicts import with_runs
+                from conclave.checking.verdicts.graph_analysis import analyze_graph
 
-                result = with_runs(exploration, result, bounds, _chances(request) if chances else None)
+                result = analyze_graph(exploration, result, bounds, _probability_query(request) if chances else None)
             if exploration.is_complete and not has_tables(request.model):  # the steps of actors are not compiled
                 result = replace(result, unreached=audit_search(exploration))
-            warn_of_emptiness(exploration)
+            warn_if_trivial(exploration)
             is_done = exploration.is_over and not result.interrupted
         finally:
-            if exploration.long is not None:
-                exploration.long.close(is_done)
+            if exploration.persistent is not None:
+                exploration.persistent.close(is_done)
         assert result.figures is not None
-        unchecked = {} if request.properties else never_asked(type(request.model))
+        unchecked = {} if request.properties else unchecked_predicates(type(request.model))
         return replace(
             result,
             figures=replace(result.figures, total=request.deadline.elapsed),
-            notes=(*result.notes, *hints(result), *_notes_of(exploration)),
+            notes=(*result.notes, *violation_hints(result), *_persistence_notes(exploration)),
             left_out={**result.left_out, **chosen.left_out, **unchecked},
         )
 
 
-def _chances(request: Request) -> Callable[[RunGraph], Chances]:
-    from conclave.checking.chances import chances_of
+def _probability_query(request: Request) -> Callable[[RunGraph], Chances]:
+    from conclave.checking.quantitative.probabilities import compute_chances
 
-    return partial(chances_of, until=request.option(UNTIL), umb=request.option(UMB))
+    return partial(compute_chances, until=request.option(UNTIL), umb=request.option(UMB))
 
 
 def _persistence(request: Request) -> Persistence | OnCluster | None:
     """Return where the search stores its states, if not only in local memory. Raise ``UsageError`` on a conflict."""
     disk, checkpoint = request.option(DISK), request.option(CHECKPOINT)
     every = request.option(CHECKPOINT_EVERY)
-    source = Source()
+    source = SourceInfo()
     if checkpoint is not None:
-        from conclave.checking.dependencies import source_of
+        from conclave.checking.loading.dependencies import source_fingerprint
 
-        source = source_of(type(request.model))
+        source = source_fingerprint(type(request.model))
     if request.option(CLUSTER):
         if disk is not None:
             raise UsageError("a cluster keeps states in memory: leave --disk out")
@@ -142,30 +145,30 @@ def _persistence(request: Request) -> Persistence | OnCluster | None:
         return None
     if disk is not None and checkpoint is not None:
         raise UsageError("a checkpoint holds all files itself: give --checkpoint or --disk, not both")
-    return Persistence(disk, checkpoint, EVERY if every is None else every, source)
+    return Persistence(disk, checkpoint, CHECKPOINT_SECONDS if every is None else every, source)
 
 
-def _told(exploration: Exploration) -> Run:
+def _state_results(exploration: Exploration) -> Run:
     """Return the verdicts on state properties. Ctrl-C only skips the choice of the clearest counterexample."""
-    from conclave.checking.state_verdicts import run_of
+    from conclave.checking.verdicts.states import exploration_result
 
     try:
-        result = run_of(exploration)
+        result = exploration_result(exploration)
         if not result.violated:
             return result
-        from conclave.counterexamples.clearest import clearest
+        from conclave.counterexamples.minimization import minimize_counterexamples
 
-        return clearest(exploration, result)
+        return minimize_counterexamples(exploration, result)
     except KeyboardInterrupt:
-        if exploration.is_late:
-            end_alarm()
+        if exploration.is_out_of_time:
+            cancel_alarm()
         with uninterrupted():
-            return replace(run_of(exploration), interrupted=True)
+            return replace(exploration_result(exploration), interrupted=True)
 
 
-def _notes_of(exploration: Exploration) -> list[str]:
-    long = exploration.long
+def _persistence_notes(exploration: Exploration) -> list[str]:
+    long = exploration.persistent
     if long is None:
         return []
-    unsaved = [f"a checkpoint could not be written, and the search went on without: {long.unsaved}"]
-    return [*long.notes, *(unsaved if long.unsaved else [])]
+    unsaved = [f"a checkpoint could not be written, and the search went on without: {long.save_error}"]
+    return [*long.notes, *(unsaved if long.save_error else [])]

@@ -10,23 +10,23 @@ from functools import lru_cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from conclave.base.deadline import GaveUp, until
+from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import UsageError
-from conclave.base.numerals import grouped
+from conclave.base.numerals import format_count
 from conclave.checking.engine import EXPLORER, Engine
-from conclave.checking.state_verdicts import left_out_of
-from conclave.checking.unknown_verdicts import not_compiled
-from conclave.compiler.feasible import feasible
-from conclave.language.formula import is_branching
-from conclave.language.parameter_words import shown_parameters
+from conclave.checking.verdicts.states import inapplicable_properties
+from conclave.checking.verdicts.unknown import compilation_stopped
+from conclave.compiler.size_limits import compile_limits
+from conclave.language.formula import is_ctl
+from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
-from conclave.runs.environment import scope_in_words
 from conclave.runs.request import Option, Request
-from conclave.runs.verdict import Judge, Outcome, Run, Verdict
+from conclave.runs.scope_text import describe_scope
+from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
 from conclave.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort
 
 if TYPE_CHECKING:
-    from conclave.checking.growing_counters import GrowingCounters
+    from conclave.checking.sizes.growing_counters import GrowingCounters
     from conclave.compiler.system import TransitionSystem
     from conclave.language.formula import Formula
     from conclave.language.model import Model
@@ -54,7 +54,7 @@ CERTIFICATE = Option[Path | None](
 
 
 @dataclass(frozen=True)
-class Asked:
+class SymbolicQuery:
     """The state properties of a model, a method, and its solvers. For ``growing``, see ``growing_counters.py``."""
 
     model: Model
@@ -69,7 +69,7 @@ class Asked:
         return (self.engines if self.growing is None else self.growing.engines).system
 
     def model_of(self, result: SymbolicResult) -> Model:
-        return self.model if result.is_lowered else self.engines.system.model
+        return self.model if result.is_normalized else self.engines.system.model
 
 
 FIRST_DEPTHS = (3, 6)
@@ -84,24 +84,24 @@ class SymbolicEngine(Engine):
     """
 
     options: ClassVar[tuple[Option[Any], ...]] = (DEPTH, CERTIFICATE)
-    is_second_opinion = True
+    is_cross_checker = True
 
-    def decides(self, claim: Formula | None) -> bool:
-        return claim is None or (self.name == BOUNDED and not is_branching(claim))
+    def supports(self, formula: Formula | None) -> bool:
+        return formula is None or (self.name == BOUNDED and not is_ctl(formula))
 
-    def answer(self, request: Request) -> Run:
+    def check(self, request: Request) -> Run:
         from conclave.smt.solvers import session
 
         with session(), ExitStack() as solvers:
-            return self._answer(request, solvers)
+            return self._check(request, solvers)
 
-    def prepare(self, request: Request) -> Asked:
+    def prepare(self, request: Request) -> SymbolicQuery:
         """Compile the model. Raises ``UsageError`` if that would take too long, and ``GaveUp``."""
-        states = _states_of(request)
-        with until(request.deadline), feasible(request.model, states, request.deadline):
-            growing = _growing(request.model, states) if self.name == BOUNDED else None
+        states = _state_properties(request)
+        with interruptible(request.deadline), compile_limits(request.model, states, request.deadline):
+            growing = _growing_counters(request.model, states) if self.name == BOUNDED else None
             engines = _engines_for(request.model, states)
-            query = Asked(request.model, states, self.name, engines, growing)
+            query = SymbolicQuery(request.model, states, self.name, engines, growing)
             _ = query.system
         return query
 
@@ -109,30 +109,30 @@ class SymbolicEngine(Engine):
         """Return the sequence of methods, with their effort, that is tried on each undecided property."""
         return [(self.name, full)]
 
-    def _answer(self, request: Request, solvers: ExitStack) -> Run:
+    def _check(self, request: Request, solvers: ExitStack) -> Run:
         from conclave.audit.random_runs import RandomRunAudit
 
-        chosen, certificate, states = request.chosen, request.option(CERTIFICATE), _states_of(request)
+        chosen, certificate, states = request.selection, request.option(CERTIFICATE), _state_properties(request)
         if certificate is not None and (len(states) != 1 or chosen.temporal):
             names = ", ".join(prop.name for prop in states)
             raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
         try:
             query = self.prepare(request)
         except GaveUp as problem:
-            return not_compiled(request, self.name, problem)
+            return compilation_stopped(request, self.name, problem)
         engines, growing, system = query.engines, query.growing, query.system
         for used in (engines, *([] if growing is None else [growing.engines])):
             solvers.callback(used.release)
-        formulas = {prop: formula for prop, formula in chosen.temporal if self.decides(formula)}
-        left_out = {**chosen.left_out, **left_out_of(states, system)}
+        formulas = {prop: formula for prop, formula in chosen.temporal if self.supports(formula)}
+        left_out = {**chosen.left_out, **inapplicable_properties(states, system)}
         props: list[Property | TemporalProperty] = [*states, *formulas]
         by_name = {prop.name: prop for prop in props if prop.name not in left_out}
-        builder = Judge(self.name, scope_in_words(request.model))
-        verdicts = {name: builder.says(prop, Outcome.UNKNOWN, "interrupted") for name, prop in by_name.items()}
+        builder = VerdictBuilder(self.name, describe_scope(request.model))
+        verdicts = {name: builder.build(prop, Outcome.UNKNOWN, "interrupted") for name, prop in by_name.items()}
         notes: list[str] = []
         audit = RandomRunAudit(system, states)
         stages = self.stages(request, _full_effort(request))
-        for name, method, effort in _turns(request, stages, verdicts, {p.name for p in states}):
+        for name, method, effort in _schedule(request, stages, verdicts, {p.name for p in states}):
             prop = by_name[name]
             if isinstance(prop, Property):
                 staged = replace(query, method=method, growing=growing if method == BOUNDED else None)
@@ -143,18 +143,18 @@ class SymbolicEngine(Engine):
                 verdict, result = lasso_verdict(query, prop, formulas[prop], effort)
             if result.outcome is Outcome.HOLDS:
                 audit.confirm([name], request.deadline.elapsed)
-            if result.interrupted and request.deadline.left == 0:
+            if result.interrupted and request.deadline.remaining == 0:
                 verdict = replace(verdict, reason=f"out of time after {request.deadline.elapsed:.0f} s")
             elif verdict.reason.startswith("out of time"):  # the reason counts only the seconds of the last stage
                 _, comma, so_far = verdict.reason.partition(", ")
                 verdict = replace(verdict, reason=f"out of time after {request.deadline.elapsed:.0f} s{comma}{so_far}")
             if certificate is not None and isinstance(prop, Property):
-                verdict, note = _certified(certificate, request, engines, prop, verdict, result)
+                verdict, note = _attach_certificate(certificate, request, engines, prop, verdict, result)
                 notes.append(note)
             verdicts[name] = verdict
-            if request.tell is not None and verdict.outcome is not Outcome.UNKNOWN:
-                request.tell(verdict)
-            if result.interrupted and request.deadline.left != 0:
+            if request.on_verdict is not None and verdict.outcome is not Outcome.UNKNOWN:
+                request.on_verdict(verdict)
+            if result.interrupted and request.deadline.remaining != 0:
                 break
         notes.append(f"{request.deadline.elapsed:.2f} s in all")
         return Run(
@@ -168,8 +168,8 @@ class SymbolicEngine(Engine):
         )
 
 
-def _states_of(request: Request) -> tuple[Property, ...]:
-    chosen = request.chosen
+def _state_properties(request: Request) -> tuple[Property, ...]:
+    chosen = request.selection
     return (NO_MODEL_ERROR, *chosen.states) if chosen.errors else chosen.states
 
 
@@ -184,7 +184,7 @@ def _full_effort(request: Request) -> Effort:
     )
 
 
-def _turns(
+def _schedule(
     request: Request, stages: Sequence[tuple[str, Effort]], verdicts: Mapping[str, Verdict], safety: Collection[str]
 ) -> Iterator[tuple[str, str, Effort]]:
     """Yield (property, method, effort) for each stage and undecided property. ``safety`` names the state properties.
@@ -196,7 +196,7 @@ def _turns(
         waiting = [name for name in unknown if method == BOUNDED or name in safety]
         later = len(waiting) * sum(m == BOUNDED for m, _ in stages[number:])
         for k, name in enumerate(waiting):
-            budget = request.deadline.left
+            budget = request.deadline.remaining
             yield name, method, replace(effort, seconds=None if budget is None else budget / (len(waiting) - k + later))
 
 
@@ -210,13 +210,13 @@ def _engines_for(model: Model, states: tuple[Property, ...]) -> SymbolicEngines:
 
 
 @lru_cache(maxsize=1)
-def _growing(model: Model, states: tuple[Property, ...]) -> GrowingCounters | None:
-    from conclave.checking.growing_counters import GrowingCounters
+def _growing_counters(model: Model, states: tuple[Property, ...]) -> GrowingCounters | None:
+    from conclave.checking.sizes.growing_counters import GrowingCounters
 
     return GrowingCounters(model, states) if model.counting else None
 
 
-def _checked(query: Asked, k: int, effort: Effort) -> tuple[SymbolicResult, str]:
+def _check_state_property(query: SymbolicQuery, k: int, effort: Effort) -> tuple[SymbolicResult, str]:
     """Check property ``k``, first with growing counters. Return the result and the horizon that limits it."""
     from conclave.smt.result import SymbolicResult
 
@@ -234,75 +234,72 @@ def _checked(query: Asked, k: int, effort: Effort) -> tuple[SymbolicResult, str]
     return result, " and ".join(engines.system.horizon)
 
 
-def state_verdict(query: Asked, k: int, effort: Effort) -> tuple[Verdict, SymbolicResult]:
+def state_verdict(query: SymbolicQuery, k: int, effort: Effort) -> tuple[Verdict, SymbolicResult]:
     """Decide state property ``k``. The interpreter confirms a counterexample."""
-    from conclave.runs.refutation import refuted
+    from conclave.runs.refutation import confirm_violation
     from conclave.runs.replay import ReplayError, replay
 
     started, model, prop, method = time.perf_counter(), query.model, query.states[k], query.method
-    result, horizon = _checked(query, k, effort)
-    by_method = f"by Z3 and a list of {grouped(result.listed)} states" if result.listed else "by Z3"
+    result, horizon = _check_state_property(query, k, effort)
+    by_method = f"by Z3 and a list of {format_count(result.listed)} states" if result.listed else "by Z3"
     if result.method and not result.listed and result.outcome is not Outcome.UNKNOWN:
         by_method = f"by {result.method}"
-    builder = Judge(method, f"{scope_in_words(model)}, {by_method}", result.is_shortest, horizon)
+    builder = VerdictBuilder(method, f"{describe_scope(model)}, {by_method}", result.is_shortest, horizon)
     is_trivial = result.outcome is Outcome.HOLDS and query.engines.system.predicates[k].is_always_true
-    vacuous = prop.lacking.what if is_trivial and prop.lacking is not None else None
-    verdict = builder.says(prop, result.outcome, result.reason, vacuous=vacuous)
+    vacuous = prop.lacking.missing if is_trivial and prop.lacking is not None else None
+    verdict = builder.build(prop, result.outcome, result.reason, vacuous=vacuous)
     if result.initial is not None:
         trace = replay(query.model_of(result), result.initial, result.steps)
         if trace.fault is not None:
-            verdict = builder.failed(prop, trace.fault, trace)
+            verdict = builder.model_error(prop, trace.fault, trace)
         else:
-            verdict = refuted(builder, prop, trace)
+            verdict = confirm_violation(builder, prop, trace)
             if result.outcome is Outcome.MODEL_ERROR and verdict.outcome is not Outcome.MODEL_ERROR:
                 raise ReplayError(f"{method} reports a model error of {prop.name}; the interpreter does not")
     return replace(verdict, depth=result.depth, seconds=time.perf_counter() - started), result
 
 
 def lasso_verdict(
-    query: Asked, prop: TemporalProperty, formula: Formula, effort: Effort
+    query: SymbolicQuery, prop: TemporalProperty, formula: Formula, effort: Effort
 ) -> tuple[Verdict, SymbolicResult]:
     """Decide an LTL property by bounded model checking. The interpreter confirms a lasso.
 
     The formula is first checked on the states in which runs may end; then comes the search for a lasso. Raise
     ``ModelMistake`` if the formula cannot be decided.
     """
-    from conclave.checking.finite_runs import Resting
-    from conclave.checking.temporal_verdicts import mistakes_of, violated
-    from conclave.liveness.horizon import away_from_horizon
-    from conclave.liveness.resolve import resolved
-    from conclave.liveness.step_names import is_named
+    from conclave.checking.verdicts.finite_runs import FinalStateCheck
+    from conclave.checking.verdicts.temporal import confirm_violation, formula_errors
+    from conclave.liveness.graph.step_names import matches_step_name
+    from conclave.liveness.horizon.formulas import away_from_horizon
+    from conclave.liveness.resolve import resolve_atoms
     from conclave.runs.replay import ReplayError, replay
 
     started, model = time.perf_counter(), query.model
-    with mistakes_of(prop):
-        formula = resolved(model, formula)
+    with formula_errors(prop):
+        formula = resolve_atoms(model, formula)
         half = effort if effort.seconds is None else replace(effort, seconds=effort.seconds / 2)
         if query.growing is not None:
             by_ends = query.growing.decide_by_ends(formula, half)
         else:
-            by_ends = query.engines.decide_by_ends(Resting(query.engines.system, formula).predicate, half)
+            by_ends = query.engines.decide_by_final_states(
+                FinalStateCheck(query.engines.system, formula).predicate, half
+            )
     cut = (
         ""
         if query.growing is not None and not (by_ends and by_ends.listed)
         else " and ".join(query.engines.system.horizon)
     )
-    builder = Judge(BOUNDED, f"{scope_in_words(model)}, by Z3", horizon=cut)
+    builder = VerdictBuilder(BOUNDED, f"{describe_scope(model)}, by Z3", horizon=cut)
 
     def verdict_of(result: SymbolicResult) -> tuple[Verdict, SymbolicResult]:
-        verdict = builder.says(prop, result.outcome, result.reason)
+        verdict = builder.build(prop, result.outcome, result.reason)
         if result.initial is not None:
-            verdict = violated(
+            verdict = confirm_violation(
                 verdict, replay(query.model_of(result), result.initial, result.steps, result.loop_start), prop, formula
             )
         return replace(verdict, depth=result.depth, seconds=time.perf_counter() - started), result
 
-    if (
-        by_ends is not None
-        and by_ends.outcome is Outcome.HOLDS
-        and cut
-        and not _owes_nothing_there(query, formula, half)
-    ):
+    if by_ends is not None and by_ends.outcome is Outcome.HOLDS and cut and not _holds_at_horizon(query, formula, half):
         reason = f"runs may get to the horizon without what is owed; use --engine {EXPLORER}"
         return verdict_of(replace(by_ends, outcome=Outcome.UNKNOWN, reason=reason))
     if by_ends is not None and (by_ends.outcome in (Outcome.HOLDS, Outcome.VIOLATED) or by_ends.interrupted):
@@ -313,27 +310,30 @@ def lasso_verdict(
     engines = query.engines
     if effort.known_depth is not None:  # a lasso may visit every state once in its prefix and once in its loop
         effort = replace(effort, depth=2 * effort.depth + 2)
-    with mistakes_of(prop):
+    with formula_errors(prop):
         guarded = away_from_horizon(formula) if engines.system.horizon else formula
-        result = engines.find_lasso(guarded, partial(is_named, model), replace(effort, seconds=half.seconds))
+        result = engines.find_lasso(guarded, partial(matches_step_name, model), replace(effort, seconds=half.seconds))
     builder = replace(builder, horizon=" and ".join(engines.system.horizon))
     return verdict_of(result)
 
 
-def _owes_nothing_there(query: Asked, formula: Formula, effort: Effort) -> bool:
+def _holds_at_horizon(query: SymbolicQuery, formula: Formula, effort: Effort) -> bool:
     """Return whether the formula also holds for runs cut off by the horizon, if they stutter there forever."""
-    from conclave.checking.finite_runs import Resting
-    from conclave.liveness.obligations import obligations
+    from conclave.checking.verdicts.finite_runs import FinalStateCheck
+    from conclave.liveness.horizon.obligations import progress_obligations
 
-    ends_well = Resting(query.engines.system, formula, ends_at_horizon=True).predicate
-    return not obligations(formula) or query.engines.decide_by_ends(ends_well, effort).outcome is Outcome.HOLDS
+    ends_well = FinalStateCheck(query.engines.system, formula, ends_at_horizon=True).predicate
+    return (
+        not progress_obligations(formula)
+        or query.engines.decide_by_final_states(ends_well, effort).outcome is Outcome.HOLDS
+    )
 
 
-def _certified(
+def _attach_certificate(
     path: Path, request: Request, engines: SymbolicEngines, prop: Property, verdict: Verdict, result: SymbolicResult
 ) -> tuple[Verdict, str]:
     """Write the certificate if there is one. Return the updated verdict and a note for the user."""
-    from conclave.checking.certificates import write_certificate
+    from conclave.checking.certificates.writing import write_certificate
 
     goal = partial(engines.goal, engines.system.predicates[0], prop.scope)
     missing = write_certificate(path, request.name, request.model, prop, goal, result)
@@ -344,7 +344,7 @@ class BoundedSearchEngine(SymbolicEngine):
     """Bounded model checking in rounds of steps. It finds deep violations, and proofs if all runs end."""
 
     name = BOUNDED
-    does = "bounded model checking: all runs of up to --depth rounds of steps, with Z3 or CaDiCaL"
+    summary = "bounded model checking: all runs of up to --depth rounds of steps, with Z3 or CaDiCaL"
     options = (*SymbolicEngine.options, TRY_PROOFS)
 
     def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
@@ -357,18 +357,18 @@ class BoundedSearchEngine(SymbolicEngine):
         return stages
 
 
-class ReachabilityEngine(SymbolicEngine):
+class PdrEngine(SymbolicEngine):
     """Property-directed reachability, alternating with other methods (``smt/portfolio.py``)."""
 
     name = REACHABILITY
-    does = "property-directed reachability (IC3/PDR) by Z3's Spacer: an inductive invariant, or a violation"
-    proves = True
+    summary = "property-directed reachability (IC3/PDR) by Z3's Spacer: an inductive invariant, or a violation"
+    can_prove = True
 
 
 class InductionEngine(SymbolicEngine):
     """k-induction, alternating with other methods (``smt/portfolio.py``)."""
 
     name = INDUCTION
-    does = "k-induction with Z3, helped by the model's lemmas; k is at most --depth"
+    summary = "k-induction with Z3, helped by the model's lemmas; k is at most --depth"
     options = (*SymbolicEngine.options, NO_LEMMAS)
-    proves = True
+    can_prove = True

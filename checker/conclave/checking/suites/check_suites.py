@@ -16,28 +16,28 @@ from conclave.base.cores import usable_cores
 from conclave.base.deadline import uninterrupted
 from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
 from conclave.base.parent import end_with_parent
-from conclave.base.sent_files import as_sent
-from conclave.checking.ask import ask
+from conclave.base.sent_files import restore_paths
 from conclave.checking.engine import EXPLORER
-from conclave.checking.find_model import files_read, find_model
-from conclave.checking.suites.compare import Checked, compare, compare_opinions
+from conclave.checking.loading.find_model import files_read, find_model
+from conclave.checking.run_engine import run_engine
+from conclave.checking.suites.compare import SuiteResult, add_cross_checks, compare
+from conclave.checking.suites.serialization import from_bytes, to_bytes
 from conclave.checking.suites.suite import UNTIL, Configuration
-from conclave.checking.suites.worker_results import from_bytes, to_bytes
 from conclave.language.links import NoEffect
 from conclave.language.model import Model
-from conclave.language.parameter_words import bind, parameters_of_table
+from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.language.tables import has_tables
 from conclave.language.warnings import ModelWarning, warn
-from conclave.runs.choose import choose
+from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
 
-START = "fork" if sys.platform.startswith("linux") else "spawn"
+START_METHOD = "fork" if sys.platform.startswith("linux") else "spawn"
 
 _KILLED = "its process was killed, by the system if memory was short: give less with --memory"
 
 
 @dataclass(frozen=True)
-class Plan:
+class SuiteOptions:
     """Options for checking configurations.
 
     memory: bytes for all concurrent searches. On a cluster this is per machine, and 0 means most of its memory.
@@ -55,11 +55,11 @@ class Plan:
     cluster: str = ""
 
 
-def check_one(configuration: Configuration, options: Plan) -> Checked:
+def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResult:
     """Check one configuration against its expectations. Usage errors and invalid models become part of the result."""
     try:
         request = Request(
-            model_of(configuration),
+            bound_model(configuration),
             configuration.model,
             options.properties,
             options.memory,
@@ -72,23 +72,25 @@ def check_one(configuration: Configuration, options: Plan) -> Checked:
             },
             has_company=True,
         )
-        res = ask(request if configuration.engine == EXPLORER else replace(request, options={}), configuration.engine)
+        res = run_engine(
+            request if configuration.engine == EXPLORER else replace(request, options={}), configuration.engine
+        )
         checked = compare(configuration, res, options.properties)
         if not options.engines or checked.interrupted:
             return checked
-        from conclave.checking.suites.cross_check import opinions_on
+        from conclave.checking.suites.cross_check import run_cross_checks
 
-        return compare_opinions(checked, *opinions_on(res, options.engines, options.seconds, options.memory))
+        return add_cross_checks(checked, *run_cross_checks(res, options.engines, options.seconds, options.memory))
     except (UsageError, ModelMistake) as mistake:
-        return Checked(configuration, None, (), str(mistake), position=getattr(mistake, "position", None))
+        return SuiteResult(configuration, None, (), str(mistake), position=getattr(mistake, "position", None))
 
 
-def demand_properties(configurations: Sequence[Configuration], names: Sequence[str]) -> None:
+def require_properties(configurations: Sequence[Configuration], names: Sequence[str]) -> None:
     """Raise ``UsageError`` unless one of the models has the named properties."""
     problem: UsageError | None = None
     for config in {config.model: config for config in configurations}.values() if names else ():
         try:
-            choose(model_of(config), names)
+            select_properties(bound_model(config), names)
             return
         except UsageError as mistake:
             problem = mistake
@@ -98,14 +100,14 @@ def demand_properties(configurations: Sequence[Configuration], names: Sequence[s
         raise problem
 
 
-def model_of(configuration: Configuration) -> Model:
+def bound_model(configuration: Configuration) -> Model:
     """Return the bound model of a configuration. May raise ``UsageError`` or ``ModelMistake``."""
     model = find_model(configuration.model)
-    parameters = parameters_of_table(model, configuration.parameters)
+    parameters = parameters_from_table(model, configuration.parameters)
     ignored: list[ModelWarning] = []
     while True:
         try:
-            bound = bind(model, parameters)
+            bound = instantiate(model, parameters)
             break
         except NoEffect as refusal:
             if not configuration.sizes:  # keep recorded suites working: release 2360ba6 accepted such parameters
@@ -118,7 +120,9 @@ def model_of(configuration: Configuration) -> Model:
     return bound
 
 
-def check_all(configurations: Sequence[Configuration], opts: Plan, processes: int | None = None) -> Iterator[Checked]:
+def check_all(
+    configurations: Sequence[Configuration], opts: SuiteOptions, processes: int | None = None
+) -> Iterator[SuiteResult]:
     """Yield the results in the given order, using at most ``processes`` processes (default: all cores).
 
     Raise ``KeyboardInterrupt`` if a configuration other than the last is interrupted.
@@ -134,40 +138,40 @@ def check_all(configurations: Sequence[Configuration], opts: Plan, processes: in
             if remaining and checked.interrupted:
                 raise KeyboardInterrupt
         return
-    is_remote = [_can_pass_on(c) for c in configurations]  # also loads each model once, before forking
+    is_remote = [_can_delegate(c) for c in configurations]  # also loads each model once, before forking
     shared = replace(opts, memory=opts.memory // count)
-    with processes_for(count) as pool:
+    with process_pool(count) as pool:
         with uninterrupted():  # a child interrupted before it ignores SIGINT may hang
             futures = [
-                pool.submit(_check_and_pass_on, config, shared) if remote else None
+                pool.submit(_check_in_worker, config, shared) if remote else None
                 for config, remote in zip(configurations, is_remote, strict=True)
             ]
         for config, future in zip(configurations, futures, strict=True):
             try:
-                yield check_one(config, shared) if future is None else _received(config, future)
+                yield check_one(config, shared) if future is None else _await_result(config, future)
             except BrokenProcessPool:
                 yield _check_alone(config, shared)
 
 
-def _check_on_cluster(configurations: Sequence[Configuration], options: Plan) -> Iterator[Checked]:
+def _check_on_cluster(configurations: Sequence[Configuration], options: SuiteOptions) -> Iterator[SuiteResult]:
     """Check configurations on a cluster, submitting the largest first."""
-    from conclave.base.machines import machines
+    from conclave.base.ray_cluster import open_cluster
 
-    with_model = [number for number, config in enumerate(configurations) if _can_pass_on(config)]
-    with machines(options.cluster, files_read()) as cluster:
+    with_model = [number for number, config in enumerate(configurations) if _can_delegate(config)]
+    with open_cluster(options.cluster, files_read()) as cluster:
         shared = replace(options, memory=cluster.memory(options.memory))
         futures = {
-            number: cluster.submit(_check_and_pass_on, configurations[number], shared)
+            number: cluster.submit(_check_in_worker, configurations[number], shared)
             for number in sorted(with_model, key=lambda number: -configurations[number].sizes.get("states", 0))
         }
         for number, config in enumerate(configurations):
             try:
-                yield _received(config, futures[number]) if number in futures else check_one(config, shared)
+                yield _await_result(config, futures[number]) if number in futures else check_one(config, shared)
             except BrokenProcessPool:
-                yield Checked(config, None, (), _KILLED)
+                yield SuiteResult(config, None, (), _KILLED)
 
 
-def _can_pass_on(configuration: Configuration) -> bool:
+def _can_delegate(configuration: Configuration) -> bool:
     """Load the model, which records its files, and return whether another process can check it."""
     try:
         return not has_tables(find_model(configuration.model))  # actor states are numbered per process
@@ -175,33 +179,33 @@ def _can_pass_on(configuration: Configuration) -> bool:
         return False
 
 
-def _check_alone(configuration: Configuration, options: Plan) -> Checked:
+def _check_alone(configuration: Configuration, options: SuiteOptions) -> SuiteResult:
     """Retry a configuration in its own process, after a process of the shared pool was killed."""
-    with processes_for(1) as pool:
+    with process_pool(1) as pool:
         with uninterrupted():
-            future = pool.submit(_check_and_pass_on, configuration, options)
+            future = pool.submit(_check_in_worker, configuration, options)
         try:
-            return _received(configuration, future)
+            return _await_result(configuration, future)
         except BrokenProcessPool:
-            return Checked(configuration, None, (), _KILLED)
+            return SuiteResult(configuration, None, (), _KILLED)
 
 
-def _check_and_pass_on(configuration: Configuration, options: Plan) -> bytes:
+def _check_in_worker(configuration: Configuration, options: SuiteOptions) -> bytes:
     checked = check_one(configuration, options)
-    return to_bytes(replace(checked, mistake=as_sent(checked.mistake)))
+    return to_bytes(replace(checked, mistake=restore_paths(checked.mistake)))
 
 
-def _received(configuration: Configuration, future: Future[bytes]) -> Checked:
+def _await_result(configuration: Configuration, future: Future[bytes]) -> SuiteResult:
     while not future.done():
         wait([future], timeout=0.5)
-    return from_bytes(future.result(), lambda: model_of(configuration))
+    return from_bytes(future.result(), lambda: bound_model(configuration))
 
 
 @contextmanager
-def processes_for(count: int) -> Iterator[ProcessPoolExecutor]:
+def process_pool(count: int) -> Iterator[ProcessPoolExecutor]:
     """Provide a pool of ``count`` processes. If the block raises, they are terminated at once."""
-    context = multiprocessing.get_context(START)
-    with ProcessPoolExecutor(count, mp_context=context, initializer=_begin, initargs=(os.getpid(),)) as pool:
+    context = multiprocessing.get_context(START_METHOD)
+    with ProcessPoolExecutor(count, mp_context=context, initializer=_init_worker, initargs=(os.getpid(),)) as pool:
         try:
             yield pool
         except BaseException:
@@ -211,7 +215,7 @@ def processes_for(count: int) -> Iterator[ProcessPoolExecutor]:
             raise
 
 
-def _begin(parent: int) -> None:
+def _init_worker(parent: int) -> None:
     """Leave Ctrl-C to the parent. Its SIGTERM must end the worker, not be handled as another Ctrl-C."""
     end_with_parent(parent)
     signal.signal(signal.SIGINT, signal.SIG_IGN)

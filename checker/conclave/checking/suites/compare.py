@@ -6,44 +6,44 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from conclave.base.errors import Position, UsageError
-from conclave.checking.corrections import Correction, corrections_of
+from conclave.checking.loading.corrections import Correction, corrections_of
 from conclave.checking.suites.cross_check import Contradiction, contradictions
 from conclave.checking.suites.suite import SIZES, UNTIL, Configuration, suite_files
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.warnings import ModelWarning
-from conclave.runs.claims import not_claimed, plain
-from conclave.runs.verdict import AT_FIRST, Bound, Outcome, Run, Verdict
+from conclave.runs.election_properties import normalize_property_name, unclaimed_properties
+from conclave.runs.verdict import TRUE_INITIALLY, Bound, Outcome, Run, Verdict
 
 A_REASON = "a reason"
 """The expectation that a recorded violation comes with an explanation."""
 
 
 @dataclass(frozen=True)
-class Difference:
+class Mismatch:
     """A result that differs from the expectation. ``is_permanent``: recording would not resolve it."""
 
-    what: str
+    subject: str
     expected: str
-    found: str
-    stays: bool = False
+    actual: str
+    is_permanent: bool = False
 
     def __str__(self) -> str:
-        return f"{self.what}: expected {self.expected}, found {self.found}"
+        return f"{self.subject}: expected {self.expected}, found {self.actual}"
 
 
 @dataclass(frozen=True)
-class Checked:
+class SuiteResult:
     """The result of one configuration of a suite. ``run`` is None if the model is invalid."""
 
     configuration: Configuration
     run: Run | None
-    differences: tuple[Difference, ...]
+    differences: tuple[Mismatch, ...]
     mistake: str = ""
-    opinions: tuple[Verdict, ...] = ()
+    cross_checks: tuple[Verdict, ...] = ()
     """The verdicts of other engines, if they were run."""
-    were_stopped: bool = False
+    was_cut_short: bool = False
     """Whether the other engines were interrupted."""
-    is_as_before: bool = False
+    is_cached: bool = False
     """Whether the result comes from the result cache."""
     position: Position | None = None
 
@@ -67,10 +67,10 @@ class Checked:
 
     @property
     def interrupted(self) -> bool:
-        return self.were_stopped or (self.run is not None and self.run.interrupted)
+        return self.was_cut_short or (self.run is not None and self.run.interrupted)
 
 
-def compare(configuration: Configuration, result: Run, selected: Sequence[str] = ()) -> Checked:
+def compare(configuration: Configuration, result: Run, selected: Sequence[str] = ()) -> SuiteResult:
     """Compare a result with the expectations. ``selected`` names the checked properties; empty means all.
 
     Raise ``UsageError`` if the suite mentions a property or rule that the model does not have.
@@ -80,65 +80,67 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
     vacuous = {*configuration.vacuous} - {*result.left_out}  # a skipped property counts as vacuous
     named = {*configuration.expect, *configuration.because, *configuration.counterexamples, *vacuous}
     if not selected:
-        _demand_known(configuration, "property", named, verdicts, result.left_out)
-    _demand_known(configuration, "rule", configuration.never, [rule.name for rule in result.rules], {})
+        _require_known(configuration, "property", named, verdicts, result.left_out)
+    _require_known(configuration, "rule", configuration.never, [rule.name for rule in result.rules], {})
     if not selected:
-        differences.extend(_lost(configuration, result))
-    unclaimed = not_claimed(type(result.model))
+        differences.extend(_dropped_properties(configuration, result))
+    unclaimed = unclaimed_properties(type(result.model))
     for name, verdict in verdicts.items():
         if name in unclaimed and name not in configuration.expect:
             continue  # checked only because it was named
         expected = configuration.expected(name)
         if verdict.outcome is not expected:
             actual = verdict.outcome.value + (f" ({verdict.reason})" if verdict.outcome is Outcome.UNKNOWN else "")
-            differences.append(Difference(name, expected.value, actual, verdict.outcome is Outcome.UNKNOWN))
+            differences.append(Mismatch(name, expected.value, actual, verdict.outcome is Outcome.UNKNOWN))
             continue
         if expected is not Outcome.HOLDS and configuration.because.get(name) == "":
             remedy = f'none: say why in because = {{ {name.replace(" ", "_")} = "..." }}'
-            differences.append(Difference(name, A_REASON, remedy))
+            differences.append(Mismatch(name, A_REASON, remedy))
         length = configuration.counterexamples.get(name)
         if length is not None and verdict.trace is not None and len(verdict.trace) != length:
-            differences.append(
-                Difference(f"counterexample to {name}", f"{length} steps", f"{len(verdict.trace)} steps")
-            )
-        if verdict.vacuous and name not in configuration.vacuous and not _was_recorded(configuration, result, verdict):
+            differences.append(Mismatch(f"counterexample to {name}", f"{length} steps", f"{len(verdict.trace)} steps"))
+        if (
+            verdict.vacuous
+            and name not in configuration.vacuous
+            and not _predates_vacuity_check(configuration, result, verdict)
+        ):
             remedy = f'if that is fine, write vacuous = ["{name}"]'
-            differences.append(Difference(name, "holds", f"that it holds only vacuously: {verdict.vacuous}; {remedy}"))
+            differences.append(Mismatch(name, "holds", f"that it holds only vacuously: {verdict.vacuous}; {remedy}"))
         if not verdict.vacuous and name in configuration.vacuous and verdict.outcome is Outcome.HOLDS:
-            differences.append(Difference(name, "holds vacuously", "that it is not vacuous; remove it from vacuous"))
+            differences.append(Mismatch(name, "holds vacuously", "that it is not vacuous; remove it from vacuous"))
     if result.figures is not None and result.figures.complete:
         for size in SIZES:
             recorded = configuration.sizes.get(size)
             if recorded is not None and recorded != getattr(result.figures, size):
-                differences.append(Difference(size, str(recorded), str(getattr(result.figures, size))))
-    differences.extend(_rules(configuration, result))
-    differences.extend(_bounds(configuration, result))
-    differences.extend(_chances(configuration, result))
-    return Checked(configuration, result, tuple(differences))
+                differences.append(Mismatch(size, str(recorded), str(getattr(result.figures, size))))
+    differences.extend(_rule_mismatches(configuration, result))
+    differences.extend(_bound_mismatches(configuration, result))
+    differences.extend(_chance_mismatches(configuration, result))
+    return SuiteResult(configuration, result, tuple(differences))
 
 
-def properties_of(result: Run) -> list[str]:
-    return [plain(v.property) for v in result.verdicts if v.property != NO_MODEL_ERROR.name]
+def checked_properties(result: Run) -> list[str]:
+    return [normalize_property_name(v.property) for v in result.verdicts if v.property != NO_MODEL_ERROR.name]
 
 
-def _lost(configuration: Configuration, res: Run) -> list[Difference]:
+def _dropped_properties(configuration: Configuration, res: Run) -> list[Mismatch]:
     """Return a mismatch for each recorded property that is no longer checked."""
-    checked = {plain(v.property) for v in res.verdicts}
+    checked = {normalize_property_name(v.property) for v in res.verdicts}
     return [
-        Difference(name, "to be checked", f"that it is not: {res.left_out.get(name, 'the model has no such property')}")
+        Mismatch(name, "to be checked", f"that it is not: {res.left_out.get(name, 'the model has no such property')}")
         for name in configuration.properties
         if name not in checked
     ]
 
 
-def _was_recorded(configuration: Configuration, result: Run, verdict: Verdict) -> bool:
+def _predates_vacuity_check(configuration: Configuration, result: Run, verdict: Verdict) -> bool:
     """Return whether the suite was recorded, with the same sizes, by a release that missed this kind of vacuity."""
-    if not (verdict.vacuous or "").endswith(AT_FIRST) or result.figures is None or not result.figures.complete:
+    if not (verdict.vacuous or "").endswith(TRUE_INITIALLY) or result.figures is None or not result.figures.complete:
         return False
     return all(configuration.sizes.get(size) == getattr(result.figures, size) for size in SIZES)
 
 
-def _demand_known(
+def _require_known(
     configuration: Configuration,
     kind: str,
     named: Iterable[str],
@@ -152,33 +154,33 @@ def _demand_known(
         raise UsageError(f"{place}: there is no {kind} {names}; there are {', '.join(existing)}{reasons}")
 
 
-def compare_opinions(checked: Checked, verdicts: Sequence[Verdict], interrupted: bool) -> Checked:
+def add_cross_checks(checked: SuiteResult, verdicts: Sequence[Verdict], interrupted: bool) -> SuiteResult:
     """Add the verdicts of other engines. A contradiction or an interruption counts as a mismatch."""
     assert checked.run is not None
     mismatches = list(map(_contradiction, contradictions(checked.run, verdicts)))
     if interrupted:
-        mismatches.append(Difference("further engines", "to be asked", "interrupted", stays=True))
+        mismatches.append(Mismatch("further engines", "to be asked", "interrupted", is_permanent=True))
     differences = (*checked.differences, *mismatches)
-    return replace(checked, differences=differences, opinions=tuple(verdicts), were_stopped=interrupted)
+    return replace(checked, differences=differences, cross_checks=tuple(verdicts), was_cut_short=interrupted)
 
 
-def _contradiction(clash: Contradiction) -> Difference:
-    actual = f"{_said(clash.one)}, and {_said(clash.other)}"
-    return Difference(clash.property, "engines that agree", actual, stays=True)
+def _contradiction(clash: Contradiction) -> Mismatch:
+    actual = f"{_summarize(clash.first)}, and {_summarize(clash.second)}"
+    return Mismatch(clash.property, "engines that agree", actual, is_permanent=True)
 
 
-def _said(verdict: Verdict) -> str:
+def _summarize(verdict: Verdict) -> str:
     length = "" if verdict.trace is None else f" in {len(verdict.trace)} steps"
     return f"{verdict.engine}: {verdict.outcome.value}{length}"
 
 
-def _rules(configuration: Configuration, result: Run) -> list[Difference]:
+def _rule_mismatches(configuration: Configuration, result: Run) -> list[Mismatch]:
     if result.figures is None or not result.figures.complete:
         return []
     dead, expected = set(dead_rules(result)), set(configuration.never)
     return [
-        *(Difference(f"rule {name}", "to be enabled", "never enabled") for name in sorted(dead - expected)),
-        *(Difference(f"rule {name}", "never enabled", "enabled") for name in sorted(expected - dead)),
+        *(Mismatch(f"rule {name}", "to be enabled", "never enabled") for name in sorted(dead - expected)),
+        *(Mismatch(f"rule {name}", "never enabled", "enabled") for name in sorted(expected - dead)),
     ]
 
 
@@ -186,25 +188,25 @@ def dead_rules(result: Run) -> list[str]:
     return [rule.name for rule in result.rules if rule.enabled == 0]
 
 
-def _bounds(configuration: Configuration, result: Run) -> list[Difference]:
-    actual = bounds_of(result)
+def _bound_mismatches(configuration: Configuration, result: Run) -> list[Mismatch]:
+    actual = bounds_entry(result)
     return [
-        Difference(key, _range(recorded), _range(actual[key]) if key in actual else "nothing counted")
+        Mismatch(key, _range(recorded), _range(actual[key]) if key in actual else "nothing counted")
         for key, recorded in (configuration.bounds or {}).items()
         if actual.get(key) != recorded
     ]
 
 
-def _chances(configuration: Configuration, result: Run) -> list[Difference]:
-    actual = chances_of(configuration, result)
+def _chance_mismatches(configuration: Configuration, result: Run) -> list[Mismatch]:
+    actual = chances_entry(configuration, result)
     return [
-        Difference(key, recorded, actual.get(key, "nothing found"))
+        Mismatch(key, recorded, actual.get(key, "nothing found"))
         for key, recorded in (configuration.chances or {}).items()
         if actual.get(key) != recorded
     ]
 
 
-def chances_of(configuration: Configuration, result: Run) -> dict[str, str]:
+def chances_entry(configuration: Configuration, result: Run) -> dict[str, str]:
     """Return the table ``chances`` to record: the goal, its probability and the expected costs."""
     goal = {key: value for key, value in (configuration.chances or {}).items() if key == UNTIL}
     return goal | (result.chances.summary if result.chances is not None else {})
@@ -214,7 +216,7 @@ def _range(ends: Sequence[int | str]) -> str:
     return " to ".join(str(end) for end in ends)
 
 
-def bounds_of(result: Run) -> dict[str, list[int | str]]:
+def bounds_entry(result: Run) -> dict[str, list[int | str]]:
     """Return the table ``bounds`` to record: the minimum and maximum of messages and steps."""
     return {cost.what: [_end(cost.fewest), _end(cost.most)] for cost in result.costs}
 
@@ -223,11 +225,11 @@ def _end(bound: Bound) -> int | str:
     return str(bound) if bound.value is None else bound.value
 
 
-def sizes_of(result: Run) -> dict[str, int]:
+def sizes_entry(result: Run) -> dict[str, int]:
     return {} if result.figures is None else {size: getattr(result.figures, size) for size in SIZES}
 
 
-def lengths_of(result: Run) -> dict[str, int]:
+def counterexample_lengths(result: Run) -> dict[str, int]:
     return {
         verdict.property: len(verdict.trace)
         for verdict in result.verdicts

@@ -23,18 +23,18 @@ from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.checking.suites.compare import Checked, bounds_of
+from conclave.checking.suites.compare import SuiteResult, bounds_entry
 from conclave.checking.suites.suite import Configuration, find_suite, read_suite
 from conclave.checking.suites.toml_values import read_toml
-from conclave.runs.verdict import WHAT
+from conclave.runs.verdict import COST_KINDS
 
-OF = ("fewest", "most")
+EXTREMES = ("fewest", "most")
 RELATIONS = ("less", "equal", "more")
 _KEYS = {"name", "left", "right", "what", "of", "expect", "because"}
 
 
 @dataclass(frozen=True)
-class Side:
+class ComparisonSide:
     """A configuration, identified by its suite (a shipped name or a path) and its name."""
 
     suite: str
@@ -48,8 +48,8 @@ class Side:
 class Comparison:
     path: Path
     name: str
-    left: Side
-    right: Side
+    left: ComparisonSide
+    right: ComparisonSide
     what: str
     of: str
     expect: str
@@ -57,7 +57,7 @@ class Comparison:
 
 
 @dataclass(frozen=True)
-class Compared:
+class ComparisonResult:
     """A comparison with the value of each side: a number, ``"unbounded"``, or None if unknown."""
 
     comparison: Comparison
@@ -65,7 +65,7 @@ class Compared:
     right: int | str | None
 
     @property
-    def found(self) -> str:
+    def relation(self) -> str:
         """The relation of left to right: less, equal, more, or unknown."""
         left, right = _rank(self.left), _rank(self.right)
         if left is None or right is None:
@@ -74,7 +74,7 @@ class Compared:
 
     @property
     def as_expected(self) -> bool:
-        return self.found == self.comparison.expect
+        return self.relation == self.comparison.expect
 
 
 def comparison_files() -> list[Path]:
@@ -89,33 +89,33 @@ def read_comparisons(path: Path) -> list[Comparison]:
     entries = table.get("comparison")
     if set(table) != {"comparison"} or not isinstance(entries, list):
         raise UsageError(f"{path}: a file of comparisons has [[comparison]] tables and nothing else")
-    return [_comparison(path, f"{path}: comparison {k}", entry) for k, entry in enumerate(entries, start=1)]
+    return [_parse_comparison(path, f"{path}: comparison {k}", entry) for k, entry in enumerate(entries, start=1)]
 
 
-def _comparison(path: Path, place: str, entry: dict[str, Any]) -> Comparison:
+def _parse_comparison(path: Path, place: str, entry: dict[str, Any]) -> Comparison:
     missing, unknown = _KEYS - entry.keys(), entry.keys() - _KEYS
     if missing or unknown:
         problems = [f"it lacks {', '.join(sorted(missing))}"] if missing else []
         problems += [f"{', '.join(sorted(unknown))} means nothing here"] if unknown else []
         raise UsageError(f"{place}: {'; '.join(problems)}")
-    for key, allowed in (("what", WHAT), ("of", OF), ("expect", RELATIONS)):
+    for key, allowed in (("what", COST_KINDS), ("of", EXTREMES), ("expect", RELATIONS)):
         if entry[key] not in allowed:
             raise UsageError(f"{place}: {key} = {entry[key]!r}; it is one of {', '.join(allowed)}")
-    left, right = _side(entry["left"], place), _side(entry["right"], place)
+    left, right = _parse_side(entry["left"], place), _parse_side(entry["right"], place)
     return Comparison(
         path, str(entry["name"]), left, right, entry["what"], entry["of"], entry["expect"], str(entry["because"])
     )
 
 
-def _side(entry: Any, place: str) -> Side:
+def _parse_side(entry: Any, place: str) -> ComparisonSide:
     if not isinstance(entry, dict) or entry.keys() != {"suite", "configuration"}:
         raise UsageError(f'{place}: a side is {{ suite = "ring", configuration = "4 nodes" }}')
-    side = Side(str(entry["suite"]), str(entry["configuration"]))
+    side = ComparisonSide(str(entry["suite"]), str(entry["configuration"]))
     _configuration(side)
     return side
 
 
-def _configuration(side: Side) -> Configuration:
+def _configuration(side: ComparisonSide) -> Configuration:
     suite = find_suite(side.suite)
     for configuration in _configurations(suite, suite.stat().st_mtime_ns):
         if configuration.name == side.configuration:
@@ -133,22 +133,24 @@ def _key(configuration: Configuration) -> tuple[Path, str]:
     return configuration.suite.resolve(), configuration.name
 
 
-def compared(comparisons: Sequence[Comparison], checked: Sequence[Checked]) -> list[Compared]:
+def evaluate_comparisons(comparisons: Sequence[Comparison], checked: Sequence[SuiteResult]) -> list[ComparisonResult]:
     """Evaluate the comparisons of which at least one side is in ``checked``."""
     results = {_key(result.configuration): result for result in checked}
     return [
-        Compared(c, _value(c, c.left, results), _value(c, c.right, results))
+        ComparisonResult(c, _value(c, c.left, results), _value(c, c.right, results))
         for c in comparisons
         if any(_key(_configuration(side)) in results for side in (c.left, c.right))
     ]
 
 
-def _value(comparison: Comparison, side: Side, results: dict[tuple[Path, str], Checked]) -> int | str | None:
+def _value(
+    comparison: Comparison, side: ComparisonSide, results: dict[tuple[Path, str], SuiteResult]
+) -> int | str | None:
     configuration = _configuration(side)
     checked = results.get(_key(configuration))
     result = None if checked is None else checked.run
-    bounds = configuration.bounds or {} if result is None else bounds_of(result)
-    return bounds[comparison.what][OF.index(comparison.of)] if comparison.what in bounds else None
+    bounds = configuration.bounds or {} if result is None else bounds_entry(result)
+    return bounds[comparison.what][EXTREMES.index(comparison.of)] if comparison.what in bounds else None
 
 
 def _rank(value: int | str | None) -> float | None:

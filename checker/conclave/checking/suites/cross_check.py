@@ -6,17 +6,17 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from conclave.base.deadline import Deadline
-from conclave.checking.ask import ask
 from conclave.checking.engine import engines as known_engines
+from conclave.checking.run_engine import run_engine
 from conclave.language.properties import NO_MODEL_ERROR, Scope
-from conclave.runs.choose import choose, state_properties
+from conclave.runs.property_selection import select_properties, state_properties
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Verdict
 
 DEFINITE = (Outcome.HOLDS, Outcome.VIOLATED, Outcome.MODEL_ERROR)
 
 
-def opinions_on(result: Run, engines: Sequence[str], seconds: float, memory: int) -> tuple[list[Verdict], bool]:
+def run_cross_checks(result: Run, engines: Sequence[str], seconds: float, memory: int) -> tuple[list[Verdict], bool]:
     """Recheck the explorer's result with other engines. Return their verdicts and whether they were interrupted.
 
     seconds: the total time, including compilation. Each engine gets an equal share of what remains.
@@ -24,16 +24,16 @@ def opinions_on(result: Run, engines: Sequence[str], seconds: float, memory: int
     """
     deadline = Deadline(seconds)
     names = tuple(verdict.property for verdict in result.verdicts)
-    formulas = {prop.name: formula for prop, formula in choose(result.model, names).temporal}
+    formulas = {prop.name: formula for prop, formula in select_properties(result.model, names).temporal}
     depth = result.figures.depth if result.figures is not None and result.figures.complete else None
     verdicts: list[Verdict] = []
     interrupted = False
     for k, engine in enumerate(engines):
-        supported = tuple(name for name in names if known_engines()[engine].decides(formulas.get(name)))
+        supported = tuple(name for name in names if known_engines()[engine].supports(formulas.get(name)))
         if not supported:
             continue
-        share = Deadline(0.0 if interrupted else (deadline.left or 0.0) / (len(engines) - k))
-        recheck = ask(Request(result.model, result.name, supported, memory, share, known_depth=depth), engine)
+        share = Deadline(0.0 if interrupted else (deadline.remaining or 0.0) / (len(engines) - k))
+        recheck = run_engine(Request(result.model, result.name, supported, memory, share, known_depth=depth), engine)
         interrupted |= recheck.interrupted
         verdicts.extend(recheck.verdicts)
     return verdicts, interrupted
@@ -44,8 +44,8 @@ class Contradiction:
     """Two verdicts on a property that cannot both be right."""
 
     property: str
-    one: Verdict
-    other: Verdict
+    first: Verdict
+    second: Verdict
 
 
 def contradictions(result: Run, cross_checks: Sequence[Verdict]) -> Iterator[Contradiction]:

@@ -17,31 +17,31 @@ from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
 from conclave.checking.engine import EXPLORER
 from conclave.checking.suites.compare import (
-    Checked,
-    bounds_of,
-    chances_of,
+    SuiteResult,
+    bounds_entry,
+    chances_entry,
+    checked_properties,
+    counterexample_lengths,
     dead_rules,
-    lengths_of,
-    properties_of,
-    sizes_of,
+    sizes_entry,
 )
 from conclave.checking.suites.suite import UNTIL, Configuration, read_suite
-from conclave.checking.suites.toml_editing import Place, put, put_names
-from conclave.runs.claims import plain
+from conclave.checking.suites.toml_editing import KeyPath, set_names, set_value
+from conclave.runs.election_properties import normalize_property_name
 from conclave.runs.verdict import Outcome, Run
 
 
-def changes(checked: Sequence[Checked]) -> list[str]:
+def describe_changes(checked: Sequence[SuiteResult]) -> list[str]:
     """Return one line for each change that recording would make, except empty reasons (see ``unexplained``)."""
     return [
-        f"{r.configuration.suite.name}: {r.configuration.name}: {' '.join(place)}: {_shown(place, old, new)}"
+        f"{r.configuration.suite.name}: {r.configuration.name}: {' '.join(place)}: {_format_change(place, old, new)}"
         for r in checked
         for place, old, new in _changes(r)
         if new != ""
     ]
 
 
-def unexplained(checked: Sequence[Checked]) -> list[str]:
+def unexplained(checked: Sequence[SuiteResult]) -> list[str]:
     """Return one line for each configuration in which recording leaves violations without a reason."""
     lines = []
     for result in checked:
@@ -51,23 +51,23 @@ def unexplained(checked: Sequence[Checked]) -> list[str]:
     return lines
 
 
-def is_recorded(checked: Checked) -> bool:
+def is_recordable(checked: SuiteResult) -> bool:
     """Return whether recording resolves all differences, apart from missing reasons."""
-    return _complete(checked) is not None and not any(diff.stays for diff in checked.differences)
+    return _complete_result(checked) is not None and not any(diff.is_permanent for diff in checked.differences)
 
 
-def unfinished(checked: Sequence[Checked]) -> list[str]:
+def unfinished(checked: Sequence[SuiteResult]) -> list[str]:
     """Return one line for each configuration whose check is incomplete and so cannot be recorded."""
-    return [f"{r.configuration.suite.name}: {r.configuration.name}" for r in checked if _complete(r) is None]
+    return [f"{r.configuration.suite.name}: {r.configuration.name}" for r in checked if _complete_result(r) is None]
 
 
-def record(checked: Sequence[Checked]) -> None:
+def record(checked: Sequence[SuiteResult]) -> None:
     """Write the verdicts, sizes and counterexample lengths of all complete checks into their suites.
 
     Concurrent edits are preserved. A new violation gets an empty reason, which fails the suite until it is filled in.
     If a configuration was edited during the check, record the others and raise ``UsageError``.
     """
-    by_file: dict[Path, list[Checked]] = {}
+    by_file: dict[Path, list[SuiteResult]] = {}
     for result in checked:
         by_file.setdefault(result.configuration.suite, []).append(result)
     changed = [line for path, results in by_file.items() for line in _record_in(path, results)]
@@ -77,7 +77,7 @@ def record(checked: Sequence[Checked]) -> None:
         )
 
 
-def _record_in(path: Path, checked: Sequence[Checked]) -> list[str]:
+def _record_in(path: Path, checked: Sequence[SuiteResult]) -> list[str]:
     """Record results in one suite, and return the configurations that were edited during the check."""
     with locked(path):
         while True:
@@ -86,12 +86,12 @@ def _record_in(path: Path, checked: Sequence[Checked]) -> list[str]:
             current = [
                 replace(r, configuration=latest[r.configuration.name])
                 for r in checked
-                if _question(r.configuration) == _question(latest.get(r.configuration.name))
+                if _inputs(r.configuration) == _inputs(latest.get(r.configuration.name))
             ]
             text = before.decode("utf-8-sig")
             line_end = next((end for end in ("\r\n", "\n", "\r") if end in text), "\n")
             document = tomlkit.parse(re.sub("\r\n?", "\n", text))
-            _change(document, current, latest.values())
+            _update_document(document, current, latest.values())
             after = tomlkit.dumps(document).replace("\n", line_end).encode()
             if path.read_bytes() != before:  # an editor, which ignores the lock, has saved the file
                 continue
@@ -101,38 +101,42 @@ def _record_in(path: Path, checked: Sequence[Checked]) -> list[str]:
             return [f"{path}: {r.configuration.name}" for r in checked if r.configuration.name not in recorded]
 
 
-def _question(configuration: Configuration | None) -> Any:
+def _inputs(configuration: Configuration | None) -> Any:
     """Return the fields that determine a configuration's result, as opposed to its expectations."""
     if configuration is None:
         return None
     return configuration.model, configuration.parameters, configuration.engine, (configuration.chances or {}).get(UNTIL)
 
 
-def _change(document: Any, checked: Sequence[Checked], configurations: Collection[Configuration]) -> None:
+def _update_document(document: Any, checked: Sequence[SuiteResult], configurations: Collection[Configuration]) -> None:
     """Write results into a parsed suite. ``configurations`` are all of its current entries."""
     entries = document["configuration"]
     for result in checked:
         for place, _, new in _changes(result):
             if place in (("never",), ("properties",)):
-                put_names(entries[result.configuration.index], place[0], new or ())
+                set_names(entries[result.configuration.index], place[0], new or ())
             elif place != ("vacuous",):
-                put(entries[result.configuration.index], place, new)
+                set_value(entries[result.configuration.index], place, new)
     vacuous = {c.index: {*c.vacuous} for c in configurations}
     for result in checked:
-        complete = _complete(result)
+        complete = _complete_result(result)
         if complete is not None:
             vacuous[result.configuration.index] = {*_vacuous(result.configuration, complete)}
-    shared = [name for name in document.get("vacuous", []) if all(plain(name) in listed for listed in vacuous.values())]
+    shared = [
+        name
+        for name in document.get("vacuous", [])
+        if all(normalize_property_name(name) in listed for listed in vacuous.values())
+    ]
     if len(shared) < len(document.get("vacuous", [])):
-        put_names(document, "vacuous", shared)
+        set_names(document, "vacuous", shared)
     for index, names in vacuous.items():
-        listed = {*map(plain, entries[index].get("vacuous", []))}
-        wanted = names - {*map(plain, shared)} | names & listed
+        listed = {*map(normalize_property_name, entries[index].get("vacuous", []))}
+        wanted = names - {*map(normalize_property_name, shared)} | names & listed
         if wanted != listed:
-            put_names(entries[index], "vacuous", sorted(wanted))
+            set_names(entries[index], "vacuous", sorted(wanted))
 
 
-def _complete(checked: Checked) -> Run | None:
+def _complete_result(checked: SuiteResult) -> Run | None:
     result = checked.run
     if result is None or checked.interrupted:
         return None
@@ -140,18 +144,18 @@ def _complete(checked: Checked) -> Run | None:
     return result if is_complete else None
 
 
-def _changes(checked: Checked) -> Iterator[tuple[Place, Any, Any]]:
+def _changes(checked: SuiteResult) -> Iterator[tuple[KeyPath, Any, Any]]:
     """Yield (key path, old value, new value) for each change. None stands for an absent key."""
-    result = _complete(checked)
+    result = _complete_result(checked)
     if result is not None:
-        old, new = _recorded(checked.configuration), _found(checked.configuration, result)
+        old, new = _old_entries(checked.configuration), _new_entries(checked.configuration, result)
         for place in {**new, **old}:
             if old.get(place) != new.get(place):
                 yield place, old.get(place), new.get(place)
 
 
-def _recorded(configuration: Configuration) -> dict[Place, Any]:
-    return _places(
+def _old_entries(configuration: Configuration) -> dict[KeyPath, Any]:
+    return _flatten(
         {name: outcome.value for name, outcome in configuration.expect.items() if outcome is not Outcome.HOLDS},
         configuration.because,
         configuration.properties,
@@ -164,7 +168,7 @@ def _recorded(configuration: Configuration) -> dict[Place, Any]:
     )
 
 
-def _found(configuration: Configuration, result: Run) -> dict[Place, Any]:
+def _new_entries(configuration: Configuration, result: Run) -> dict[KeyPath, Any]:
     outcomes = {v.property: v.outcome if v.is_final else configuration.expected(v.property) for v in result.verdicts}
     because = dict(configuration.because)
     for name, outcome in outcomes.items():
@@ -172,16 +176,16 @@ def _found(configuration: Configuration, result: Run) -> dict[Place, Any]:
             because.pop(name, None)
         elif outcome is not Outcome.HOLDS and configuration.expected(name) is Outcome.HOLDS:
             because.setdefault(name, "")
-    return _places(
+    return _flatten(
         {name: outcome.value for name, outcome in outcomes.items() if outcome is not Outcome.HOLDS},
         because,
-        properties_of(result),
+        checked_properties(result),
         dead_rules(result),
         _vacuous(configuration, result),
-        sizes_of(result),
-        lengths_of(result),
-        bounds_of(result) or configuration.bounds or {},
-        (configuration.chances or {}) if result.chances is None else chances_of(configuration, result),
+        sizes_entry(result),
+        counterexample_lengths(result),
+        bounds_entry(result) or configuration.bounds or {},
+        (configuration.chances or {}) if result.chances is None else chances_entry(configuration, result),
     )
 
 
@@ -194,7 +198,7 @@ def _vacuous(configuration: Configuration, result: Run) -> list[str]:
     ]
 
 
-def _places(
+def _flatten(
     expect: dict[str, str],
     because: dict[str, str],
     properties: Sequence[str],
@@ -204,10 +208,10 @@ def _places(
     counterexamples: dict[str, int],
     bounds: dict[str, list[int | str]],
     chances: dict[str, str],
-) -> dict[Place, Any]:
+) -> dict[KeyPath, Any]:
     """Return all recorded values by key path, in the order in which they are written."""
     named = {"properties": properties, "never": never, "vacuous": vacuous}
-    lists: dict[Place, Any] = {(key,): sorted({*names}) for key, names in named.items() if names}
+    lists: dict[KeyPath, Any] = {(key,): sorted({*names}) for key, names in named.items() if names}
     return {
         **_in_table("expect", expect),
         **_in_table("because", because),
@@ -219,11 +223,11 @@ def _places(
     }
 
 
-def _in_table(key: str, table: Mapping[str, Any]) -> dict[Place, Any]:
+def _in_table(key: str, table: Mapping[str, Any]) -> dict[KeyPath, Any]:
     return {(key, name): value for name, value in table.items()}
 
 
-def _shown(place: Place, old: Any, new: Any) -> str:
+def _format_change(place: KeyPath, old: Any, new: Any) -> str:
     absent = Outcome.HOLDS.value if place[0] == "expect" else "nothing"
     return " -> ".join(
         absent if value is None else ", ".join(value) if place == ("properties",) else str(value)

@@ -31,10 +31,10 @@ from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.checking.suites.toml_values import flag, names, number, read_toml, table_in, text
-from conclave.runs.claims import plain
-from conclave.runs.verdict import WHAT, Outcome
-from conclave.runs.words import printable
+from conclave.checking.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
+from conclave.runs.election_properties import normalize_property_name
+from conclave.runs.trace_text import printable
+from conclave.runs.verdict import COST_KINDS, Outcome
 
 SIZES = ("states", "transitions", "depth", "terminal")
 """The recorded statistics of a state space."""
@@ -115,10 +115,10 @@ def suites_in(folder: Path) -> list[Path]:
 
 
 def is_suite(file: Path) -> bool:
-    return bool(_ABOUT_A_MODEL.search(file.read_text("utf-8-sig", "replace")))
+    return bool(_SUITE_PATTERN.search(file.read_text("utf-8-sig", "replace")))
 
 
-_ABOUT_A_MODEL = re.compile(r"^\s*model\s*=.*^\s*(\[\[\s*configuration\s*\]\]|configuration\s*=)", re.S | re.M)
+_SUITE_PATTERN = re.compile(r"^\s*model\s*=.*^\s*(\[\[\s*configuration\s*\]\]|configuration\s*=)", re.S | re.M)
 
 
 def find_suite(name: str) -> Path:
@@ -154,28 +154,28 @@ def read_suite(path: Path) -> Suite:
     if unknown or not isinstance(entries, list) or not entries:
         extra = f"{', '.join(sorted(unknown))} means nothing here; " if unknown else ""
         raise UsageError(f"{path}: {extra}a suite has a model and one or more [[configuration]] tables")
-    vacuous = names(table, "vacuous", str(path))
-    configurations = tuple(_configuration(path, k, model, entry, vacuous) for k, entry in enumerate(entries))
+    vacuous = get_names(table, "vacuous", str(path))
+    configurations = tuple(_parse_configuration(path, k, model, entry, vacuous) for k, entry in enumerate(entries))
     for name, count in Counter(config.name for config in configurations).items():
         if count > 1:
             raise UsageError(f"{path}: two configurations are called {name!r}")
     return Suite(path, model, configurations)
 
 
-def _configuration(path: Path, index: int, model: str, entry: Any, vacuous: Sequence[str]) -> Configuration:
+def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous: Sequence[str]) -> Configuration:
     place = f"{path}: configuration {index + 1}"
     if not isinstance(entry, dict):
         raise UsageError(f"{place} is no table: write [[configuration]]")
     unknown = set(entry) - _KEYS
     if unknown:
         raise UsageError(f"{place}: unknown key {', '.join(sorted(unknown))}; known are {', '.join(sorted(_KEYS))}")
-    name = text(entry.get("name", f"configuration {index + 1}"), "name", place)
+    name = as_text(entry.get("name", f"configuration {index + 1}"), "name", place)
     if not name.strip() or "\n" in name or printable(name) != name:
         raise UsageError(f"{place}: name = {name!r}; a name is one line of printable characters")
     expect = {}
-    for key, value in table_in(entry, "expect", place).items():
+    for key, value in get_table(entry, "expect", place).items():
         try:
-            expect[plain(key)] = Outcome(value)
+            expect[normalize_property_name(key)] = Outcome(value)
         except ValueError:
             allowed = ", ".join(f'"{outcome.value}"' for outcome in Outcome)
             raise UsageError(f"{place}: {key} = {value!r}; an expectation is one of {allowed}") from None
@@ -184,23 +184,29 @@ def _configuration(path: Path, index: int, model: str, entry: Any, vacuous: Sequ
         index,
         model,
         name,
-        table_in(entry, "parameters", place),
+        get_table(entry, "parameters", place),
         expect,
-        {plain(key): text(value, key, place) for key, value in table_in(entry, "because", place).items()},
-        names(entry, "never", place),
-        flag(entry, "large", place),
-        {key: number(entry[key], key, place) for key in SIZES if key in entry},
-        {plain(key): number(value, key, place) for key, value in table_in(entry, "counterexamples", place).items()},
-        (*map(plain, vacuous), *map(plain, names(entry, "vacuous", place))),
-        _bounds(entry, place),
-        {key: str(value) for key, value in table_in(entry, "chances", place).items()} if "chances" in entry else None,
-        tuple(map(plain, names(entry, "properties", place))),
-        _engine(entry, place),
+        {
+            normalize_property_name(key): as_text(value, key, place)
+            for key, value in get_table(entry, "because", place).items()
+        },
+        get_names(entry, "never", place),
+        get_flag(entry, "large", place),
+        {key: as_int(entry[key], key, place) for key in SIZES if key in entry},
+        {
+            normalize_property_name(key): as_int(value, key, place)
+            for key, value in get_table(entry, "counterexamples", place).items()
+        },
+        (*map(normalize_property_name, vacuous), *map(normalize_property_name, get_names(entry, "vacuous", place))),
+        _parse_bounds(entry, place),
+        {key: str(value) for key, value in get_table(entry, "chances", place).items()} if "chances" in entry else None,
+        tuple(map(normalize_property_name, get_names(entry, "properties", place))),
+        _parse_engine(entry, place),
     )
 
 
-def _engine(entry: dict[str, Any], place: str) -> str:
-    engine = text(entry.get("engine", "explorer"), "engine", place)
+def _parse_engine(entry: dict[str, Any], place: str) -> str:
+    engine = as_text(entry.get("engine", "explorer"), "engine", place)
     if engine not in ("explorer", "bdd"):
         raise UsageError(f'{place}: engine = {engine!r}; a suite takes "explorer" or "bdd"')
     counted = sorted(entry.keys() & {*SIZES, "never", "bounds", "chances"})
@@ -209,13 +215,13 @@ def _engine(entry: dict[str, Any], place: str) -> str:
     return engine
 
 
-def _bounds(entry: dict[str, Any], place: str) -> dict[str, list[int | str]] | None:
+def _parse_bounds(entry: dict[str, Any], place: str) -> dict[str, list[int | str]] | None:
     if "bounds" not in entry:
         return None
-    table = {plain(key): pair for key, pair in table_in(entry, "bounds", place).items()}
+    table = {normalize_property_name(key): pair for key, pair in get_table(entry, "bounds", place).items()}
     for key, pair in table.items():
         fits = isinstance(pair, list) and len(pair) == 2 and all(isinstance(end, int | str) for end in pair)
-        if key not in WHAT or not fits:
+        if key not in COST_KINDS or not fits:
             raise UsageError(
                 f"{place}: bounds are the fewest and the most: bounds = {{ messages = [3, 6], steps = [4, 9] }}; "
                 'in place of a number "unbounded" or "no such run"'

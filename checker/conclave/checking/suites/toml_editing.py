@@ -7,22 +7,25 @@ from typing import Any
 
 import tomlkit
 
-from conclave.runs.claims import plain
+from conclave.runs.election_properties import normalize_property_name
 
-Place = tuple[str, ...]
+KeyPath = tuple[str, ...]
 """The keys that lead to a value in nested tables, such as ``("expect", "uniqueness")``."""
 
 
-def put(table: Any, path: Place, value: Any) -> None:
+def set_value(table: Any, path: KeyPath, value: Any) -> None:
     """Set the value at ``path``, or remove it if ``value`` is None."""
     first, *rest = path
-    key = next((existing for existing in table if plain(existing) == plain(first)), first.replace(" ", "_"))
-    trailer = _taken_off(table)
+    key = next(
+        (existing for existing in table if normalize_property_name(existing) == normalize_property_name(first)),
+        first.replace(" ", "_"),
+    )
+    trailer = _detach_trailer(table)
     if rest:
         inner = table.get(key, {})
         is_inline = not isinstance(inner, tomlkit.items.Table)
         changed = dict(inner) if is_inline else inner
-        put(changed, tuple(rest), value)
+        set_value(changed, tuple(rest), value)
         value = _inline(changed) if is_inline and changed else changed or None
     if value is None:
         table.pop(key, None)
@@ -32,18 +35,18 @@ def put(table: Any, path: Place, value: Any) -> None:
         table.value.body.extend(trailer)
 
 
-def put_names(table: Any, key: str, names: Collection[str]) -> None:
+def set_names(table: Any, key: str, names: Collection[str]) -> None:
     """Update a list of names. Remaining names keep their comments, and an empty list is removed."""
     array = table.get(key, [])
     if not names or not array:
-        put(table, (key,), [*names] or None)
+        set_value(table, (key,), [*names] or None)
         return
-    wanted = {*map(plain, names)}
-    for name in [name for name in array if plain(name) not in wanted]:
+    wanted = {*map(normalize_property_name, names)}
+    for name in [name for name in array if normalize_property_name(name) not in wanted]:
         array.remove(name)
-    present = {*map(plain, array)}
+    present = {*map(normalize_property_name, array)}
     for name in names:
-        if plain(name) not in present:
+        if normalize_property_name(name) not in present:
             array.append(name)
 
 
@@ -54,7 +57,7 @@ def _inline(content: dict[str, Any]) -> Any:
     return table
 
 
-def _taken_off(table: Any) -> list[Any]:
+def _detach_trailer(table: Any) -> list[Any]:
     """Remove and return the comments and blank lines at the end of a table. They belong to the next table."""
     if not isinstance(table, tomlkit.items.Table):
         return []

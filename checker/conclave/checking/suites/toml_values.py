@@ -23,33 +23,33 @@ def read_toml(path: Path) -> dict[str, Any]:
         raise UsageError(f"{path}: arrays or tables are nested hundreds of levels deep; nest them less") from None
 
 
-def text(value: Any, key: str, place: str) -> str:
+def as_text(value: Any, key: str, place: str) -> str:
     if not isinstance(value, str):
         raise UsageError(f'{place}: {key} is a text: {key} = "..."')
     return value
 
 
-def number(value: Any, key: str, place: str) -> int:
+def as_int(value: Any, key: str, place: str) -> int:
     if not isinstance(value, int) or isinstance(value, bool):
         raise UsageError(f"{place}: {key} = {value!r} is no whole number; leave it out, and --record writes it")
     return value
 
 
-def flag(entry: dict[str, Any], key: str, place: str) -> bool:
+def get_flag(entry: dict[str, Any], key: str, place: str) -> bool:
     value = entry.get(key, False)
     if not isinstance(value, bool):
         raise UsageError(f"{place}: {key} is true or false: {key} = true")
     return value
 
 
-def names(entry: dict[str, Any], key: str, place: str) -> tuple[str, ...]:
+def get_names(entry: dict[str, Any], key: str, place: str) -> tuple[str, ...]:
     value = entry.get(key, [])
     if not isinstance(value, list) or not all(isinstance(name, str) for name in value):
         raise UsageError(f'{place}: {key} is a list of names: {key} = ["..."]')
     return tuple(value)
 
 
-def table_in(entry: dict[str, Any], key: str, place: str) -> dict[str, Any]:
+def get_table(entry: dict[str, Any], key: str, place: str) -> dict[str, Any]:
     value = entry.get(key, {})
     if not isinstance(value, dict):
         raise UsageError(f"{place}: {key} is a table: {key} = {{ ... }}")

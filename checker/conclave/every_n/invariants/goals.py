@@ -12,85 +12,89 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.patterns import patterned
-from conclave.every_n.invariants.phrasing import with_variables, written_out
-from conclave.every_n.translation.evidence import Claim
-from conclave.every_n.translation.execution import Execution
+from conclave.every_n.invariants.patterns import with_patterns
+from conclave.every_n.invariants.rewriting import expand_small_quantifiers, split_equalities
+from conclave.every_n.translation.evidence import PredicateFormula
 from conclave.every_n.translation.history import History
-from conclave.every_n.translation.majorities import told_of_most
-from conclave.every_n.translation.places import REMEDY, SELF
-from conclave.every_n.translation.signature import Kind, Term, as_term, has_quantifier, is_term, opened
+from conclave.every_n.translation.majorities import majority_body
+from conclave.every_n.translation.signature import ScalarKind, Term, as_term, has_quantifier, is_term, open_quantifier
+from conclave.every_n.translation.symbolic_values import REMEDY, SELF
+from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import Vocabulary
-from conclave.language.source_places import position_of
+from conclave.language.source_positions import position_of
 from conclave.smt.solvers import check
 
 
-def goal_of(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> Lemma:
-    predicate = claim_of(vocabulary, function)
-    return replace(_lemma(vocabulary, predicate.formula, _names(function)), branches=predicate.branches)
+def translate_goal(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> Lemma:
+    predicate = translate_predicate(vocabulary, function)
+    return replace(_prenex_lemma(vocabulary, predicate.formula, _variable_names(function)), branches=predicate.branches)
 
 
-def lemmas_of(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> list[Lemma]:
-    names, description = _names(function), (inspect.getdoc(function) or function.__name__).partition("\n")[0]
-    formula = with_variables(written_out(claim_of(vocabulary, function).formula, vocabulary.kinds))
-    lemmas = [_lemma(vocabulary, part, names) for part in _parts(formula)]
-    return [replace(lemma, said=description) for lemma in lemmas if not _says_nothing(vocabulary, lemma)]
+def translate_lemmas(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> list[Lemma]:
+    names, description = _variable_names(function), (inspect.getdoc(function) or function.__name__).partition("\n")[0]
+    formula = split_equalities(
+        expand_small_quantifiers(translate_predicate(vocabulary, function).formula, vocabulary.kinds)
+    )
+    lemmas = [_prenex_lemma(vocabulary, part, names) for part in _split_conjuncts(formula)]
+    return [replace(lemma, description=description) for lemma in lemmas if not _is_trivial(vocabulary, lemma)]
 
 
-def _says_nothing(vocabulary: Vocabulary, lemma: Lemma) -> bool:
+def _is_trivial(vocabulary: Vocabulary, lemma: Lemma) -> bool:
     """Return whether a quantifier-free lemma follows from the declared types alone."""
     if has_quantifier(lemma.formula):
         return False
     solver = z3.SimpleSolver()
     solver.set("rlimit", 10_000)
-    solver.add(*vocabulary.typing(lemma.formula), *(kind.holds(variable) for variable, kind in lemma.variables))
+    solver.add(*vocabulary.typing(lemma.formula), *(kind.contains(variable) for variable, kind in lemma.variables))
     solver.add(z3.Not(lemma.formula))
     return bool(check(solver) == z3.unsat)
 
 
-def held_now(vocabulary: Vocabulary, history: History) -> Lemma:
+def history_lemma(vocabulary: Vocabulary, history: History) -> Lemma:
     """Return the lemma that a node's current value is recorded in its history variable."""
-    node = vocabulary.kind_of_nodes
+    node = vocabulary.node_kind
     variable = vocabulary.variable(f"holder of {history.leaf.name}", node)
     return Lemma(
-        [(variable, node)], history.holds_now(vocabulary, variable), said="What a node holds now, it has held."
+        [(variable, node)], history.holds_now(vocabulary, variable), description="What a node holds now, it has held."
     )
 
 
-def claim_of(vocabulary: Vocabulary, function: Callable[..., Any], arguments: Sequence[Any] = ()) -> Claim:
-    translator = Execution(vocabulary)
-    with translator.looking():
+def translate_predicate(
+    vocabulary: Vocabulary, function: Callable[..., Any], arguments: Sequence[Any] = ()
+) -> PredicateFormula:
+    translator = RuleTranslator(vocabulary)
+    with translator.read_only():
         value = translator.call(function, [SELF, *arguments])
     if not isinstance(value, bool) and not (is_term(value) and z3.is_bool(value)):
         problem = f"{function.__name__}, which does not always return a truth value,"
         raise ModelMistake(f"{problem} cannot be translated for every n", REMEDY, position_of(function))
-    return Claim(as_term(value), function, arguments, branches=translator.branches)
+    return PredicateFormula(as_term(value), function, arguments, branches=translator.branches)
 
 
-def _names(function: Callable[[Any], bool]) -> Iterator[str]:
+def _variable_names(function: Callable[[Any], bool]) -> Iterator[str]:
     return (f"{function.__name__} {number}" for number in count(1))
 
 
-def _parts(formula: Term) -> Iterator[Term]:
+def _split_conjuncts(formula: Term) -> Iterator[Term]:
     """Split a formula into conjuncts, distributing implications and universal quantifiers over them."""
     if z3.is_and(formula):
-        yield from chain.from_iterable(map(_parts, formula.children()))
+        yield from chain.from_iterable(map(_split_conjuncts, formula.children()))
     elif z3.is_implies(formula):
-        yield from (z3.Implies(formula.arg(0), part) for part in _parts(formula.arg(1)))
+        yield from (z3.Implies(formula.arg(0), part) for part in _split_conjuncts(formula.arg(1)))
     elif z3.is_quantifier(formula) and formula.is_forall():
-        names, body = opened(formula)
-        yield from (z3.ForAll(names, part) for part in _parts(body))
+        names, body = open_quantifier(formula)
+        yield from (z3.ForAll(names, part) for part in _split_conjuncts(body))
     else:
         yield formula
 
 
-def _lemma(vocabulary: Vocabulary, formula: Term, names: Iterator[str]) -> Lemma:
+def _prenex_lemma(vocabulary: Vocabulary, formula: Term, names: Iterator[str]) -> Lemma:
     """Turn the outermost universal quantifiers of ``formula`` into the variables of a lemma."""
-    variables: list[tuple[Term, Kind]] = []
+    variables: list[tuple[Term, ScalarKind]] = []
 
     def strip(formula: Term, polarity: bool) -> Term:
         """Remove universal quantifiers of positive polarity and existential ones of negative polarity."""
-        if not has_quantifier(formula) or told_of_most(formula) is not None:
+        if not has_quantifier(formula) or majority_body(formula) is not None:
             return formula
         if z3.is_quantifier(formula) and formula.is_forall() == polarity:
             kinds = [vocabulary.kinds[formula.var_name(k)] for k in range(formula.num_vars())]
@@ -106,4 +110,4 @@ def _lemma(vocabulary: Vocabulary, formula: Term, names: Iterator[str]) -> Lemma
         return formula
 
     matrix = strip(formula, True)
-    return Lemma(variables, patterned(matrix), says_where=True)
+    return Lemma(variables, with_patterns(matrix), has_own_guards=True)

@@ -10,14 +10,14 @@ import numpy as np
 import z3
 from numpy.typing import NDArray
 
-from conclave.base.deadline import keep_going
-from conclave.every_n.invariants.patterns import has_short_pattern, patterned
-from conclave.every_n.invariants.predicates import Subject
-from conclave.every_n.invariants.worlds import World
-from conclave.every_n.translation.changes import mentions
+from conclave.base.deadline import check_deadlines
+from conclave.every_n.invariants.patterns import has_short_pattern, with_patterns
+from conclave.every_n.invariants.predicates import PredicateSet
+from conclave.every_n.invariants.structures import FiniteStructure
 from conclave.every_n.translation.evidence import Branch
-from conclave.every_n.translation.signature import Kind, Term, within
-from conclave.every_n.translation.steps import Step
+from conclave.every_n.translation.signature import ScalarKind, Term, subterms
+from conclave.every_n.translation.transitions import GuardedTransition
+from conclave.every_n.translation.writes import mentions
 
 Rows = NDArray[np.uint64]
 """Truth values of all predicates, one bit each, for each state and assignment of the variables."""
@@ -33,126 +33,135 @@ class Lemma:
     ``branches``: the branches of the method, if the lemma is a property.
     """
 
-    variables: Sequence[tuple[Term, Kind]]
+    variables: Sequence[tuple[Term, ScalarKind]]
     formula: Term
-    parts: Sequence[tuple[Term, bool]] = ()
-    said: str = ""
-    says_where: bool = False
+    literals: Sequence[tuple[Term, bool]] = ()
+    description: str = ""
+    has_own_guards: bool = False
     branches: Sequence[Branch] = ()
 
     @cached_property
-    def _inside(self) -> list[Term]:
-        return [] if self.says_where else [kind.holds(variable) for variable, kind in self.variables]
+    def _type_guards(self) -> list[Term]:
+        return [] if self.has_own_guards else [kind.contains(variable) for variable, kind in self.variables]
 
     @cached_property
-    def everywhere(self) -> Term:
+    def closed(self) -> Term:
         """The universal closure of the lemma."""
-        formula = z3.Implies(z3.And(self._inside), self.formula) if self._inside else self.formula
+        formula = z3.Implies(z3.And(self._type_guards), self.formula) if self._type_guards else self.formula
         variables = [variable for variable, _ in self.variables]
         eliminated: list[Term] = []
-        for predicate, polarity in self.parts:  # the premise "term[x] is t" determines t
+        for predicate, polarity in self.literals:  # the premise "term[x] is t" determines t
             if not polarity and z3.is_eq(predicate) and any(predicate.arg(1).eq(var) for var in variables[1:]):
                 value, term = predicate.children()
                 if not any(mentions(value, var) for var in (term, *eliminated)):
                     formula = z3.substitute(formula, (term, value))
                     variables = [var for var in variables if not var.eq(term)]
                     eliminated.append(term)
-        return patterned(z3.ForAll(variables, formula)) if variables else formula
+        return with_patterns(z3.ForAll(variables, formula)) if variables else formula
 
     @cached_property
     def is_simple(self) -> bool:
         """Whether one pattern covers all variables, so that the solver has few instantiations to try."""
-        return has_short_pattern(self.everywhere)
+        return has_short_pattern(self.closed)
 
-    def broken_after(self, step: Step) -> list[Term]:
+    def violation_after(self, step: GuardedTransition) -> list[Term]:
         """Return formulas stating that ``step`` falsifies the lemma, with its variables as Skolem constants."""
         before = () if step.is_first else (self.formula,)
-        return [*self._inside, *before, z3.Not(step.after(self.formula))]
+        return [*self._type_guards, *before, z3.Not(step.after(self.formula))]
 
 
-class Guesses:
+class CandidateLemmas:
     """Generates clauses of at most ``max_literals`` literals that hold in all sampled states."""
 
-    def __init__(self, predicate_sets: Sequence[Subject], samples: Sequence[World], most_parts: int) -> None:
-        self._worlds = samples
-        self._subjects = predicate_sets
-        self._most_parts = most_parts
-        self._seen = [np.unique(np.concatenate([_rows(ps, s) for s in samples])) for ps in predicate_sets]
+    def __init__(
+        self, predicate_sets: Sequence[PredicateSet], samples: Sequence[FiniteStructure], max_literals: int
+    ) -> None:
+        self._samples = samples
+        self._predicate_sets = predicate_sets
+        self._max_literals = max_literals
+        self._seen = [np.unique(np.concatenate([_distinct_rows(ps, s) for s in samples])) for ps in predicate_sets]
         # A negated majority predicate would need a Skolem node for each node, and Z3 would not terminate.
-        self._existing = [
+        self._existential_masks = [
             np.uint64(sum(1 << bit for bit, predicate in enumerate(group.predicates) if z3.is_quantifier(predicate)))
             for group in predicate_sets
         ]
-        self._refused: set[tuple[int, int, int]] = set()
+        self._rejected: set[tuple[int, int, int]] = set()
         self._keys: dict[int, tuple[int, int, int]] = {}
-        self._kept: list[Lemma] = []
+        self._keep_alive: list[Lemma] = []
         self.trusted: Sequence[Lemma] = ()
         """Lemmas that are inductive in smaller instances. They are proposed first."""
 
-    def allow(self, lemma: Lemma) -> bool:
-        return all(_holds(lemma, sample) for sample in self._worlds)
+    def holds_in_samples(self, lemma: Lemma) -> bool:
+        return all(_holds(lemma, sample) for sample in self._samples)
 
-    def against(self, cti: World, lemmas: Sequence[Lemma]) -> Iterator[Lemma]:
+    def excluding(self, cti: FiniteStructure, lemmas: Sequence[Lemma]) -> Iterator[Lemma]:
         """Yield the clauses that exclude ``cti`` and were not rejected, shortest first.
 
         A clause that mentions state variables which no lemma mentions yet is ranked as if it had one more literal.
         """
         yield from (lemma for lemma in self.trusted if lemma not in lemmas and not _holds(lemma, cti))
-        mentioned = {name for lemma in lemmas for name in _read(lemma.formula, cti)}
+        mentioned = {name for lemma in lemmas for name in _leaves_in(lemma.formula, cti)}
         novel = [
-            sum(1 << bit for bit, predicate in enumerate(group.predicates) if not _read(predicate, cti) <= mentioned)
-            for group in self._subjects
+            sum(
+                1 << bit
+                for bit, predicate in enumerate(group.predicates)
+                if not _leaves_in(predicate, cti) <= mentioned
+            )
+            for group in self._predicate_sets
         ]
         deferred: list[tuple[int, int, int]] = []
-        unseen = [np.setdiff1d(_rows(group, cti), seen) for group, seen in zip(self._subjects, self._seen, strict=True)]
-        for size in range(1, self._most_parts + 1):
+        unseen = [
+            np.setdiff1d(_distinct_rows(group, cti), seen)
+            for group, seen in zip(self._predicate_sets, self._seen, strict=True)
+        ]
+        for size in range(1, self._max_literals + 1):
             scores: dict[tuple[int, int, int], int] = {}
             for k, rows in enumerate(unseen):
                 for row in rows:
-                    keep_going()
+                    check_deadlines()
                     # A clause excludes the row and holds in all samples if its mask hits the difference to every seen
                     # row.
-                    differences = (self._seen[k] ^ row) & ~(row & self._existing[k])
-                    for mask in _covers(differences, size):
+                    differences = (self._seen[k] ^ row) & ~(row & self._existential_masks[k])
+                    for mask in _hitting_sets(differences, size):
                         key = (k, mask, int(row) & mask)
-                        if key not in self._refused and key not in scores and _is_minimal(mask, differences):
+                        if key not in self._rejected and key not in scores and _is_minimal(mask, differences):
                             scores[key] = int(np.count_nonzero(rows & np.uint64(mask) == np.uint64(key[2])))
             ranked = sorted(scores, key=lambda key: -scores[key])
-            yield from map(self._lemma, [*deferred, *(key for key in ranked if not key[1] & novel[key[0]])])
+            yield from map(self._make_clause, [*deferred, *(key for key in ranked if not key[1] & novel[key[0]])])
             deferred = [key for key in ranked if key[1] & novel[key[0]]]
-        yield from map(self._lemma, deferred)
+        yield from map(self._make_clause, deferred)
 
-    def refuse(self, lemma: Lemma) -> None:
-        self._refused.add(self._keys[id(lemma)])
+    def reject(self, lemma: Lemma) -> None:
+        self._rejected.add(self._keys[id(lemma)])
         self.trusted = [other for other in self.trusted if other is not lemma]
 
-    def _lemma(self, key: tuple[int, int, int]) -> Lemma:
+    def _make_clause(self, key: tuple[int, int, int]) -> Lemma:
         """Build the clause stating that some predicate in the mask differs from its value in the row."""
         k, mask, row = key
-        group = self._subjects[k]
+        group = self._predicate_sets[k]
         parts = [(atom, not row >> bit & 1) for bit, atom in enumerate(group.predicates) if mask >> bit & 1]
         lemma = Lemma(group.variables, z3.Or([atom if sign else z3.Not(atom) for atom, sign in parts]), parts)
         self._keys[id(lemma)] = key
-        self._kept.append(lemma)
+        self._keep_alive.append(lemma)
         return lemma
 
 
-def _holds(lemma: Lemma, states: World) -> bool:
-    return bool(np.all(*states.truths([lemma.formula], lemma.variables)))
+def _holds(lemma: Lemma, states: FiniteStructure) -> bool:
+    return bool(np.all(*states.evaluate([lemma.formula], lemma.variables)))
 
 
-def _read(formula: Term, states: World) -> set[str]:
-    return {term.decl().name() for term in within(formula) if z3.is_app(term)} & states.leaves.keys()
+def _leaves_in(formula: Term, states: FiniteStructure) -> set[str]:
+    return {term.decl().name() for term in subterms(formula) if z3.is_app(term)} & states.leaves.keys()
 
 
-def _rows(group: Subject, states: World) -> Rows:
+def _distinct_rows(group: PredicateSet, states: FiniteStructure) -> Rows:
     rows = np.zeros((), np.uint64)
-    for bit, truth in enumerate(states.truths(group.predicates, group.variables)):
+    for bit, truth in enumerate(states.evaluate(group.predicates, group.variables)):
         rows = rows | (np.asarray(truth).astype(np.uint64) << np.uint64(bit))
     return np.unique(rows)
 
 
-def _covers(differences: Rows, size: int) -> Iterator[int]:
+def _hitting_sets(differences: Rows, size: int) -> Iterator[int]:
     """Yield the masks of ``size`` bits that intersect every element of ``differences``."""
     if not len(differences):
         if size == 0:
@@ -165,7 +174,7 @@ def _covers(differences: Rows, size: int) -> Iterator[int]:
         bit = nearest & -nearest
         nearest -= bit
         is_hit = differences & np.uint64(bit) != 0
-        for rest in _covers(differences[~is_hit], size - 1):
+        for rest in _hitting_sets(differences[~is_hit], size - 1):
             yield rest | bit
         differences = differences & np.uint64(~bit & (2**64 - 1))  # all masks with this bit have been yielded
         if not differences.all():

@@ -8,24 +8,24 @@ from itertools import chain, combinations, count, permutations, product
 
 import z3
 
-from conclave.every_n.translation.majorities import most
-from conclave.every_n.translation.signature import NOBODY, Kind, Leaf, Term, known
-from conclave.every_n.translation.steps import Rules
+from conclave.every_n.translation.majorities import for_majority
+from conclave.every_n.translation.signature import NIL, Leaf, ScalarKind, Term, as_bool
+from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.translation.vocabulary import Vocabulary
 
-MOST = 63
+MAX_PREDICATES = 63
 """Maximum size of a predicate set. Its truth values must fit into a 64-bit word."""
 
 
-MOST_VARIABLES = 4
+MAX_VARIABLES = 4
 """Maximum number of quantified variables in an inferred lemma."""
 
 
 @dataclass(frozen=True, eq=False)
-class Subject:
+class PredicateSet:
     """Typed variables and the predicates over them from which clauses are built."""
 
-    variables: Sequence[tuple[Term, Kind]]
+    variables: Sequence[tuple[Term, ScalarKind]]
     predicates: Sequence[Term]
 
 
@@ -34,17 +34,20 @@ def has_passed(start: Term, node: Term, target: Term) -> Term:
     return z3.If(start < target, z3.And(start <= node, node < target), z3.Or(start <= node, node < target))
 
 
-def subjects(rules: Rules) -> list[Subject]:
+def predicate_sets(rules: TranslatedRules) -> list[PredicateSet]:
     """Return a predicate set over two nodes, and one more for each state variable that has other keys."""
     vocabulary, letters = rules.vocabulary, _letters("abcdefghijklm")
-    node = vocabulary.kind_of_nodes
+    node = vocabulary.node_kind
     x, y = vocabulary.variable("x", node), vocabulary.variable("y", node)
     quorums = [
-        atom for leaf in rules.leaves.values() if leaf.is_set for atom in _majorities(vocabulary, leaf, [[x]] * 2, x)
+        atom
+        for leaf in rules.leaves.values()
+        if leaf.is_set
+        for atom in _majority_atoms(vocabulary, leaf, [[x]] * 2, x)
     ]
-    groups = [_about(rules, [(x, node), (y, node)], (x, y), [*_relations(rules, x, y), *quorums])]
+    groups = [_predicate_set(rules, [(x, node), (y, node)], (x, y), [*_binary_atoms(rules, x, y), *quorums])]
     if rules.histories:
-        return [*groups, *_in_terms(rules, x, y)]
+        return [*groups, *_history_predicates(rules, x, y)]
     for leaf in rules.leaves.values():
         if len(leaf.keys) == 1 or all(kind is node or kind.low is None for kind in leaf.keys):
             continue
@@ -53,31 +56,31 @@ def subjects(rules: Rules) -> list[Subject]:
         for kind in leaf.keys:
             if kind.low is None:
                 keys.append(_members(kind))
-            elif kind is not node and rules.names:  # a node's identifier is a function of the node
-                keys.append([rules.names[0](x)])
+            elif kind is not node and rules.identifiers:  # a node's identifier is a function of the node
+                keys.append([rules.identifiers[0](x)])
             else:
                 variables.append((vocabulary.variable(next(letters), kind), kind))
                 keys.append([variables[-1][0]])
-        if len(variables) <= MOST_VARIABLES:
-            groups.append(_about(rules, variables, (x, y), [leaf(*args) for args in product(*keys)]))
+        if len(variables) <= MAX_VARIABLES:
+            groups.append(_predicate_set(rules, variables, (x, y), [leaf(*args) for args in product(*keys)]))
     return groups
 
 
-def _in_terms(rules: Rules, x: Term, y: Term) -> Iterator[Subject]:
+def _history_predicates(rules: TranslatedRules, x: Term, y: Term) -> Iterator[PredicateSet]:
     """Yield a set over two nodes and a value of each other type, and one per history to state uniqueness in a term."""
-    vocabulary, node = rules.vocabulary, rules.vocabulary.kind_of_nodes
+    vocabulary, node = rules.vocabulary, rules.vocabulary.node_kind
     key_kinds = {
         kind: None for leaf in rules.leaves.values() for kind in leaf.keys if kind.low is not None and kind is not node
     }
     letters = _letters("tuvw")
-    named = {kind: vocabulary.variable(next(letters), kind) for kind in key_kinds if _is_large(kind)}
+    named = {kind: vocabulary.variable(next(letters), kind) for kind in key_kinds if _has_several_values(kind)}
     values = {kind: [named.get(kind, kind.low)] for kind in key_kinds} | {node: [x, y]}
     atoms: list[Term] = []
     for leaf in rules.leaves.values():
         if len(leaf.keys) > 1 and leaf.value.sort == z3.BoolSort():
             keys = [_members(kind) if kind.low is None else values[kind] for kind in leaf.keys]
             atoms += [leaf(*args) for args in product(*keys) if not leaf.is_network or (args[0] is x and args[1] is y)]
-            atoms += _majorities(vocabulary, leaf, keys, x)
+            atoms += _majority_atoms(vocabulary, leaf, keys, x)
         elif leaf.keys == (node,) and leaf.value in named:
             atoms += [
                 relation
@@ -85,43 +88,43 @@ def _in_terms(rules: Rules, x: Term, y: Term) -> Iterator[Subject]:
                 for relation in (leaf(owner) == named[leaf.value], leaf(owner) < named[leaf.value])
             ]
     variables = [(x, node), (y, node), *((term, kind) for kind, term in named.items())]
-    yield _about(rules, variables, (x, y), atoms)
+    yield _predicate_set(rules, variables, (x, y), atoms)
     z = vocabulary.variable("z", node)
     for history in rules.histories:
         if history.leaf.keys[-1] is node:
             held = [x, *(named[kind] for kind in history.leaf.keys[1:-1])]
             variables = [(x, node), (y, node), (z, node), *((named[kind], kind) for kind in history.leaf.keys[1:-1])]
-            yield Subject(variables, [history.leaf(*held, y), history.leaf(*held, z), y == z])
+            yield PredicateSet(variables, [history.leaf(*held, y), history.leaf(*held, z), y == z])
 
 
 def _letters(first: str) -> Iterator[str]:
     return chain(first, (f"{first[0]}{k}" for k in count(2)))
 
 
-def _is_large(kind: Kind) -> bool:
-    return known(kind.high == kind.low + 1) is not True
+def _has_several_values(kind: ScalarKind) -> bool:
+    return as_bool(kind.high == kind.low + 1) is not True
 
 
-def _majorities(vocabulary: Vocabulary, leaf: Leaf, keys: Sequence[Sequence[Term]], x: Term) -> Iterator[Term]:
+def _majority_atoms(vocabulary: Vocabulary, leaf: Leaf, keys: Sequence[Sequence[Term]], x: Term) -> Iterator[Term]:
     """Yield atoms stating that a majority of nodes is in a set, or once held a value."""
-    node = vocabulary.kind_of_nodes
+    node = vocabulary.node_kind
     index = len(keys) - 1 if leaf.is_set else 0
     if vocabulary.has_majorities and not leaf.is_network and len(leaf.keys) == len(keys) and leaf.keys[index] is node:
         member = vocabulary.variable("w", node)
         domains = [[x] if kind is node else list(values) for kind, values in zip(leaf.keys, keys, strict=True)]
         domains[index] = [member]
-        yield from (most(member, leaf(*args)) for args in product(*domains))
+        yield from (for_majority(member, leaf(*args)) for args in product(*domains))
 
 
-def _members(kind: Kind) -> list[Term]:
+def _members(kind: ScalarKind) -> list[Term]:
     if kind.sort == z3.BoolSort():
         return [z3.BoolVal(True), z3.BoolVal(False)]
     return [kind.sort.constructor(k)() for k in range(kind.sort.num_constructors())]
 
 
-def _relations(rules: Rules, x: Term, y: Term) -> Iterator[Term]:
+def _binary_atoms(rules: TranslatedRules, x: Term, y: Term) -> Iterator[Term]:
     """Yield the atoms over two nodes for relations whose keys are nodes or Enum members."""
-    node = rules.vocabulary.kind_of_nodes
+    node = rules.vocabulary.node_kind
     for leaf in rules.leaves.values():
         node_keys = [k for k, kind in enumerate(leaf.keys) if kind is node]
         other_keys = [kind for kind in leaf.keys if kind is not node]
@@ -132,11 +135,11 @@ def _relations(rules: Rules, x: Term, y: Term) -> Iterator[Term]:
                     yield leaf(*(next(ends) if kind is node else next(members) for kind in leaf.keys))
 
 
-def _about(
-    rules: Rules, variables: Sequence[tuple[Term, Kind]], owners: Sequence[Term], more: Sequence[Term]
-) -> Subject:
+def _predicate_set(
+    rules: TranslatedRules, variables: Sequence[tuple[Term, ScalarKind]], owners: Sequence[Term], more: Sequence[Term]
+) -> PredicateSet:
     """Return ``more``, the comparisons between the node variables, and the atoms on the state of ``owners``."""
-    vocabulary, node = rules.vocabulary, rules.vocabulary.kind_of_nodes
+    vocabulary, node = rules.vocabulary, rules.vocabulary.node_kind
     atoms = list(more)
     nodes = [var for var, kind in variables if kind is node]
     for a, b in combinations(nodes, 2):
@@ -148,25 +151,27 @@ def _about(
         atoms += [has_passed(start, *pair) for pair in permutations(rest, 2)]  # the cyclic order, seen from start
     for leaf in rules.leaves.values():
         if tuple(leaf.keys) == (node,):
-            atoms += _of_each(vocabulary, leaf, owners, nodes)
+            atoms += _per_node_atoms(vocabulary, leaf, owners, nodes)
         elif not leaf.keys:
-            atoms += _of_all(vocabulary, leaf, owners)
-    return Subject(variables, atoms[:MOST])
+            atoms += _global_atoms(vocabulary, leaf, owners)
+    return PredicateSet(variables, atoms[:MAX_PREDICATES])
 
 
-def _of_all(vocabulary: Vocabulary, leaf: Leaf, owners: Sequence[Term]) -> Iterator[Term]:
+def _global_atoms(vocabulary: Vocabulary, leaf: Leaf, owners: Sequence[Term]) -> Iterator[Term]:
     if leaf.value.sort == z3.BoolSort():
         yield leaf()
     elif leaf.value.low is None:
         yield from (leaf() == member for member in _members(leaf.value))
     if leaf.value.optional:
-        yield leaf() == NOBODY
-    if leaf.value.bare is vocabulary.kind_of_nodes:
+        yield leaf() == NIL
+    if leaf.value.bare is vocabulary.node_kind:
         yield from (leaf() == owner for owner in owners)
 
 
-def _of_each(vocabulary: Vocabulary, leaf: Leaf, owners: Sequence[Term], nodes: Sequence[Term]) -> Iterator[Term]:
-    node = vocabulary.kind_of_nodes
+def _per_node_atoms(
+    vocabulary: Vocabulary, leaf: Leaf, owners: Sequence[Term], nodes: Sequence[Term]
+) -> Iterator[Term]:
+    node = vocabulary.node_kind
     if leaf.value.bare in vocabulary.ordered:
         for a, b in combinations(owners, 2):
             yield leaf(a) < leaf(b)
@@ -176,6 +181,6 @@ def _of_each(vocabulary: Vocabulary, leaf: Leaf, owners: Sequence[Term], nodes: 
         elif leaf.value.low is None:
             yield from (leaf(a) == member for member in _members(leaf.value))
         if leaf.value.optional:
-            yield leaf(a) == NOBODY
+            yield leaf(a) == NIL
         if leaf.value.bare is node:
             yield from (leaf(a) == b for b in owners)

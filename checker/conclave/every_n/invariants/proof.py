@@ -10,84 +10,93 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import islice
 
-from conclave.every_n.invariants.answers import Answers
-from conclave.every_n.invariants.lemmas import Guesses, Lemma
+from conclave.every_n.invariants.lemma_selection import LemmaSelector
+from conclave.every_n.invariants.lemmas import CandidateLemmas, Lemma
 from conclave.every_n.invariants.small_instance import SmallInstance
-from conclave.every_n.translation.steps import Rules, Step
+from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 
-MORE = 3
+MAX_INSTANCES = 3
 """Number of instance sizes to try while the lemmas are inductive for a small instance but not for every n."""
 
-TRIED = 12
+CANDIDATES_PER_CTI = 12
 
 
 @dataclass(frozen=True)
-class Gap:
+class ProofGap:
     """The point at which a proof fails: a step that may violate a lemma."""
 
     step: str
     lemma: Lemma
 
 
-Proof = dict[Lemma, dict[Step, Sequence[Lemma]]]
+Proof = dict[Lemma, dict[GuardedTransition, Sequence[Lemma]]]
 """The property and then the lemmas that it uses, each mapped to the premises under which each step preserves it."""
 
 
-def prove(rules: Rules, goal: Lemma, candidates: Guesses, nodes: int) -> Proof | Gap:
+def infer_invariant(rules: TranslatedRules, goal: Lemma, candidates: CandidateLemmas, nodes: int) -> Proof | ProofGap:
     """Infer lemmas that make ``goal`` inductive for every n, starting with the instance that has ``nodes`` nodes."""
-    lemmas, nodes = [goal], max(nodes, rules.vocabulary.least)
+    lemmas, nodes = [goal], max(nodes, rules.vocabulary.min_nodes)
     has_majorities = rules.vocabulary.has_majorities
-    result: Proof | Gap | None = None
-    for n in (nodes, nodes + 2) if has_majorities else range(nodes, nodes + MORE):
+    result: Proof | ProofGap | None = None
+    for n in (nodes, nodes + 2) if has_majorities else range(nodes, nodes + MAX_INSTANCES):
         instance = SmallInstance(rules, n)
-        gap = _closed(rules, lemmas, candidates, instance)
+        gap = _strengthen(rules, lemmas, candidates, instance)
         if gap is not None:
             return gap
         candidates.trusted = lemmas[1:]
-        lemmas = _needed(rules, lemmas, instance)
+        lemmas = _used_lemmas(rules, lemmas, instance)
         if n > nodes or not has_majorities:  # with three nodes, a single vote besides a node's own is a majority
-            result = proved(rules, lemmas)
-            if not isinstance(result, Gap):
+            result = prove_first(rules, lemmas)
+            if not isinstance(result, ProofGap):
                 break
     assert result is not None
     return result
 
 
-def _needed(rules: Rules, lemmas: Sequence[Lemma], instance: SmallInstance) -> list[Lemma]:
+def _used_lemmas(rules: TranslatedRules, lemmas: Sequence[Lemma], instance: SmallInstance) -> list[Lemma]:
     """Return the first lemma and the lemmas that its proof in ``instance`` depends on."""
     used = [lemmas[0]]
     for lemma in used:  # the list grows during the loop
         for step in rules.steps:
             if step.changes(lemma.formula) and instance.core(step, lemma, used) is None:
-                used += [other for other in instance.needed(step, lemma, lemmas) if other not in used]
+                used += [other for other in instance.minimal_core(step, lemma, lemmas) if other not in used]
     return used
 
 
-def _closed(rules: Rules, lemmas: list[Lemma], candidates: Guesses, instance: SmallInstance) -> Gap | None:
+def _strengthen(
+    rules: TranslatedRules, lemmas: list[Lemma], candidates: CandidateLemmas, instance: SmallInstance
+) -> ProofGap | None:
     """Add and drop lemmas until they are inductive in ``instance``. Return a gap if the goal cannot be preserved."""
     worklist = list(lemmas)
     while worklist:
-        step = _breaks(rules, worklist[0], lemmas, worklist, candidates, instance)
+        step = _block_ctis(rules, worklist[0], lemmas, worklist, candidates, instance)
         if step is None:
             worklist.pop(0)
         elif worklist[0] is lemmas[0]:
-            return Gap(step.name, lemmas[0])
+            return ProofGap(step.name, lemmas[0])
         else:
-            candidates.refuse(worklist[0])
+            candidates.reject(worklist[0])
             lemmas.remove(worklist[0])
             worklist = list(lemmas)
     return None
 
 
-def _breaks(
-    rules: Rules, lemma: Lemma, lemmas: list[Lemma], worklist: list[Lemma], candidates: Guesses, instance: SmallInstance
-) -> Step | None:
+def _block_ctis(
+    rules: TranslatedRules,
+    lemma: Lemma,
+    lemmas: list[Lemma],
+    worklist: list[Lemma],
+    candidates: CandidateLemmas,
+    instance: SmallInstance,
+) -> GuardedTransition | None:
     """Add lemmas that block the CTIs of ``lemma``. Return a step with a CTI that cannot be blocked, or None."""
     if instance.counterexample(rules.initially, lemma, []) is not None:
         return rules.initially
     for step in rules.steps:
         while (cti := instance.counterexample(step, lemma, lemmas)) is not None:
-            best = _best(rules, islice(candidates.against(cti, lemmas), TRIED), lemmas, instance)
+            best = _best_candidate(
+                rules, islice(candidates.excluding(cti, lemmas), CANDIDATES_PER_CTI), lemmas, instance
+            )
             if best is None:
                 return step
             lemmas.append(best)
@@ -95,7 +104,9 @@ def _breaks(
     return None
 
 
-def _best(rules: Rules, candidates: Iterable[Lemma], lemmas: Sequence[Lemma], instance: SmallInstance) -> Lemma | None:
+def _best_candidate(
+    rules: TranslatedRules, candidates: Iterable[Lemma], lemmas: Sequence[Lemma], instance: SmallInstance
+) -> Lemma | None:
     """Return the first candidate that is inductive relative to ``lemmas``, or else the first that holds initially."""
     first = None
     for lemma in candidates:
@@ -106,12 +117,14 @@ def _best(rules: Rules, candidates: Iterable[Lemma], lemmas: Sequence[Lemma], in
     return first
 
 
-def proved(rules: Rules, lemmas: Sequence[Lemma]) -> Proof | Gap:
+def prove_first(rules: TranslatedRules, lemmas: Sequence[Lemma]) -> Proof | ProofGap:
     """Prove the first lemma for every n, using the others as needed."""
-    return kept(rules, [lemmas[0]], lemmas, Answers(rules))
+    return prove_inductive(rules, [lemmas[0]], lemmas, LemmaSelector(rules))
 
 
-def kept(rules: Rules, goals: Sequence[Lemma], lemmas: Sequence[Lemma], selector: Answers) -> Proof | Gap:
+def prove_inductive(
+    rules: TranslatedRules, goals: Sequence[Lemma], lemmas: Sequence[Lemma], selector: LemmaSelector
+) -> Proof | ProofGap:
     """Prove initiation and consecution of ``goals`` and of every lemma that these proofs use."""
     proof: Proof = {}
     worklist = [*goals]
@@ -120,10 +133,10 @@ def kept(rules: Rules, goals: Sequence[Lemma], lemmas: Sequence[Lemma], selector
         for step in (rules.initially, *rules.steps):
             used: Sequence[Lemma] | None = [lemma]
             if step.is_first or step.changes(lemma.formula):
-                violation = [step.guard, *lemma.broken_after(step)]
-                used = selector.excluding(violation, () if step.is_first else lemmas, about=lemma)
+                violation = [step.guard, *lemma.violation_after(step)]
+                used = selector.refute(violation, () if step.is_first else lemmas, target=lemma)
             if used is None:
-                return Gap(step.name, lemma)
+                return ProofGap(step.name, lemma)
             proof[lemma][step] = used
             worklist += [other for other in used if other not in worklist]
     return proof

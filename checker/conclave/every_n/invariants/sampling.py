@@ -11,32 +11,32 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.compiler.system import count_initial
 from conclave.language import types
 from conclave.language.model import InitialKind, InitialValues, State
 from conclave.language.rules import RuleKind
 from conclave.language.types import Plain, Type
-from conclave.smt.batch import Batches, Rows
+from conclave.smt.batch import BatchEvaluator, Rows
 from conclave.smt.limits import Limits
 
-MOST_INITIAL = 5000
+MAX_INITIAL_STATES = 5000
 """Maximum number of initial states. If there are more, this many are chosen at random."""
-AT_ONCE = 4096
-RARENESS = 10
+BATCH_SIZE = 4096
+FAULT_RARITY = 10
 """Factor by which random walks take faults less often than other steps."""
 
 
-class Sample:
+class StateSample:
     """Up to about ``max_states`` distinct reachable states, found breadth first; all if ``complete``."""
 
-    def __init__(self, batches: Batches, max_states: int, limits: Limits, seed: int = 0) -> None:
+    def __init__(self, batches: BatchEvaluator, max_states: int, limits: Limits, seed: int = 0) -> None:
         self.batches = batches
         self.complete = False
         self._limits = limits
         self._random = np.random.default_rng(seed)
         kinds = [batches.system.rules[instance.rule].kind for instance in batches.system.instances]
-        self._rareness = np.array([[RARENESS if kind is RuleKind.FAULT else 1] for kind in kinds])
+        self._rarity = np.array([[FAULT_RARITY if kind is RuleKind.FAULT else 1] for kind in kinds])
         self._seen: set[bytes] = set()
         self._blocks: list[Rows] = []
         self.initial = self._initial_rows()
@@ -58,7 +58,7 @@ class Sample:
         """Add reachable states, and return those that are new."""
         fresh = []
         for k, row in enumerate(np.ascontiguousarray(rows)):
-            keep_going()
+            check_deadlines()
             key = row.tobytes()
             if key not in self._seen:
                 self._seen.add(key)
@@ -70,9 +70,9 @@ class Sample:
     def _explore(self, level: Rows, max_states: int) -> None:
         while len(level) and len(self) < max_states:
             next_level = [level[:0]]
-            for start in range(0, len(level), AT_ONCE):
+            for start in range(0, len(level), BATCH_SIZE):
                 self._limits.check_time()
-                next_level.append(self.add(self._successors(level[start : start + AT_ONCE])))
+                next_level.append(self.add(self._successors(level[start : start + BATCH_SIZE])))
                 if len(self) >= max_states:
                     return
             level = np.concatenate(next_level)
@@ -83,7 +83,7 @@ class Sample:
         for instance in self.batches.system.instances:
             enabled = rows[self.batches.enabled(instance, rows)]
             if len(enabled):
-                successors.append(self.batches.after(instance, enabled))
+                successors.append(self.batches.successors(instance, enabled))
         return np.concatenate(successors)
 
     def random_step(self, rows: Rows) -> tuple[Rows, NDArray[np.bool_]]:
@@ -94,47 +94,55 @@ class Sample:
             enabled[k] = self.batches.enabled(instance, rows)
         survivors = np.asarray(enabled.any(axis=0))
         rows, enabled = rows[survivors], enabled[:, survivors]
-        scores = self._random.random(enabled.shape) ** self._rareness
+        scores = self._random.random(enabled.shape) ** self._rarity
         choice = (scores * enabled).argmax(axis=0) if len(rows) else np.zeros(0, np.int64)
         after = rows.copy()
         for k in np.unique(choice):
-            after[choice == k] = self.batches.after(instances[k], rows[choice == k])
+            after[choice == k] = self.batches.successors(instances[k], rows[choice == k])
         return after, survivors
 
     # Initial states.
 
     def _initial_rows(self) -> Rows:
         system = self.batches.system
-        if count_initial(system.model) <= MOST_INITIAL:
+        if count_initial(system.model) <= MAX_INITIAL_STATES:
             return self.batches.rows(system.initial_states())
-        states = [state for state in (self._draw() for _ in range(MOST_INITIAL)) if system.model.may_start(state)]
-        return self.batches.rows(map(system.encode, states or islice(system.model.initial_states(), MOST_INITIAL)))
+        states = [
+            state
+            for state in (self._random_state() for _ in range(MAX_INITIAL_STATES))
+            if system.model.may_start(state)
+        ]
+        return self.batches.rows(
+            map(system.encode, states or islice(system.model.initial_states(), MAX_INITIAL_STATES))
+        )
 
-    def _draw(self) -> State:
-        return tuple(self._draw_value(values) for values in self.batches.system.model.initial_values.values())
+    def _random_state(self) -> State:
+        return tuple(self._random_initial_value(values) for values in self.batches.system.model.initial_values.values())
 
-    def _draw_value(self, values: InitialValues) -> Plain:
+    def _random_initial_value(self, values: InitialValues) -> Plain:
         if values.kind is InitialKind.LISTED:
             return values.listed[self._random.integers(len(values.listed))]
         if values.kind is InitialKind.PERMUTATIONS:
             assert isinstance(values.type, types.MapType)
-            pool = list(values.type.of.values())
+            pool = list(values.type.element_type.values())
             chosen = self._random.permutation(len(pool))[: len(values.type.keys)]
             return tuple(pool[k] for k in chosen)
-        return self._anything(values.type)
+        return self._random_value(values.type)
 
-    def _anything(self, value_type: Type) -> Plain:
+    def _random_value(self, value_type: Type) -> Plain:
         randint = self._random.integers
         if isinstance(value_type, types.MapType):
-            return tuple(self._anything(value_type.of) for _ in value_type.keys)
+            return tuple(self._random_value(value_type.element_type) for _ in value_type.keys)
         if isinstance(value_type, types.RecordType):
-            return tuple(self._anything(part) for part in value_type.types)
+            return tuple(self._random_value(part) for part in value_type.types)
         if isinstance(value_type, types.OptionalType) and not value_type.is_scalar:
-            return self._anything(value_type.of) if randint(2) else None
+            return self._random_value(value_type.element_type) if randint(2) else None
         if isinstance(value_type, types.FifoType):
-            return tuple(self._anything(value_type.of) for _ in range(randint(value_type.capacity + 1)))
+            return tuple(self._random_value(value_type.element_type) for _ in range(randint(value_type.capacity + 1)))
         if isinstance(value_type, types.BagType):
-            return value_type.canonical([self._anything(value_type.of) for _ in range(randint(value_type.most + 1))])
+            return value_type.canonical(
+                [self._random_value(value_type.element_type) for _ in range(randint(value_type.most + 1))]
+            )
         if isinstance(value_type, types.SetType):
             return value_type.join((int(randint(value_type.size)),))
         return value_type.at(int(randint(value_type.size)))

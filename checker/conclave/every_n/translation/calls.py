@@ -12,73 +12,73 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation import queues, variables
-from conclave.every_n.translation.changes import Round, Write
-from conclave.every_n.translation.copies import once_more
 from conclave.every_n.translation.history import history_of
-from conclave.every_n.translation.operators import equal, is_sequence, is_truth, number, term
-from conclave.every_n.translation.places import (
+from conclave.every_n.translation.message_counts import value_after_send
+from conclave.every_n.translation.operators import equal, is_boolean, is_sequence, number, term
+from conclave.every_n.translation.records import RecordKind, SetLiteral, parts_of
+from conclave.every_n.translation.reductions import length
+from conclave.every_n.translation.sets import array_elements, is_array
+from conclave.every_n.translation.signature import FALSE, NIL, TRUE, ScalarKind, Term, as_term, is_term
+from conclave.every_n.translation.symbolic_values import (
     SELF,
     Closure,
-    Elements,
-    Listed,
+    ListValue,
     Method,
     Place,
     Repeated,
+    SymbolicCollection,
     Untranslatable,
     all_of,
 )
-from conclave.every_n.translation.records import OneOf, RecordKind, parts_of
-from conclave.every_n.translation.reductions import length
-from conclave.every_n.translation.sets import array_elements, is_array
-from conclave.every_n.translation.signature import FALSE, NOBODY, TRUE, Kind, Term, as_term, is_term
-from conclave.every_n.translation.timing import run_down, timers_run
-from conclave.every_n.translation.vocabulary import Variable
+from conclave.every_n.translation.timing import any_timer_runs, decrement_timers
+from conclave.every_n.translation.vocabulary import StateVariable
+from conclave.every_n.translation.writes import LoopVariable, Write
 from conclave.frontend import core
-from conclave.frontend.library import is_computed
+from conclave.frontend.library import is_tabulated
 from conclave.language import domains
 from conclave.language.lemmas import ever
 from conclave.language.model import Model
 from conclave.language.timers import count_down, runs
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.execution import Execution
+    from conclave.every_n.translation.translator import RuleTranslator
 
-LONGEST = 256
+MAX_UNROLLED_RANGE = 256
 
 
-def call(ctx: Execution, node: core.Call) -> Any:
+def call(ctx: RuleTranslator, node: core.Call) -> Any:
     callee = ctx.evaluate(node.callee)
     if callee is ever and not node.keywords:
         return _ever(ctx, [ctx.evaluate(arg) for arg in node.arguments])
     is_inlined = isinstance(callee, FunctionType | Closure) or (isinstance(callee, Method) and callee.place is None)
-    with ctx.unchanged(callee.place if isinstance(callee, Method) else None):
+    with ctx.forbid_changes(callee.place if isinstance(callee, Method) else None):
         given = ctx.operands([*node.arguments, *(value for _, value in node.keywords)], may_be_unknown=is_inlined)
     count = len(node.arguments)
-    return applied(
+    return apply_callee(
         ctx, callee, given[:count], {name: v for (name, _), v in zip(node.keywords, given[count:], strict=True)}
     )
 
 
-def applied(ctx: Execution, callee: Any, arguments: Sequence[Any], named: Mapping[str, Any]) -> Any:
+def apply_callee(ctx: RuleTranslator, callee: Any, arguments: Sequence[Any], named: Mapping[str, Any]) -> Any:
     if isinstance(callee, Method) and callee.place is not None:
-        return _of_variable(ctx, callee.place, callee.name, arguments, named)
+        return _call_variable_method(ctx, callee.place, callee.name, arguments, named)
     if isinstance(callee, Method):
-        return applied(ctx, callee.function, [SELF, *arguments], named)
-    if isinstance(callee, FunctionType) and callee in _OF_THE_LANGUAGE:
+        return apply_callee(ctx, callee.function, [SELF, *arguments], named)
+    if isinstance(callee, FunctionType) and callee in _INTRINSICS:
         for arg in (*arguments, *named.values()):
             if isinstance(arg, ModelMistake):
                 raise arg
-        return _with(_OF_THE_LANGUAGE[callee], ctx, *arguments[1:], **named)
+        return _call_checked(_INTRINSICS[callee], ctx, *arguments[1:], **named)
     if isinstance(callee, FunctionType | Closure):
         return ctx.call(callee, arguments, named)
     if isinstance(callee, domains.Record) and not arguments:
         return _record(ctx.kind(callee), named)
-    if is_computed(callee) and not named and all(type(arg) is int for arg in arguments):
-        return _computed(callee, arguments)
+    if is_tabulated(callee) and not named and all(type(arg) is int for arg in arguments):
+        return _call_on_constants(callee, arguments)
     raise Untranslatable
 
 
-def _with(function: Callable[..., Any], *arguments: Any, **named: Any) -> Any:
+def _call_checked(function: Callable[..., Any], *arguments: Any, **named: Any) -> Any:
     """Call a translation function with the model's arguments, and refuse arguments that it does not accept."""
     try:
         inspect.signature(function).bind(*arguments, **named)
@@ -87,7 +87,7 @@ def _with(function: Callable[..., Any], *arguments: Any, **named: Any) -> Any:
     return function(*arguments, **named)
 
 
-def _computed(function: Callable[..., Any], arguments: Sequence[int]) -> int:
+def _call_on_constants(function: Callable[..., Any], arguments: Sequence[int]) -> int:
     try:
         value = function(*arguments)
     except (ArithmeticError, TypeError, ValueError):
@@ -103,18 +103,20 @@ def _record(kind: RecordKind, fields: Mapping[str, Any]) -> Any:
     parts: list[Term] = []
     for name, field_kind in kind.fields.items():
         parts += (
-            parts_of(field_kind, fields[name]) if name in fields else [as_term(part.first) for part in field_kind.parts]
+            parts_of(field_kind, fields[name])
+            if name in fields
+            else [as_term(part.default) for part in field_kind.parts]
         )
     return kind.value(parts)
 
 
-def _ever(ctx: Execution, args: Sequence[Any]) -> Elements:
+def _ever(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
     """Translate ``ever(...)``: the values that one or several variables of a node have held at the same time."""
     vocabulary = ctx.vocabulary
     if (
-        not ctx.looks_only
+        not ctx.is_read_only
         or not args
-        or not all(_is_of_node(ctx, arg) and arg.keys[0].eq(args[0].keys[0]) for arg in args)
+        or not all(_is_node_variable(ctx, arg) and arg.keys[0].eq(args[0].keys[0]) for arg in args)
     ):
         raise Untranslatable(remedy="in a lemma, write ever(self.term[i], self.vote[i]): whole variables of one node")
     if len({arg.leaf.variable for arg in args}) < len(args):
@@ -124,11 +126,13 @@ def _ever(ctx: Execution, args: Sequence[Any]) -> Elements:
     kind = (
         args[0].kind.bare if len(args) == 1 else RecordKind("ever", {arg.leaf.variable: arg.kind.bare for arg in args})
     )
-    return Elements(kind, lambda v: z3.And(kind.holds(v), history.leaf(*args[0].keys, *parts_of(kind, v))), is_set=True)
+    return SymbolicCollection(
+        kind, lambda v: z3.And(kind.contains(v), history.leaf(*args[0].keys, *parts_of(kind, v))), is_set=True
+    )
 
 
-def _is_of_node(ctx: Execution, place: Any) -> bool:
-    if not isinstance(place, Place) or not place.is_value or place.leaf.keys != (ctx.vocabulary.kind_of_nodes,):
+def _is_node_variable(ctx: RuleTranslator, place: Any) -> bool:
+    if not isinstance(place, Place) or not place.is_value or place.leaf.keys != (ctx.vocabulary.node_kind,):
         return False
     return bool(place.leaves == ctx.vocabulary.attribute(place.leaf.variable).leaves)
 
@@ -136,54 +140,64 @@ def _is_of_node(ctx: Execution, place: Any) -> bool:
 # The methods of variables.
 
 
-def _of_variable(ctx: Execution, place: Place, name: str, arguments: Sequence[Any], named: Mapping[str, Any]) -> Any:
+def _call_variable_method(
+    ctx: RuleTranslator, place: Place, name: str, arguments: Sequence[Any], named: Mapping[str, Any]
+) -> Any:
     methods = (
-        _OF_NETWORKS if place.leaf.is_network else _OF_SETS if place.is_set else _OF_QUEUES if place.is_queue else {}
+        _NETWORK_METHODS
+        if place.leaf.is_network
+        else _SET_METHODS
+        if place.is_set
+        else _QUEUE_METHODS
+        if place.is_queue
+        else {}
     )
     if name not in methods:
         raise Untranslatable
-    return _with(methods[name], ctx, place if name == "copy" else variables.changeable(place), *arguments, **named)
+    return _call_checked(
+        methods[name], ctx, place if name == "copy" else variables.writable(place), *arguments, **named
+    )
 
 
 def _link(network: Place, source: Any, target: Any) -> Place:
     return replace(network, keys=(variables.next_key(network, source), variables.next_key(network, target)))
 
 
-def _send(ctx: Execution, network: Place, /, source: Any, target: Any, message: Any) -> None:
+def _send(ctx: RuleTranslator, network: Place, /, source: Any, target: Any, message: Any) -> None:
     leaf, ends = network.leaf, _link(network, source, target).keys
     keys, variable = (*ends, *parts_of(network.kind, message)), ctx.vocabulary.attribute(leaf.variable)
     if variable.ends:
-        ctx.demand(variable.has_link(*ends))
-    arrives = z3.And(is_up(ctx, ends[1]), of_model(ctx, "reaches", *ends))
-    new_value = once_more(leaf, ctx.writes.get(leaf.name, ()), keys)
+        ctx.require(variable.has_link(*ends))
+    arrives = z3.And(is_up(ctx, ends[1]), call_hook(ctx, "reaches", *ends))
+    new_value = value_after_send(leaf, ctx.writes.get(leaf.name, ()), keys)
     if new_value is not TRUE:
-        ctx.touch(leaf, keys)
+        ctx.record_read(leaf, keys)
     ctx.write(leaf, Write(z3.And(ctx.path, arrives), keys, new_value))
 
 
-def _between(ctx: Execution, network: Place, /, source: Any, target: Any) -> Elements:
+def _between(ctx: RuleTranslator, network: Place, /, source: Any, target: Any) -> SymbolicCollection:
     return variables.contents(ctx, _link(network, source, target))
 
 
-def _remove(ctx: Execution, place: Place, element: Any, /) -> None:
-    ctx.demand(term(variables.contains(ctx, place, element)))  # otherwise it is a model error
-    variables.include(ctx, place, element, FALSE)
+def _remove(ctx: RuleTranslator, place: Place, element: Any, /) -> None:
+    ctx.require(term(variables.contains(ctx, place, element)))  # otherwise it is a model error
+    variables.set_membership(ctx, place, element, FALSE)
 
 
-_OF_NETWORKS: dict[str, Callable[..., Any]] = {
+_NETWORK_METHODS: dict[str, Callable[..., Any]] = {
     "send": _send,
     "between": _between,
     "count": lambda ctx, network, /, source, target: length(ctx, _between(ctx, network, source, target)),
     "drop": lambda ctx, network, /, source, target: variables.clear(ctx, _link(network, source, target)),
 }
-_OF_SETS: dict[str, Callable[..., Any]] = {
-    "add": lambda ctx, place, element, /: variables.include(ctx, place, element, TRUE),
-    "discard": lambda ctx, place, element, /: variables.include(ctx, place, element, FALSE),
+_SET_METHODS: dict[str, Callable[..., Any]] = {
+    "add": lambda ctx, place, element, /: variables.set_membership(ctx, place, element, TRUE),
+    "discard": lambda ctx, place, element, /: variables.set_membership(ctx, place, element, FALSE),
     "remove": _remove,
     "clear": lambda ctx, place, /: variables.clear(ctx, place),
-    "copy": lambda ctx, place, /: variables.loaded(ctx, place),
+    "copy": lambda ctx, place, /: variables.load(ctx, place),
 }
-_OF_QUEUES: dict[str, Callable[..., Any]] = {
+_QUEUE_METHODS: dict[str, Callable[..., Any]] = {
     "append": lambda ctx, place, element, /: queues.append(ctx, place, element)
 }
 
@@ -191,46 +205,46 @@ _OF_QUEUES: dict[str, Callable[..., Any]] = {
 # Methods that all models have.
 
 
-def of_model(ctx: Execution, name: str, *arguments: Term) -> Term:
+def call_hook(ctx: RuleTranslator, name: str, *arguments: Term) -> Term:
     """Translate a call of an optional predicate of the model. It is true if the model does not define it."""
     function = ctx.vocabulary.attribute(name)
     if function is None:
         return TRUE
-    with ctx.looking():
+    with ctx.read_only():
         value = ctx.call(function, [SELF, *arguments]) if isinstance(function, FunctionType) else None
-    if not is_truth(value):
-        raise Untranslatable(what=f"{name}, which does not always return a truth value,")
+    if not is_boolean(value):
+        raise Untranslatable(subject=f"{name}, which does not always return a truth value,")
     return as_term(value)
 
 
-def is_up(ctx: Execution, /, party: Any) -> Term:
+def is_up(ctx: RuleTranslator, /, party: Any) -> Term:
     """Return the condition that a node or external process is up, so that it takes steps and receives messages."""
     parties, party = ctx.vocabulary.parties, term(party)
     if parties is None:
-        return of_model(ctx, "is_alive", party)
+        return call_hook(ctx, "is_alive", party)
     up_flags = ctx.vocabulary.attribute("party_is_up")
     is_party_up = TRUE if up_flags is None else as_term(ctx.read(up_flags.leaves[0], (party,)))
-    with ctx.filtered(z3.Not(parties.holds(party))):
-        return z3.If(parties.holds(party), is_party_up, of_model(ctx, "is_alive", party))
+    with ctx.filtered(z3.Not(parties.contains(party))):
+        return z3.If(parties.contains(party), is_party_up, call_hook(ctx, "is_alive", party))
 
 
-def _disconnect(ctx: Execution, /, node: Any, source: Any = None) -> None:
+def _disconnect(ctx: RuleTranslator, /, node: Any, source: Any = None) -> None:
     """Drop all messages in transit to ``node``, or only those from ``source``."""
-    if is_term(source) and z3.is_int(source) and not ctx.is_certain(source != NOBODY, is_here=True):
+    if is_term(source) and z3.is_int(source) and not ctx.is_valid(source != NIL, on_path=True):
         raise Untranslatable("whose source may be None", "test that before, with if")
     for net in ctx.vocabulary.variables.values():
-        if isinstance(net, Variable) and net.leaves[0].is_network:
+        if isinstance(net, StateVariable) and net.leaves[0].is_network:
             ends = net.leaves[0].keys[0]
             sender = ctx.fresh("source", ends) if source is None else source
-            all_senders = (Round(sender, ends.holds(sender)),) if source is None else ()
+            all_senders = (LoopVariable(sender, ends.contains(sender)),) if source is None else ()
             variables.clear(ctx, _link(Place(net.leaves, net.kind), sender, node), all_senders)
 
 
-_OF_THE_LANGUAGE: dict[Any, Callable[..., Any]] = {
+_INTRINSICS: dict[Any, Callable[..., Any]] = {
     Model.disconnect: _disconnect,
     Model.is_up: is_up,
-    runs: timers_run,
-    count_down: run_down,
+    runs: any_timer_runs,
+    count_down: decrement_timers,
 }
 """Functions of the language that have a built-in translation. Their first argument is the model."""
 
@@ -238,57 +252,61 @@ _OF_THE_LANGUAGE: dict[Any, Callable[..., Any]] = {
 # Builtins.
 
 
-def builtin(ctx: Execution, node: core.Builtin) -> Any:
+def builtin(ctx: RuleTranslator, node: core.Builtin) -> Any:
     if node.name not in BUILTINS:
         raise Untranslatable
     return BUILTINS[node.name](ctx, *node.arguments)
 
 
-def _when(ctx: Execution, condition: core.Expression) -> None:
+def _when(ctx: RuleTranslator, condition: core.Expression) -> None:
     guard = ctx.condition(condition)
-    if ctx.looks_only:
-        raise Untranslatable(remedy="write it as a statement of its own", what="when(...) inside of a condition")
-    ctx.demand(guard)
+    if ctx.is_read_only:
+        raise Untranslatable(remedy="write it as a statement of its own", subject="when(...) inside of a condition")
+    ctx.require(guard)
 
 
-def _for_effects(ctx: Execution, value: core.Expression) -> None:
+def _for_effects(ctx: RuleTranslator, value: core.Expression) -> None:
     ctx.value(value)
 
 
-def _len(ctx: Execution, collection: core.Expression) -> Any:
+def _len(ctx: RuleTranslator, collection: core.Expression) -> Any:
     items = ctx.evaluate(collection)
-    if isinstance(items, Place) and items.is_queue and items.held is None:
+    if isinstance(items, Place) and items.is_queue and items.snapshot is None:
         return queues.length(ctx, items)
-    items = ctx.loaded(items)
+    items = ctx.load(items)
     if isinstance(items, Repeated):
         return items.length
-    if isinstance(items, OneOf):
+    if isinstance(items, SetLiteral):
         duplicates = [z3.Or([term(equal(ctx, a, b)) for b in items[:k]]) for k, a in enumerate(items)]
         return z3.simplify(z3.Sum(z3.IntVal(0), *(z3.If(is_duplicate, 0, 1) for is_duplicate in duplicates)))
     if is_sequence(items):
         return len(items)
-    if not isinstance(items, Elements) and not is_array(items):
+    if not isinstance(items, SymbolicCollection) and not is_array(items):
         raise Untranslatable
     return length(ctx, array_elements(ctx, items) if is_array(items) else items)
 
 
-def _abs(ctx: Execution, value: core.Expression) -> Any:
+def _abs(ctx: RuleTranslator, value: core.Expression) -> Any:
     operand = number(ctx.value(value))
     return z3.If(operand < 0, -operand, operand) if is_term(operand) else abs(operand)
 
 
-def _range(ctx: Execution, *bounds: core.Expression) -> Any:
+def _range(ctx: RuleTranslator, *bounds: core.Expression) -> Any:
     start, stop, step = map(number, ctx.operands(bounds))
     if is_term(step) or step == 0:
         raise Untranslatable("whose step is no constant other than 0")
-    if not is_term(start) and not is_term(stop) and len(range(start, stop, step)[: LONGEST + 1]) <= LONGEST:
-        return Listed(range(start, stop, step))
+    if (
+        not is_term(start)
+        and not is_term(stop)
+        and len(range(start, stop, step)[: MAX_UNROLLED_RANGE + 1]) <= MAX_UNROLLED_RANGE
+    ):
+        return ListValue(range(start, stop, step))
     if step != 1:
         raise Untranslatable("with a step other than 1")
-    return all_of(Kind("number", z3.IntSort(), term(start), term(stop)))
+    return all_of(ScalarKind("number", z3.IntSort(), term(start), term(stop)))
 
 
-def _text(ctx: Execution, values: core.Expression, formats: core.Expression) -> object:
+def _text(ctx: RuleTranslator, values: core.Expression, formats: core.Expression) -> object:
     """Return an opaque value, since a formatted string can only be printed."""
     ctx.value(values)
     return object()

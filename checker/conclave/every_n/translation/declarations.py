@@ -9,21 +9,21 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.every_n.translation.changes import mentions
-from conclave.every_n.translation.execution import Execution
 from conclave.every_n.translation.kinds import bound, declared_value
-from conclave.every_n.translation.places import REMEDY, ForEach, Listed
 from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import BOOL, COPIES, NOBODY, Kind, Leaf, as_term, is_term
-from conclave.every_n.translation.vocabulary import Variable, Vocabulary
+from conclave.every_n.translation.signature import BOOL, COPIES, NIL, Leaf, ScalarKind, as_term, is_term
+from conclave.every_n.translation.symbolic_values import REMEDY, ForEach, ListValue
+from conclave.every_n.translation.translator import RuleTranslator
+from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
+from conclave.every_n.translation.writes import mentions
 from conclave.language import domains
 from conclave.language.domains import Domain, Initial
 from conclave.language.model import Model
 from conclave.language.network import Network
 from conclave.language.party_crashes import party_variables
-from conclave.language.sizes import parts_of
+from conclave.language.sizes import nested_declarations
 
-UNTOLD = object()
+UNKNOWN_START = object()
 """Marks a variable that has several initial values, or whose initial value is not known for every n."""
 
 
@@ -33,14 +33,14 @@ def vocabulary_of(model: Model, counts_messages: bool = False) -> Vocabulary:
     if "n" not in model.declared_parameters or not hasattr(type(model), "Node"):
         raise UsageError(f"{name} has no parameter n: --engine every-n does not apply to it")
     vocab = Vocabulary(type(model), model.parameters, counts_messages=counts_messages)
-    vocab.forgetting_nothing = {f"self.{name}" for name, net in model.networks.items() if net.forgets_nothing}
+    vocab.persistent_networks = {f"self.{name}" for name, net in model.networks.items() if net.is_monotonic}
     nodes: Any = type(model).Node  # type: ignore[attr-defined]
     if type(nodes) is not domains.Range:
         raise UsageError(f"the nodes of {name} are no Range: --engine every-n needs Node = Range(n)")
-    Execution(vocab).kind(nodes)
-    for variable, declared in {**model.declared_variables, **_of_parties(vocab, model)}.items():
+    RuleTranslator(vocab).kind(nodes)
+    for variable, declared in {**model.declared_variables, **_declare_parties(vocab, model)}.items():
         try:
-            vocab.variables[variable] = variable_of(Execution(vocab), variable, declared)
+            vocab.variables[variable] = variable_of(RuleTranslator(vocab), variable, declared)
         except ModelMistake as mistake:
             if any(timer.variable == variable for timer in model._timers):  # time depends on every timer
                 raise
@@ -48,16 +48,16 @@ def vocabulary_of(model: Model, counts_messages: bool = False) -> Vocabulary:
     return vocab
 
 
-def depends_on_n(translator: Execution, argument: Any) -> bool:
+def depends_on_n(translator: RuleTranslator, argument: Any) -> bool:
     value = declared_value(translator, argument)
     return isinstance(value, Initial) or (is_term(value) and not z3.is_int_value(z3.simplify(value)))
 
 
-def _of_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[Any]]:
+def _declare_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[Any]]:
     """Number the external processes after the nodes, and return the variables that track which of them are up."""
     if not model.declared_parties:
         return {}
-    translator = Execution(vocabulary)
+    translator = RuleTranslator(vocabulary)
     first = end = translator.kind(vocabulary.cls.Node).high
     for party in model.declared_parties.values():
         if depends_on_n(translator, party.crashes) or depends_on_n(translator, party.restarts):
@@ -66,9 +66,9 @@ def _of_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[Any]]:
             )
             raise ModelMistake(problem, REMEDY, party.position)
         low, end = end, z3.simplify(end + bound(translator, party.count, party))
-        vocabulary.declared[id(party)] = Kind(party.title, z3.IntSort(), low, end, is_party=True)
+        vocabulary.declared[id(party)] = ScalarKind(party.title, z3.IntSort(), low, end, is_party=True)
     all_parties = domains.Range(first, end)
-    vocabulary.parties = Kind("party", z3.IntSort(), first, end, is_party=True)
+    vocabulary.parties = ScalarKind("party", z3.IntSort(), first, end, is_party=True)
     vocabulary.declare(all_parties, vocabulary.parties)
     variables = {name: (kind, start) for name, kind, start in party_variables(model)}
     if not variables:
@@ -81,21 +81,23 @@ def _of_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[Any]]:
     }
 
 
-def _ends_of(translator: Execution, declared: Network[Any, Any]) -> tuple[Kind, tuple[Kind, ...]]:
+def _endpoint_kinds(
+    translator: RuleTranslator, declared: Network[Any, Any]
+) -> tuple[ScalarKind, tuple[ScalarKind, ...]]:
     """Return the type of all endpoints of a network, and the separate endpoint types if there are several."""
     vocabulary, ends = translator.vocabulary, tuple(map(translator.kind, declared.ends))
     if len(ends) == 1:
         return ends[0], ()
     parties = [vocabulary.declared[id(party)] for party in vocabulary.cls.declared_parties.values()]
-    order = [kind for kind in (vocabulary.kind_of_nodes, *parties) if kind in ends]
+    order = [kind for kind in (vocabulary.node_kind, *parties) if kind in ends]
     if len(order) < len(ends):
         raise ModelMistake("a Network of others than nodes and parties cannot be translated", REMEDY, declared.position)
-    union = Kind("party", z3.IntSort(), order[0].low, order[-1].high, is_party=True)
+    union = ScalarKind("party", z3.IntSort(), order[0].low, order[-1].high, is_party=True)
     vocabulary.declared[id(declared)] = union
     return union, ends
 
 
-def variable_of(translator: Execution, name: str, declared: Domain[Any]) -> Variable:
+def variable_of(translator: RuleTranslator, name: str, declared: Domain[Any]) -> StateVariable:
     """Translate a declared variable to functions of its keys."""
     name = f"self.{name}"
     whole = declared
@@ -104,79 +106,81 @@ def variable_of(translator: Execution, name: str, declared: Domain[Any]) -> Vari
             if depends_on_n(translator, fault):
                 problem = f"what the links of {name.removeprefix('self.')} may do wrong depends on n, which"
                 raise ModelMistake(f"{problem} cannot be translated for every n", REMEDY, declared.position)
-        (node, ends), kind = _ends_of(translator, declared), translator.kind(declared.carries)
-        is_counted = translator.vocabulary.counts_messages and name not in translator.vocabulary.forgetting_nothing
+        (node, ends), kind = _endpoint_kinds(translator, declared), translator.kind(declared.carries)
+        is_counted = translator.vocabulary.counts_messages and name not in translator.vocabulary.persistent_networks
         value = COPIES if is_counted else BOOL
         leaf = Leaf(name, (*node.parts, *node.parts, *kind.parts), value, is_network=True)
         with suppress(ModelMistake):
             translator.vocabulary.capacities[name] = bound(translator, declared.capacity, declared)
-        return Variable((leaf,), kind, whole, ends)
-    keys: list[Kind] = []
+        return StateVariable((leaf,), kind, whole, ends)
+    keys: list[ScalarKind] = []
     while isinstance(declared, domains.Map | domains.Variable):
         if isinstance(declared, domains.Map):
             keys += translator.kind(declared.domain).parts
         declared = declared.of
     if isinstance(declared, domains.Set):
         kind = translator.kind(declared.of)
-        return Variable((Leaf(name, (*keys, *kind.parts), BOOL, is_set=True),), kind, whole)
+        return StateVariable((Leaf(name, (*keys, *kind.parts), BOOL, is_set=True),), kind, whole)
     if isinstance(declared, domains.Fifo):
         return _queue(translator, name, keys, declared, whole)
     kind = translator.kind(declared)
-    return Variable(_leaves(name, keys, kind), kind, whole)
+    return StateVariable(_leaves(name, keys, kind), kind, whole)
 
 
-def _leaves(name: str, keys: Sequence[Kind], kind: AnyKind) -> tuple[Leaf, ...]:
-    names = [name] if isinstance(kind, Kind) else [f"{name}.{part}" for part in kind.names]
+def _leaves(name: str, keys: Sequence[ScalarKind], kind: AnyKind) -> tuple[Leaf, ...]:
+    names = [name] if isinstance(kind, ScalarKind) else [f"{name}.{part}" for part in kind.names]
     return tuple(Leaf(title, tuple(keys), part) for title, part in zip(names, kind.parts, strict=True))
 
 
-def _queue(translator: Execution, name: str, keys: Sequence[Kind], declared: Any, whole: Domain[Any]) -> Variable:
+def _queue(
+    translator: RuleTranslator, name: str, keys: Sequence[ScalarKind], declared: Any, whole: Domain[Any]
+) -> StateVariable:
     """Translate a queue to a length function and functions from positions to the parts of the elements."""
     kind, end = translator.kind(declared.of), z3.simplify(bound(translator, declared.capacity, declared) + 1)
-    place = translator.vocabulary.declared[id(declared)] = Kind("place", z3.IntSort(), z3.IntVal(0), end)
+    place = translator.vocabulary.declared[id(declared)] = ScalarKind("place", z3.IntSort(), z3.IntVal(0), end)
     length = Leaf(f"{name}.len()", tuple(keys), place, is_length=True)
-    return Variable((length, *_leaves(name, [*keys, place], kind)), kind, whole)
+    return StateVariable((length, *_leaves(name, [*keys, place], kind)), kind, whole)
 
 
-def start_of(vocabulary: Vocabulary, leaf: Leaf) -> Any:
+def initial_value_of(vocabulary: Vocabulary, leaf: Leaf) -> Any:
     """Return the uniform initial value of ``leaf``, a ``ForEach``, or ``UNKNOWN_START``."""
     declared = vocabulary.declaration(leaf)
     whole = declared
     while declared.initial is None and isinstance(getattr(declared, "of", None), domains.Map | domains.Variable):
         declared = declared.of  # the initial value may be declared on the entries
-    inner = (part for _, part in parts_of(declared) if part is not declared)
+    inner = (part for _, part in nested_declarations(declared) if part is not declared)
     if declared.initial is None and any(getattr(part, "initial", None) is not None for part in inner):
-        return UNTOLD
+        return UNKNOWN_START
     try:
-        value = declared_value(Execution(vocabulary), declared.initial)
+        value = declared_value(RuleTranslator(vocabulary), declared.initial)
     except ModelMistake:
-        return UNTOLD
+        return UNKNOWN_START
     if declared is not whole and isinstance(value, ForEach):
-        return UNTOLD
+        return UNKNOWN_START
     if value is None:
-        return leaf.value.first
-    if type(value) in (tuple, list, Listed):
-        return _one_by_one(vocabulary, leaf, value)
+        return leaf.value.default
+    if type(value) in (tuple, list, ListValue):
+        return _listed_initial_values(vocabulary, leaf, value)
     entry = value.value if isinstance(value, ForEach) else value
-    is_for_nodes = not isinstance(value, ForEach) or (leaf.keys and leaf.keys[0] is vocabulary.kind_of_nodes)
+    is_for_nodes = not isinstance(value, ForEach) or (leaf.keys and leaf.keys[0] is vocabulary.node_kind)
     if "." in leaf.title or leaf.is_network or leaf.is_set or not is_for_nodes or not _fits(entry, leaf.value):
-        return UNTOLD
+        return UNKNOWN_START
     return value if is_term(entry) or isinstance(value, ForEach) else entry
 
 
-def _one_by_one(vocabulary: Vocabulary, leaf: Leaf, values: Sequence[Any]) -> Any:
+def _listed_initial_values(vocabulary: Vocabulary, leaf: Leaf, values: Sequence[Any]) -> Any:
     """Translate an initial value that lists one entry for each of a few keys."""
     is_map = len(leaf.keys) == 1 and leaf.keys[0].low is not None and not leaf.is_set and "." not in leaf.title
-    keys = (leaf.keys[0].few if is_map else None) or []
+    keys = (leaf.keys[0].small_domain if is_map else None) or []
     if not keys or len(keys) != len(values) or not all(_fits(value, leaf.value) for value in values):
-        return UNTOLD
-    key, term = vocabulary.variable(f"key!{next(vocabulary.numbers)}", leaf.keys[0]), as_term(values[-1])
+        return UNKNOWN_START
+    key, term = vocabulary.variable(f"key!{next(vocabulary.fresh_ids)}", leaf.keys[0]), as_term(values[-1])
     for case, value in zip(keys[:-1], values[:-1], strict=True):
         term = z3.If(key == case, as_term(value), term)
     return ForEach(key, term, keys[0])
 
 
-def _fits(value: Any, kind: Kind) -> bool:
+def _fits(value: Any, kind: ScalarKind) -> bool:
     """Return whether ``value`` has the sort of ``kind``, and is None only if ``kind`` is optional."""
     if value is None:
         return kind.optional is not None
@@ -184,4 +188,4 @@ def _fits(value: Any, kind: Kind) -> bool:
         term = as_term(value)
     except TypeError:
         return False
-    return bool(term.sort() == kind.sort) and (kind.optional is not None or not mentions(term, NOBODY))
+    return bool(term.sort() == kind.sort) and (kind.optional is not None or not mentions(term, NIL))

@@ -14,7 +14,7 @@ import z3
 from conclave.base.errors import Position
 from conclave.every_n.translation.signature import Term
 
-ROOM = z3.Int("room")
+DEFAULT_CAPACITY = z3.Int("room")
 """The capacity of links for which the model declares none."""
 
 
@@ -33,14 +33,14 @@ class Branch:
 
 
 @dataclass(frozen=True, eq=False)
-class Exactly:
+class TermWitness:
     """The havoc value equals a term."""
 
     value: Term
 
 
 @dataclass(frozen=True, eq=False)
-class Summed:
+class SumWitness:
     """The havoc value is the sum of ``weight`` over all values of ``variables`` that satisfy ``condition``.
 
     ``upper_bound``: a bound on the sum, if it is a cardinality and a bound is known.
@@ -49,11 +49,11 @@ class Summed:
     variables: Sequence[Term]
     condition: Term
     weight: Term
-    most: Term = None
+    upper_bound: Term = None
 
 
 @dataclass(frozen=True, eq=False)
-class Chosen:
+class ChoiceWitness:
     """The havoc value is some value of ``variable`` that satisfies ``condition``."""
 
     variable: Term
@@ -61,13 +61,13 @@ class Chosen:
 
 
 @dataclass(frozen=True, eq=False)
-class Recurrence:
+class RecurrenceWitness:
     """The havoc value equals a term that may refer to its value in earlier iterations of a loop."""
 
     value: Term
 
 
-Meaning = Exactly | Summed | Chosen | Recurrence
+Meaning = TermWitness | SumWitness | ChoiceWitness | RecurrenceWitness
 
 
 @dataclass(frozen=True, eq=False)
@@ -79,7 +79,7 @@ class Witness:
 
 
 @dataclass(frozen=True, eq=False)
-class Claim:
+class PredicateFormula:
     """A formula that holds only in states in which the model's predicate ``function`` returns ``value``."""
 
     formula: Term

@@ -10,31 +10,40 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation import operators, variables
-from conclave.every_n.translation.frames import merged
+from conclave.every_n.translation.frames import merge_names
 from conclave.every_n.translation.operators import (
     choose,
-    is_plain,
+    is_boolean,
+    is_concrete,
     is_sequence,
-    is_truth,
+    map_member,
     number,
-    of_member,
     term,
     truth,
 )
-from conclave.every_n.translation.places import SELF, Closure, Listed, Method, Place, Repeated, Untranslatable, all_of
-from conclave.every_n.translation.records import Fields, OneOf, RecordKind
-from conclave.every_n.translation.sets import typed
-from conclave.every_n.translation.signature import Term, is_term, known, within
-from conclave.every_n.translation.vocabulary import Variable
+from conclave.every_n.translation.records import RecordKind, RecordValue, SetLiteral
+from conclave.every_n.translation.sets import record_element_kind
+from conclave.every_n.translation.signature import Term, as_bool, is_term, subterms
+from conclave.every_n.translation.symbolic_values import (
+    SELF,
+    Closure,
+    ListValue,
+    Method,
+    Place,
+    Repeated,
+    Untranslatable,
+    all_of,
+)
+from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.frontend import core
 from conclave.language.domains import Domain, Record
-from conclave.language.params import Setting
+from conclave.language.params import PerNodeParameter
 from conclave.language.party import OneParty
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.execution import Execution
+    from conclave.every_n.translation.translator import RuleTranslator
 
-SMALL = 2
+MAX_SMALL_CONSTANT = 2
 """The smallest instances already reach both outcomes of a comparison with a constant up to this value."""
 
 
@@ -42,8 +51,8 @@ def from_python(value: Any) -> Any:
     """Convert an object from the model's module or class to a value of the translator."""
     if type(value) in (tuple, list, range, set, frozenset) and len(value) <= 4096:
         if isinstance(value, set | frozenset):
-            return OneOf(map(from_python, sorted(value, key=repr)))
-        return (tuple if isinstance(value, tuple) else Listed)(map(from_python, value))
+            return SetLiteral(map(from_python, sorted(value, key=repr)))
+        return (tuple if isinstance(value, tuple) else ListValue)(map(from_python, value))
     return _Foreign(value) if isinstance(value, tuple) else value
 
 
@@ -54,7 +63,7 @@ class _Foreign:
         self.value = value
 
 
-def local(ctx: Execution, node: core.Local) -> Any:
+def local(ctx: RuleTranslator, node: core.Local) -> Any:
     if node.name not in ctx.frame.names:
         raise Untranslatable("which may have no value here", "give it one before")
     value = ctx.frame.names[node.name]
@@ -63,14 +72,14 @@ def local(ctx: Execution, node: core.Local) -> Any:
     return value
 
 
-def outer(ctx: Execution, node: core.Outer) -> Any:
+def outer(ctx: RuleTranslator, node: core.Outer) -> Any:
     try:
         return from_python(ctx.frame.function.outer(node.name))
     except KeyError:
         raise Untranslatable("which is not defined") from None
 
 
-def attribute(ctx: Execution, node: core.Attribute) -> Any:
+def attribute(ctx: RuleTranslator, node: core.Attribute) -> Any:
     name = node.name
     if isinstance(node.base, core.Super):
         mro = ctx.vocabulary.cls.__mro__
@@ -78,34 +87,34 @@ def attribute(ctx: Execution, node: core.Attribute) -> Any:
         member = next((vars(cls)[name] for cls in bases if name in vars(cls)), None)
         if ctx.evaluate(node.base.of) is not SELF or not isinstance(member, FunctionType | property | staticmethod):
             raise Untranslatable("which is no method")
-        return _member(ctx, member)
+        return _bind_member(ctx, member)
     base = ctx.evaluate(node.base)
     if base is SELF:
-        return _of_model(ctx, name)
+        return _self_attribute(ctx, name)
     if isinstance(base, Place) and base.is_value and isinstance(base.kind, RecordKind):
         return variables.field(base, name)
     if isinstance(base, Place) and not base.is_value:
         return Method(place=base, name=name)
-    base = ctx.loaded(base)
-    if isinstance(base, Fields) and name in base.kind.fields:
-        return typed(ctx, base.field(name), base.kind.fields[name])
+    base = ctx.load(base)
+    if isinstance(base, RecordValue) and name in base.kind.fields:
+        return record_element_kind(ctx, base.field(name), base.kind.fields[name])
     if isinstance(base, Enum) and name in ("value", "name"):
         return from_python(getattr(base, name))
     if isinstance(base, z3.DatatypeRef) and name == "value":
-        return of_member(base, lambda member: member.value)
+        return map_member(base, lambda member: member.value)
     if isinstance(base, ModuleType | type) and hasattr(base, name) and not isinstance(getattr(base, name), Domain):
         return from_python(getattr(base, name))
     raise Untranslatable
 
 
-def _of_model(ctx: Execution, name: str) -> Any:
+def _self_attribute(ctx: RuleTranslator, name: str) -> Any:
     vocabulary = ctx.vocabulary
     member, parameter = vocabulary.attribute(name), vocabulary.cls.declared_parameters.get(name)
-    if isinstance(member, Variable):
+    if isinstance(member, StateVariable):
         if ctx.is_declaration:
             raise Untranslatable("a variable in a declaration")
         return Place(member.leaves, member.kind)
-    if isinstance(parameter, Setting):
+    if isinstance(parameter, PerNodeParameter):
         size = z3.simplify(ctx.kind(parameter.domain).high)
         if not z3.is_int_value(size):
             if len(set(member)) > 1:
@@ -115,10 +124,10 @@ def _of_model(ctx: Execution, name: str) -> Any:
         raise Untranslatable("which the class does not declare")
     if isinstance(member, Domain) and not isinstance(member, Record):
         return ctx.kind(member).low if isinstance(member, OneParty) else all_of(ctx.kind(member))
-    return _member(ctx, member)
+    return _bind_member(ctx, member)
 
 
-def _member(ctx: Execution, member: Any) -> Any:
+def _bind_member(ctx: RuleTranslator, member: Any) -> Any:
     """Apply the descriptor protocol to a member of the model's class."""
     if isinstance(member, FunctionType):
         return Method(member)
@@ -131,12 +140,12 @@ def _member(ctx: Execution, member: Any) -> Any:
     return from_python(member)
 
 
-def index(ctx: Execution, node: core.Index) -> Any:
+def index(ctx: RuleTranslator, node: core.Index) -> Any:
     base = ctx.evaluate(node.base)
-    with ctx.unchanged(base):
+    with ctx.forbid_changes(base):
         key = ctx.value(node.index)
     if isinstance(base, Place):
-        return variables.under(ctx, base, key)
+        return variables.subscript(ctx, base, key)
     if isinstance(base, Repeated):  # any other index is a model error
         number(key)
         return base.value
@@ -146,13 +155,13 @@ def index(ctx: Execution, node: core.Index) -> Any:
             raise Untranslatable("which is not there")
         if not is_term(key):
             return base[key]
-        return _looked_up(ctx, [(z3.Or(key == k, key == k - len(base)), item) for k, item in enumerate(base)])
-    if type(base) is dict and base and all(map(is_plain, base)):
-        return _looked_up(ctx, [(term(operators.equal(ctx, key, k)), from_python(item)) for k, item in base.items()])
+        return _select(ctx, [(z3.Or(key == k, key == k - len(base)), item) for k, item in enumerate(base)])
+    if type(base) is dict and base and all(map(is_concrete, base)):
+        return _select(ctx, [(term(operators.equal(ctx, key, k)), from_python(item)) for k, item in base.items()])
     raise Untranslatable
 
 
-def _looked_up(ctx: Execution, entries: list[tuple[Term, Any]]) -> Any:
+def _select(ctx: RuleTranslator, entries: list[tuple[Term, Any]]) -> Any:
     """Return the value whose condition holds. If none holds, Python raises a model error, so any value will do."""
     result = entries[-1][1]
     for condition, value in entries[:-1]:
@@ -160,34 +169,34 @@ def _looked_up(ctx: Execution, entries: list[tuple[Term, Any]]) -> Any:
     return result
 
 
-def display(ctx: Execution, node: core.Display) -> Any:
+def display(ctx: RuleTranslator, node: core.CollectionLiteral) -> Any:
     if node.kind == "dict":
         raise Untranslatable("a dict")
-    return {"tuple": tuple, "list": Listed, "set": OneOf}[node.kind](ctx.operands(node.items))
+    return {"tuple": tuple, "list": ListValue, "set": SetLiteral}[node.kind](ctx.operands(node.items))
 
 
-def unary(ctx: Execution, node: core.Unary) -> Any:
+def unary(ctx: RuleTranslator, node: core.Unary) -> Any:
     value = number(ctx.value(node.operand))
     return {"+": value, "-": -value, "~": -value - 1}[node.operator]
 
 
-def binary(ctx: Execution, node: core.Binary) -> Any:
+def binary(ctx: RuleTranslator, node: core.Binary) -> Any:
     left, right = ctx.operands([node.left, node.right])
     return operators.binary(ctx, node.operator, left, right)
 
 
-def compare(ctx: Execution, node: core.Compare) -> Any:
+def compare(ctx: RuleTranslator, node: core.Compare) -> Any:
     left = ctx.evaluate(node.left)
-    a = ctx.loaded(left)
-    with ctx.unchanged(left):
+    a = ctx.load(left)
+    with ctx.forbid_changes(left):
         right = ctx.evaluate(node.right)
     if node.relation == "in" and isinstance(right, Place) and right.is_set:
         return variables.contains(ctx, right, a)
-    b = ctx.loaded(right)
+    b = ctx.load(right)
     if node.relation in _RELATIONS:
         result = _RELATIONS[node.relation](ctx, a, b)
     else:
-        result = operators.in_order(ctx, node.relation, a, b)
+        result = operators.compare_order(ctx, node.relation, a, b)
     if is_term(result) and any(map(_has_large_constant, (a, b))):
         ctx.branch(node, result, is_code=False)
         ctx.branch(node, z3.Not(result), is_code=False)
@@ -201,11 +210,11 @@ def _has_large_constant(value: Any) -> bool:
     if isinstance(value, tuple):
         return any(map(_has_large_constant, value))
     if is_term(value):
-        return any(z3.is_int_value(part) and abs(part.as_long()) > SMALL for part in within(value))
-    return type(value) is int and abs(value) > SMALL
+        return any(z3.is_int_value(part) and abs(part.as_long()) > MAX_SMALL_CONSTANT for part in subterms(value))
+    return type(value) is int and abs(value) > MAX_SMALL_CONSTANT
 
 
-def junction(ctx: Execution, node: core.Junction) -> Any:
+def junction(ctx: RuleTranslator, node: core.Junction) -> Any:
     """Translate ``and`` or ``or`` with short-circuit evaluation."""
     values: list[Any] = []
     continues: list[Term] = []
@@ -213,28 +222,28 @@ def junction(ctx: Execution, node: core.Junction) -> Any:
     for k, operand in enumerate(node.operands):
         if continues:
             skipped.append((continues[-1], dict(ctx.frame.names)))
-        with ctx.where(*continues):
+        with ctx.assuming(*continues):
             if continues:
                 ctx.branch(operand)
             value = ctx.value(operand)
-        if k == len(node.operands) - 1 and not is_truth(value):
+        if k == len(node.operands) - 1 and not is_boolean(value):
             values.append(value)
             break
         is_true = truth(ctx, value)
-        if known(is_true) is None:
+        if as_bool(is_true) is None:
             values.append(value)
             continues.append(is_true if node.is_and else z3.Not(is_true))
-        elif known(is_true) is not node.is_and or k == len(node.operands) - 1:
-            values.append(known(is_true) if is_truth(value) else value)
+        elif as_bool(is_true) is not node.is_and or k == len(node.operands) - 1:
+            values.append(as_bool(is_true) if is_boolean(value) else value)
             break
     for condition, names in reversed(skipped):
-        ctx.frame.names = merged(ctx, condition, ctx.frame.names, names, node)
+        ctx.frame.names = merge_names(ctx, condition, ctx.frame.names, names, node)
     return _first_decisive(ctx, node.is_and, values, continues)
 
 
-def _first_decisive(ctx: Execution, is_and: bool, values: list[Any], continues: list[Term]) -> Any:
+def _first_decisive(ctx: RuleTranslator, is_and: bool, values: list[Any], continues: list[Term]) -> Any:
     """Return the first operand that decides. ``continues`` has the condition for evaluating each next operand."""
-    if all(map(is_truth, values)):
+    if all(map(is_boolean, values)):
         if values[-1] is (not is_and) or len(values) == 1:
             return values[-1]
         return (z3.And if is_and else z3.Or)([value for value in values if is_term(value)])
@@ -244,29 +253,29 @@ def _first_decisive(ctx: Execution, is_and: bool, values: list[Any], continues: 
     return result
 
 
-def conditional(ctx: Execution, node: core.Conditional) -> Any:
+def conditional(ctx: RuleTranslator, node: core.Conditional) -> Any:
     """Translate ``then if condition else otherwise``."""
     condition, frame = ctx.condition(node.condition), ctx.frame
-    if (is_true := known(condition)) is not None:
+    if (is_true := as_bool(condition)) is not None:
         return ctx.value(node.then if is_true else node.otherwise)
     names, arms = frame.names, []
     for taken, arm in ((condition, node.then), (z3.Not(condition), node.otherwise)):
         frame.names = dict(names)
-        with ctx.where(taken):
+        with ctx.assuming(taken):
             ctx.branch(arm)
             arms.append((ctx.value(arm), frame.names))
     (if_true, true_names), (if_false, false_names) = arms
-    frame.names = merged(ctx, condition, true_names, false_names, node)
+    frame.names = merge_names(ctx, condition, true_names, false_names, node)
     return choose(ctx, condition, if_true, if_false)
 
 
-def let(ctx: Execution, node: core.Let) -> Any:
+def let(ctx: RuleTranslator, node: core.Let) -> Any:
     value = ctx.value(node.value)
     ctx.frame.names[node.name] = value
     return ctx.value(node.result)
 
 
-def closure(ctx: Execution, node: core.Lambda) -> Closure:
+def closure(ctx: RuleTranslator, node: core.Lambda) -> Closure:
     """Translate an inner function. It may capture only names that are assigned once."""
     inner, enclosing = node.function, ctx.frame.function
     defaults = dict(

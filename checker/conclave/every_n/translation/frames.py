@@ -9,10 +9,10 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.machine import Machine
 from conclave.every_n.translation.operators import choose
-from conclave.every_n.translation.places import REMEDY, Untranslatable
-from conclave.every_n.translation.signature import Term, known
+from conclave.every_n.translation.signature import Term, as_bool
+from conclave.every_n.translation.symbolic_state import TranslatorState
+from conclave.every_n.translation.symbolic_values import REMEDY, Untranslatable
 from conclave.frontend import core
 
 Names = dict[str, Any]
@@ -23,7 +23,7 @@ Exit = tuple[Term, Names]
 
 
 @dataclass(eq=False)
-class Turn:
+class Iteration:
     continues: list[Exit] = field(default_factory=list)
     breaks: list[Exit] = field(default_factory=list)
 
@@ -35,22 +35,22 @@ class Frame:
     function: core.Function
     names: Names
     returns: list[tuple[Term, Any]] = field(default_factory=list)
-    turns: list[Turn] = field(default_factory=list)
+    iterations: list[Iteration] = field(default_factory=list)
 
 
 def refusal(error: Untranslatable, node: core.Node) -> ModelMistake:
-    subject = error.what or (f"{node.text}, {error.why}," if error.why else node.text)
+    subject = error.subject or (f"{node.text}, {error.reason}," if error.reason else node.text)
     return ModelMistake(f"{subject} cannot be translated for every n", error.remedy, node.position)
 
 
-def unknown(names: Iterable[str], why: str, node: core.Node) -> Names:
+def poisoned(names: Iterable[str], why: str, node: core.Node) -> Names:
     """Bind ``names`` to errors that are raised when they are read."""
     return {
         name: ModelMistake(f"{name}, {why}, cannot be translated for every n", REMEDY, node.position) for name in names
     }
 
 
-def merged(ctx: Machine, condition: Term, then: Names, otherwise: Names, node: core.Node) -> Names:
+def merge_names(ctx: TranslatorState, condition: Term, then: Names, otherwise: Names, node: core.Node) -> Names:
     """Join the local names of two paths, of which ``then`` is taken if ``condition`` holds.
 
     A name that only one path defines keeps its value, because reading it on the other path is a model error.
@@ -65,16 +65,16 @@ def merged(ctx: Machine, condition: Term, then: Names, otherwise: Names, node: c
     return names
 
 
-def gathered(ctx: Machine, exits: Iterable[Exit], node: core.Node) -> Names | None:
+def merge_exits(ctx: TranslatorState, exits: Iterable[Exit], node: core.Node) -> Names | None:
     """Join the local names of several paths. Return None if all paths are infeasible."""
     joined = None
     for path, names in reversed(list(exits)):
-        if known(path) is not False:
-            joined = names if joined is None else merged(ctx, path, names, joined, node)
+        if as_bool(path) is not False:
+            joined = names if joined is None else merge_names(ctx, path, names, joined, node)
     return joined
 
 
-def unless(path: Term, exits: Iterable[tuple[Term, Any]]) -> Term:
+def path_without(path: Term, exits: Iterable[tuple[Term, Any]]) -> Term:
     """Return the path condition for taking none of ``exits``."""
     taken = [condition for condition, _ in exits]
     return z3.simplify(z3.And(path, z3.Not(z3.Or(taken)))) if taken else path

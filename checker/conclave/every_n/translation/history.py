@@ -10,9 +10,9 @@ from dataclasses import dataclass
 
 import z3
 
-from conclave.every_n.translation.changes import Round, Write, value_after
-from conclave.every_n.translation.signature import BOOL, FALSE, NOBODY, TRUE, Leaf, Term, as_term
+from conclave.every_n.translation.signature import BOOL, FALSE, NIL, TRUE, Leaf, Term, as_term
 from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.every_n.translation.writes import LoopVariable, Write, value_after
 
 Writes = Mapping[str, tuple[Write, ...]]
 
@@ -25,32 +25,33 @@ class History:
     """
 
     leaf: Leaf
-    of: Sequence[Leaf]
-    where: Sequence[Leaf] = ()
+    tracked: Sequence[Leaf]
+    presence_flags: Sequence[Leaf] = ()
 
     def writes(self, vocabulary: Vocabulary, updates: Writes, is_first: bool) -> tuple[Write, ...]:
         """Return the ghost update for a step. If it is the initial step, all current values are recorded."""
-        if not is_first and not any(leaf.name in updates for leaf in (*self.of, *self.where)):
+        if not is_first and not any(leaf.name in updates for leaf in (*self.tracked, *self.presence_flags)):
             return ()
-        node = vocabulary.variable(f"node!{next(vocabulary.numbers)}", self.leaf.keys[0])
+        node = vocabulary.variable(f"node!{next(vocabulary.fresh_ids)}", self.leaf.keys[0])
         is_some, values = (
-            [_held(vocabulary, f, node, updates.get(f.name, ())) for f in leaves] for leaves in (self.where, self.of)
+            [_value_at(vocabulary, f, node, updates.get(f.name, ())) for f in leaves]
+            for leaves in (self.presence_flags, self.tracked)
         )
-        return (Write(z3.simplify(z3.And(is_some)), (node, *values), TRUE, (Round(node, TRUE),)),)
+        return (Write(z3.simplify(z3.And(is_some)), (node, *values), TRUE, (LoopVariable(node, TRUE),)),)
 
     def holds_now(self, vocabulary: Vocabulary, node: Term) -> Term:
         """Return the invariant that the current values of ``node`` are recorded."""
-        values = [_held(vocabulary, leaf, node) for leaf in self.of]
-        is_some = [value != NOBODY for leaf, value in zip(self.of, values, strict=True) if leaf.value.optional]
-        is_held = z3.simplify(z3.And(*is_some, *(_held(vocabulary, leaf, node) for leaf in self.where)))
+        values = [_value_at(vocabulary, leaf, node) for leaf in self.tracked]
+        is_some = [value != NIL for leaf, value in zip(self.tracked, values, strict=True) if leaf.value.optional]
+        is_held = z3.simplify(z3.And(*is_some, *(_value_at(vocabulary, leaf, node) for leaf in self.presence_flags)))
         return z3.Implies(is_held, self.leaf(node, *values))
 
-    def nothing(self, vocabulary: Vocabulary) -> Write:
-        keys = [vocabulary.variable(f"key!{next(vocabulary.numbers)}", kind) for kind in self.leaf.keys]
-        return Write(TRUE, tuple(keys), FALSE, tuple(Round(key, TRUE) for key in keys))
+    def empty_write(self, vocabulary: Vocabulary) -> Write:
+        keys = [vocabulary.variable(f"key!{next(vocabulary.fresh_ids)}", kind) for kind in self.leaf.keys]
+        return Write(TRUE, tuple(keys), FALSE, tuple(LoopVariable(key, TRUE) for key in keys))
 
 
-def _held(vocabulary: Vocabulary, leaf: Leaf, node: Term, writes: Sequence[Write] = ()) -> Term:
+def _value_at(vocabulary: Vocabulary, leaf: Leaf, node: Term, writes: Sequence[Write] = ()) -> Term:
     if leaf.name in vocabulary.constants:
         return as_term(vocabulary.constants[leaf.name])
     return value_after(leaf, writes, (node,))

@@ -10,137 +10,151 @@ from typing import TYPE_CHECKING, Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.changes import Access, Round, Write, mentions, rounds_are_apart, value_after
-from conclave.every_n.translation.evidence import Recurrence
-from conclave.every_n.translation.frames import Exit, Turn, gathered, unknown, unless
-from conclave.every_n.translation.machine import Machine
-from conclave.every_n.translation.operators import is_plain, is_sequence, term
-from conclave.every_n.translation.places import Elements, Untranslatable
-from conclave.every_n.translation.records import Fields, parts_of
+from conclave.every_n.translation.evidence import RecurrenceWitness
+from conclave.every_n.translation.frames import Exit, Iteration, merge_exits, path_without, poisoned
+from conclave.every_n.translation.operators import is_concrete, is_sequence, term
+from conclave.every_n.translation.records import RecordValue, parts_of
 from conclave.every_n.translation.ring import distance
-from conclave.every_n.translation.signature import TRUE, Kind, Leaf, N, Term, is_term, known, within
+from conclave.every_n.translation.signature import TRUE, Leaf, N, ScalarKind, Term, as_bool, is_term, subterms
 from conclave.every_n.translation.statements import store
+from conclave.every_n.translation.symbolic_state import TranslatorState
+from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
+from conclave.every_n.translation.writes import (
+    Access,
+    LoopVariable,
+    Write,
+    are_trivially_independent,
+    mentions,
+    value_after,
+)
 from conclave.frontend import core
 from conclave.smt.solvers import check
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.execution import Execution
+    from conclave.every_n.translation.translator import RuleTranslator
 
-EFFORT = 200_000
+RLIMIT = 200_000
 """Z3's resource limit for showing that iterations are independent."""
 
 
-def loop(ctx: Execution, node: core.For) -> None:
+def loop(ctx: RuleTranslator, node: core.For) -> None:
     items = ctx.collection(node.over)
     if is_sequence(items):
-        breaks = _one_by_one(ctx, node, items)
-    elif isinstance(items, Elements) and isinstance(items.kind, Kind) and not items.may_repeat:
-        breaks = _in_rounds(ctx, node, items.kind, items)
+        breaks = _unroll(ctx, node, items)
+    elif isinstance(items, SymbolicCollection) and isinstance(items.kind, ScalarKind) and not items.may_repeat:
+        breaks = _parallel_loop(ctx, node, items.kind, items)
     else:
-        raise Untranslatable(what=f"a loop over {node.over.text}")
+        raise Untranslatable(subject=f"a loop over {node.over.text}")
     ctx.block(node.otherwise)
     if breaks:
-        ctx.frame.names = gathered(ctx, [*breaks, (ctx.path, ctx.frame.names)], node) or ctx.frame.names
+        ctx.frame.names = merge_exits(ctx, [*breaks, (ctx.path, ctx.frame.names)], node) or ctx.frame.names
         ctx.path = z3.simplify(z3.Or(ctx.path, *(path for path, _ in breaks)))
 
 
-def _turn(ctx: Execution, node: core.For, value: Any) -> list[Exit]:
+def _run_body(ctx: RuleTranslator, node: core.For, value: Any) -> list[Exit]:
     """Execute the body once, and return the paths that break out of the loop."""
-    frame, iteration = ctx.frame, Turn()
+    frame, iteration = ctx.frame, Iteration()
     store(ctx, node.target, value)
-    frame.turns.append(iteration)
+    frame.iterations.append(iteration)
     ctx.block(node.body)
-    frame.turns.pop()
-    frame.names = gathered(ctx, [*iteration.continues, (ctx.path, frame.names)], node) or frame.names
+    frame.iterations.pop()
+    frame.names = merge_exits(ctx, [*iteration.continues, (ctx.path, frame.names)], node) or frame.names
     return iteration.breaks
 
 
-def _one_by_one(ctx: Execution, node: core.For, values: Sequence[Any]) -> list[Exit]:
+def _unroll(ctx: RuleTranslator, node: core.For, values: Sequence[Any]) -> list[Exit]:
     breaks: list[Exit] = []
     for value in values:
         before, returns = ctx.path, len(ctx.frame.returns)
-        exits = _turn(ctx, node, value)
-        ctx.path = unless(before, [*ctx.frame.returns[returns:], *exits])
+        exits = _run_body(ctx, node, value)
+        ctx.path = path_without(before, [*ctx.frame.returns[returns:], *exits])
         breaks += exits
     return breaks
 
 
-def _in_rounds(ctx: Execution, node: core.For, kind: Kind, items: Elements) -> list[Exit]:
+def _parallel_loop(ctx: RuleTranslator, node: core.For, kind: ScalarKind, items: SymbolicCollection) -> list[Exit]:
     """Execute all iterations at once. No iteration may write what another reads or writes."""
     frame = ctx.frame
-    start, path, outer, returns = next(ctx.vocabulary.numbers), ctx.path, frame.names, len(frame.returns)
-    variable, value, in_range = _round(ctx, node, kind, items)
-    var, last = Round(variable, in_range), None
+    start, path, outer, returns = next(ctx.vocabulary.fresh_ids), ctx.path, frame.names, len(frame.returns)
+    variable, value, in_range = _loop_variable(ctx, node, kind, items)
+    var, last = LoopVariable(variable, in_range), None
     # A loop that may exit early runs only up to the havoc iteration ``last``.
-    if _may_leave(node.body, counts_break=True):
+    if _may_exit(node.body, counts_break=True):
         if not items.is_in_order:
-            raise Untranslatable(remedy="use any(...), min(...) or max(...)", what="leaving a loop over a set")
-        last = ctx.anything(variable.sort(), is_told=True)
-        var = Round(variable, z3.And(in_range, value <= _at(value, variable, last)))
-    loop, changed = _Rounds(var, value, items.is_in_order, start), sorted(core.assigned(replace(node, otherwise=())))
+            raise Untranslatable(remedy="use any(...), min(...) or max(...)", subject="leaving a loop over a set")
+        last = ctx.havoc(variable.sort(), is_determined=True)
+        var = LoopVariable(variable, z3.And(in_range, value <= _at(value, variable, last)))
+    loop, changed = (
+        _ParallelLoop(var, value, items.is_in_order, start),
+        sorted(core.assigned(replace(node, otherwise=()))),
+    )
     old_writes, accesses, ctx.accesses = dict(ctx.writes), ctx.accesses, []
-    ctx.rounds = (*ctx.rounds, var)
+    ctx.loop_vars = (*ctx.loop_vars, var)
     # Loop-carried locals are havocked. The recurrences below give validation their real values.
-    before = _carried(ctx, node, changed, outer)
+    before = _havoc_carried(ctx, node, changed, outer)
     frame.names = outer | before
     ctx.branch(node)
-    breaks = _turn(ctx, node, value)
-    ctx.rounds, ctx.path = ctx.rounds[:-1], path
-    after = _carried(ctx, node, changed, outer)
-    ended = gathered(ctx, [*breaks, (TRUE, frame.names)], node) or {}
+    breaks = _run_body(ctx, node, value)
+    ctx.loop_vars, ctx.path = ctx.loop_vars[:-1], path
+    after = _havoc_carried(ctx, node, changed, outer)
+    ended = merge_exits(ctx, [*breaks, (TRUE, frame.names)], node) or {}
     for name in (name for name in changed if not isinstance(after[name], ModelMistake)):
         values = zip(*(_parts(after[name], names[name]) for names in (outer, before, ended, after)), strict=True)
         for init, at_start, at_end, final in values:
             if value is variable and kind.low is not None and kind.optional is None:
                 new = z3.If(in_range, at_end, at_start)
-                ctx.witness(at_start, Recurrence(z3.If(variable <= kind.low, init, _at(new, variable, variable - 1))))
-                ctx.witness(final, Recurrence(_at(new, variable, kind.high - 1 if last is None else last)))
+                ctx.witness(
+                    at_start, RecurrenceWitness(z3.If(variable <= kind.low, init, _at(new, variable, variable - 1)))
+                )
+                ctx.witness(final, RecurrenceWitness(_at(new, variable, kind.high - 1 if last is None else last)))
     frame.names = outer | after
     by_leaf = sorted(ctx.accesses, key=lambda access: access.leaf.name)
     for leaf, group in groupby(by_leaf, key=lambda access: access.leaf):
-        _join(ctx, leaf, list(group), loop, old_writes.get(leaf.name, ()))
+        _merge_writes(ctx, leaf, list(group), loop, old_writes.get(leaf.name, ()))
     ctx.accesses = accesses + ctx.accesses
     if last is None:
         return []
-    frame.returns[returns:], broken = _leave(ctx, loop, last, in_range, frame.returns[returns:], breaks)
-    ctx.path = unless(ctx.path, [*frame.returns[returns:], *broken])
+    frame.returns[returns:], broken = _bind_exit(ctx, loop, last, in_range, frame.returns[returns:], breaks)
+    ctx.path = path_without(ctx.path, [*frame.returns[returns:], *broken])
     return [(condition, dict(frame.names)) for condition, _ in broken]
 
 
-def _may_leave(body: Sequence[core.Statement], counts_break: bool) -> bool:
+def _may_exit(body: Sequence[core.Statement], counts_break: bool) -> bool:
     """Return whether ``body`` may return or, if ``counts_break``, break out of the enclosing loop."""
     return any(
         isinstance(stmt, core.Return)
         or (isinstance(stmt, core.Break) and counts_break)
-        or (isinstance(stmt, core.If) and _may_leave((*stmt.then, *stmt.otherwise), counts_break))
+        or (isinstance(stmt, core.If) and _may_exit((*stmt.then, *stmt.otherwise), counts_break))
         or (
             isinstance(stmt, core.For | core.While)
-            and (_may_leave(stmt.body, False) or _may_leave(stmt.otherwise, counts_break))
+            and (_may_exit(stmt.body, False) or _may_exit(stmt.otherwise, counts_break))
         )
         for stmt in body
     )
 
 
-def _round(ctx: Execution, node: core.For, kind: Kind, items: Elements) -> tuple[Term, Term, Term]:
+def _loop_variable(
+    ctx: RuleTranslator, node: core.For, kind: ScalarKind, items: SymbolicCollection
+) -> tuple[Term, Term, Term]:
     """Return the loop's variable, the value of its target in that iteration, and the range of the variable.
 
     If k counts hops around a ring, as in (i + k) % n, the variable is the node that is reached, because solvers have
     terms to match for nodes but not for distances.
     """
-    nodes, name = ctx.vocabulary.kind_of_nodes, node.target.name if isinstance(node.target, core.Local) else "x"
-    starts = (term for term in _starts(ctx, node, name) if ctx.vocabulary.kind_of(term) is nodes)
-    start = next((term for term in starts if ctx.is_certain(nodes.holds(term), is_here=True)), None)
-    is_ring = known(z3.And(nodes.low == 0, nodes.high == N)) is True and items.is_in_order
-    if start is not None and is_ring and known(z3.And(kind.low >= 0, kind.high <= N)) is True:
+    nodes, name = ctx.vocabulary.node_kind, node.target.name if isinstance(node.target, core.Local) else "x"
+    starts = (term for term in _ring_origins(ctx, node, name) if ctx.vocabulary.kind_of(term) is nodes)
+    start = next((term for term in starts if ctx.is_valid(nodes.contains(term), on_path=True)), None)
+    is_ring = as_bool(z3.And(nodes.low == 0, nodes.high == N)) is True and items.is_in_order
+    if start is not None and is_ring and as_bool(z3.And(kind.low >= 0, kind.high <= N)) is True:
         variable = ctx.fresh(name, nodes)
         steps = distance(start, variable)
-        is_lap = items.is_whole and known(z3.And(kind.low == 1, kind.high == N)) is True
-        return variable, steps, z3.And(nodes.holds(variable), variable != start if is_lap else items.holds(steps))
+        is_lap = items.is_whole and as_bool(z3.And(kind.low == 1, kind.high == N)) is True
+        return variable, steps, z3.And(nodes.contains(variable), variable != start if is_lap else items.contains(steps))
     variable = ctx.fresh(name, kind)
-    return variable, variable, items.holds(variable)
+    return variable, variable, items.contains(variable)
 
 
-def _starts(ctx: Execution, node: core.For, name: str) -> Iterator[Term]:
+def _ring_origins(ctx: RuleTranslator, node: core.For, name: str) -> Iterator[Term]:
     """Yield each i for which the loop contains (i + ``name``) % n."""
     for child in core.walk(node):
         match child:
@@ -149,16 +163,16 @@ def _starts(ctx: Execution, node: core.For, name: str) -> Iterator[Term]:
                     yield ctx.frame.names[start]
 
 
-def _carried(ctx: Machine, node: core.For, names: Sequence[str], outer: dict[str, Any]) -> dict[str, Any]:
+def _havoc_carried(ctx: TranslatorState, node: core.For, names: Sequence[str], outer: dict[str, Any]) -> dict[str, Any]:
     """Havoc the loop-carried local ``names``, keeping the types that they had before the loop."""
-    values = unknown(names, "which an earlier round of a loop may have assigned", node)
+    values = poisoned(names, "which an earlier round of a loop may have assigned", node)
     for name in (name for name in names if name in outer):
         value = outer[name]
-        if isinstance(value, Fields):
+        if isinstance(value, RecordValue):
             kind = value.kind.optional
-            values[name] = kind.value([ctx.anything(part.sort) for part in kind.parts])
-        elif is_term(value) or (is_plain(value) and not isinstance(value, str)):
-            values[name] = ctx.anything(term(value).sort())
+            values[name] = kind.value([ctx.havoc(part.sort) for part in kind.parts])
+        elif is_term(value) or (is_concrete(value) and not isinstance(value, str)):
+            values[name] = ctx.havoc(term(value).sort())
     return values
 
 
@@ -166,51 +180,58 @@ def _parts(carried: Any, value: Any) -> tuple[Term, ...]:
     """Split the value of a loop-carried local into scalars, and check that it has kept its type."""
     if isinstance(value, ModelMistake):
         raise value
-    if isinstance(carried, Fields):
+    if isinstance(carried, RecordValue):
         return parts_of(carried.kind, value)
     if term(value).sort() != carried.sort():
-        raise Untranslatable(what="a choice between values of different types")
+        raise Untranslatable(subject="a choice between values of different types")
     return (term(value),)
 
 
 # Writes of parallel loops.
 
 
-def _join(ctx: Machine, leaf: Leaf, accesses: list[Access], loop: _Rounds, before: Sequence[Write]) -> None:
+def _merge_writes(
+    ctx: TranslatorState, leaf: Leaf, accesses: list[Access], loop: _ParallelLoop, before: Sequence[Write]
+) -> None:
     """Turn the body's writes to ``leaf`` into writes of all iterations."""
     writes: Sequence[Write] = ctx.writes.get(leaf.name, ())[len(before) :]
-    if rounds_are_apart(loop.this.variable, accesses) or _are_apart(leaf, accesses, loop, before):
-        writes = [replace(write, rounds=(loop.this, *write.rounds)) for write in writes]
-    elif len(accesses) == 1 and loop.overwrite(writes[0]):
-        writes = [_last(ctx, writes[0], loop)]
+    if are_trivially_independent(loop.loop_var.variable, accesses) or _are_independent(leaf, accesses, loop, before):
+        writes = [replace(write, loop_vars=(loop.loop_var, *write.loop_vars)) for write in writes]
+    elif len(accesses) == 1 and loop.has_last_writer(writes[0]):
+        writes = [_last_write(ctx, writes[0], loop)]
     else:
         raise Untranslatable(
-            what=f"a loop in which a round reads or overwrites what another one has written to {leaf.title}"
+            subject=f"a loop in which a round reads or overwrites what another one has written to {leaf.title}"
         )
     if writes:
         ctx.writes[leaf.name] = (*before, *writes)
 
 
-def _last(ctx: Machine, write: Write, loop: _Rounds) -> Write:
+def _last_write(ctx: TranslatorState, write: Write, loop: _ParallelLoop) -> Write:
     """Return the write of the last iteration, for iterations that all write to the same place."""
-    variable, value = loop.this.variable, loop.value
-    is_written = z3.And(loop.this.inside, write.condition)
-    last = ctx.anything(variable.sort(), is_told=True)
+    variable, value = loop.loop_var.variable, loop.value
+    is_written = z3.And(loop.loop_var.in_range, write.condition)
+    last = ctx.havoc(variable.sort(), is_determined=True)
     happens = _at(is_written, variable, last)
     none_later = z3.ForAll([variable], z3.Implies(is_written, value <= _at(value, variable, last)))
     is_last = z3.Or(z3.And(happens, none_later), z3.ForAll([variable], z3.Not(is_written)))
-    ctx.demand_choice(last, ctx.vocabulary.kinds[str(variable)], is_last)
+    ctx.require_choice(last, ctx.vocabulary.kinds[str(variable)], is_last)
     return replace(write, condition=happens, value=_at(write.value, variable, last))
 
 
-def _leave(
-    ctx: Machine, loop: _Rounds, last: Term, in_range: Term, returns: Sequence[tuple[Term, Any]], breaks: list[Exit]
+def _bind_exit(
+    ctx: TranslatorState,
+    loop: _ParallelLoop,
+    last: Term,
+    in_range: Term,
+    returns: Sequence[tuple[Term, Any]],
+    breaks: list[Exit],
 ) -> tuple[list[tuple[Term, Any]], list[tuple[Term, Any]]]:
     """Constrain ``last`` to the iteration that exits, or else the final one, and return its returns and breaks.
 
     ``in_range`` is the range of the loop variable without early exits.
     """
-    variable, value = loop.this.variable, loop.value
+    variable, value = loop.loop_var.variable, loop.value
 
     def at(term: Any) -> Any:
         return _at(term, variable, last)
@@ -219,37 +240,39 @@ def _leave(
     none_before = z3.ForAll([variable], z3.Implies(z3.And(in_range, exits), at(value) <= value))
     continues = z3.Implies(in_range, z3.And(value <= at(value), z3.Not(exits)))
     is_last = z3.Or(z3.And(at(in_range), at(exits), none_before), z3.ForAll([variable], continues))
-    ctx.demand_choice(last, ctx.vocabulary.kinds[str(variable)], is_last)
+    ctx.require_choice(last, ctx.vocabulary.kinds[str(variable)], is_last)
     for name, writes in ctx.writes.items():
         ctx.writes[name] = tuple(
-            _in_one_round(w, variable, exits, at) if w.rounds[:1] == (loop.this,) else w for w in writes
+            _specialize_to_exit(w, variable, exits, at) if w.loop_vars[:1] == (loop.loop_var,) else w for w in writes
         )
     returned = [(z3.And(at(in_range), at(condition)), at(result)) for condition, result in returns]
     return returned, [(z3.And(at(in_range), at(condition)), None) for condition, _ in breaks]
 
 
 @dataclass(frozen=True, eq=False)
-class _Rounds:
+class _ParallelLoop:
     """A loop whose iterations are ordered by ``value``. Constants numbered above ``start`` belong to its body."""
 
-    this: Round
+    loop_var: LoopVariable
     value: Term
     is_in_order: bool
     start: int
 
-    def other(self, access: Access) -> Access:
+    def primed(self, access: Access) -> Access:
         """Return a copy of ``access`` for another iteration."""
         terms = [part for part in (*access.keys, access.value, access.path) if part is not None]
-        inner = {part.get_id(): part for term in terms for part in within(term) if self._is_inner(part)}
-        pairs = [(part, z3.Const(f"{part}'", part.sort())) for part in (self.this.variable, *inner.values())]
+        inner = {part.get_id(): part for term in terms for part in subterms(term) if self._is_inner(part)}
+        pairs = [(part, z3.Const(f"{part}'", part.sort())) for part in (self.loop_var.variable, *inner.values())]
         keys = tuple(z3.substitute(part, *pairs) for part in access.keys)
         value = None if access.value is None else z3.substitute(access.value, *pairs)
         return Access(access.leaf, keys, value, z3.substitute(access.path, *pairs))
 
-    def overwrite(self, write: Write) -> bool:
+    def has_last_writer(self, write: Write) -> bool:
         """Return whether all iterations write to the same place in a known order."""
         return (
-            self.is_in_order and not write.rounds and not any(mentions(key, self.this.variable) for key in write.keys)
+            self.is_in_order
+            and not write.loop_vars
+            and not any(mentions(key, self.loop_var.variable) for key in write.keys)
         )
 
     def _is_inner(self, term: Term) -> bool:
@@ -257,17 +280,17 @@ class _Rounds:
         return number.isdigit() and int(number) > self.start
 
 
-def _are_apart(leaf: Leaf, accesses: Sequence[Access], loop: _Rounds, before: Sequence[Write]) -> bool:
+def _are_independent(leaf: Leaf, accesses: Sequence[Access], loop: _ParallelLoop, before: Sequence[Write]) -> bool:
     """Return whether no iteration writes where another reads or writes, unless the value is the same anyway."""
-    variable = loop.this.variable
+    variable = loop.loop_var.variable
     primed = z3.Const(f"{variable}'", variable.sort())
     for write in (access for access in accesses if access.value is not None):
         if mentions(write.value, variable) and not any(key.eq(variable) for key in write.keys):
             return False
-        for peer in map(loop.other, accesses):
+        for peer in map(loop.primed, accesses):
             existing = value_after(leaf, before, write.keys) if peer.value is None else peer.value
             solver = z3.SimpleSolver()
-            solver.set("rlimit", EFFORT)
+            solver.set("rlimit", RLIMIT)
             solver.add(variable != primed, write.path, peer.path, write.value != existing)
             solver.add(*(a == b for a, b in zip(write.keys, peer.keys, strict=True)))
             if check(solver) != z3.unsat:
@@ -275,26 +298,26 @@ def _are_apart(leaf: Leaf, accesses: Sequence[Access], loop: _Rounds, before: Se
     return True
 
 
-def _in_one_round(write: Write, variable: Term, exits: Term, at: Callable[[Any], Any]) -> Write:
+def _specialize_to_exit(write: Write, variable: Term, exits: Term, at: Callable[[Any], Any]) -> Write:
     """Drop the loop variable from a write that only the exiting iteration performs."""
-    loop_var, *inner = write.rounds
+    loop_var, *inner = write.loop_vars
     solver = z3.SimpleSolver()
-    solver.set("rlimit", EFFORT)
+    solver.set("rlimit", RLIMIT)
     solver.add(write.condition, z3.Not(exits))
     if check(solver) != z3.unsat:
         return write
-    keys, condition = tuple(map(at, write.keys)), z3.And(at(loop_var.inside), at(write.condition))
-    return replace(write, condition=condition, keys=keys, value=at(write.value), rounds=tuple(inner))
+    keys, condition = tuple(map(at, write.keys)), z3.And(at(loop_var.in_range), at(write.condition))
+    return replace(write, condition=condition, keys=keys, value=at(write.value), loop_vars=tuple(inner))
 
 
 def _at(value: Any, variable: Term, iteration: Term) -> Any:
     """Substitute ``iteration`` for the loop variable in ``value``."""
-    if isinstance(value, Fields):
+    if isinstance(value, RecordValue):
         return value.kind.value([_at(part, variable, iteration) for part in value.parts])
     if isinstance(value, tuple):
         return tuple.__new__(type(value), (_at(part, variable, iteration) for part in value))
     if is_term(value):
         return z3.substitute(value, (variable, iteration))
-    if not is_plain(value):
-        raise Untranslatable(what="returning a collection out of a loop")
+    if not is_concrete(value):
+        raise Untranslatable(subject="returning a collection out of a loop")
     return value

@@ -9,22 +9,22 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation.counting import count_of, counted
-from conclave.every_n.translation.machine import Machine
-from conclave.every_n.translation.places import Elements, Listed, Quotient, Untranslatable
-from conclave.every_n.translation.records import Fields, OneOf, parts_of
-from conclave.every_n.translation.ring import reached
+from conclave.every_n.translation.cardinality import cardinality_of, translate_comparison
+from conclave.every_n.translation.records import RecordValue, SetLiteral, parts_of
+from conclave.every_n.translation.ring import ring_target
 from conclave.every_n.translation.sets import (
-    OF_SETS,
+    SET_OPERATORS,
     array_elements,
     as_sets,
+    checked_elements,
+    combine,
     element_kind,
-    for_all,
-    inside,
     is_array,
-    joined,
+    is_full,
 )
-from conclave.every_n.translation.signature import FALSE, NOBODY, TRUE, N, Term, as_term, is_term, known, members_of
+from conclave.every_n.translation.signature import FALSE, NIL, TRUE, N, Term, as_bool, as_term, is_term, members_of
+from conclave.every_n.translation.symbolic_state import TranslatorState
+from conclave.every_n.translation.symbolic_values import ListValue, Quotient, SymbolicCollection, Untranslatable
 
 _ARITHMETIC: dict[str, Callable[[Any, Any], Any]] = {
     "+": operator.add,
@@ -41,18 +41,18 @@ _ORDER: dict[str, Callable[[Any, Any], Any]] = {
 }
 
 
-def is_plain(value: Any) -> bool:
+def is_concrete(value: Any) -> bool:
     """Return whether ``value`` is a concrete Python scalar."""
     return value is None or isinstance(value, bool | int | str | Enum)
 
 
-def is_truth(value: Any) -> bool:
+def is_boolean(value: Any) -> bool:
     return isinstance(value, bool) or (is_term(value) and z3.is_bool(value))
 
 
 def is_sequence(value: Any) -> bool:
     """Return whether ``value`` is a tuple or list of known length."""
-    return isinstance(value, tuple) and not isinstance(value, OneOf)
+    return isinstance(value, tuple) and not isinstance(value, SetLiteral)
 
 
 def term(value: Any) -> Term:
@@ -68,14 +68,14 @@ def number(value: Any) -> Any:
         return int(value)
     if is_term(value) and z3.is_int(value):
         return value
-    if is_truth(value):
+    if is_boolean(value):
         return z3.If(value, 1, 0)
     if isinstance(value, z3.DatatypeRef) and isinstance(members_of(value.sort())[0], int):
-        return of_member(value, int)
+        return map_member(value, int)
     raise Untranslatable("with something that is no number")
 
 
-def of_member(member: Term, function: Callable[[Any], Any]) -> Term:
+def map_member(member: Term, function: Callable[[Any], Any]) -> Term:
     """Apply a Python function to a symbolic Enum member, by case distinction."""
     members = members_of(member.sort())
     values = [term(function(case)) for case in members]
@@ -87,39 +87,39 @@ def of_member(member: Term, function: Callable[[Any], Any]) -> Term:
     return result
 
 
-def truth(ctx: Machine, value: Any) -> Term:
-    if is_plain(value) or isinstance(value, tuple):
+def truth(ctx: TranslatorState, value: Any) -> Term:
+    if is_concrete(value) or isinstance(value, tuple):
         return as_term(bool(value))
-    if is_truth(value):
+    if is_boolean(value):
         return value
-    if isinstance(value, Fields):
+    if isinstance(value, RecordValue):
         return value.is_some
-    if isinstance(value, Elements) or is_array(value):
+    if isinstance(value, SymbolicCollection) or is_array(value):
         items = array_elements(ctx, value) if is_array(value) else value
-        element, parts = ctx.some("x", items.kind)
-        return z3.Exists(list(parts), items.holds(element))
+        element, parts = ctx.fresh_value("x", items.kind)
+        return z3.Exists(list(parts), items.contains(element))
     if isinstance(value, z3.DatatypeRef):
-        return z3.simplify(of_member(value, bool))
+        return z3.simplify(map_member(value, bool))
     if not is_term(value):
         raise Untranslatable("as a condition", "compare it with something")
-    if count_of(ctx, value) is not None:
-        return counted(ctx, value > 0)
-    return value != 0 if z3.is_add(value) else z3.And(value != 0, value != NOBODY)
+    if cardinality_of(ctx, value) is not None:
+        return translate_comparison(ctx, value > 0)
+    return value != 0 if z3.is_add(value) else z3.And(value != 0, value != NIL)
 
 
 def negation(condition: Any) -> Any:
-    constant = known(condition) if is_term(condition) else condition
+    constant = as_bool(condition) if is_term(condition) else condition
     return z3.Not(condition) if constant is None else not constant
 
 
-def choose(ctx: Machine, condition: Term, then: Any, otherwise: Any) -> Any:
+def choose(ctx: TranslatorState, condition: Term, then: Any, otherwise: Any) -> Any:
     """Return ``then`` if ``condition`` holds, and else ``otherwise``."""
-    is_true = known(condition)
+    is_true = as_bool(condition)
     if is_true is not None or then is otherwise:
         return then if is_true is not False else otherwise
     if (sets := as_sets(ctx, then, otherwise)) is not None:
-        return joined(*sets, lambda *elements: z3.If(condition, *elements))
-    record = next((value.kind.optional for value in (then, otherwise) if isinstance(value, Fields)), None)
+        return combine(*sets, lambda *elements: z3.If(condition, *elements))
+    record = next((value.kind.optional for value in (then, otherwise) if isinstance(value, RecordValue)), None)
     if record is not None:
         return record.value(
             [z3.If(condition, *pair) for pair in zip(*(parts_of(record, v) for v in (then, otherwise)), strict=True)]
@@ -128,33 +128,33 @@ def choose(ctx: Machine, condition: Term, then: Any, otherwise: Any) -> Any:
         return tuple.__new__(type(then), (choose(ctx, condition, *pair) for pair in zip(then, otherwise, strict=True)))
     a, b = term(then), term(otherwise)
     if a.sort() != b.sort():
-        raise Untranslatable(what="a choice between values of different types")
+        raise Untranslatable(subject="a choice between values of different types")
     return z3.If(condition, a, b)
 
 
-def binary(ctx: Machine, symbol: str, a: Any, b: Any) -> Any:
-    if is_array(a) and isinstance(b, OneOf) and symbol in ("|", "-"):
+def binary(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
+    if is_array(a) and isinstance(b, SetLiteral) and symbol in ("|", "-"):
         kind = element_kind(ctx, a)
-        for element in map(term, b) if kind is None or symbol == "-" else inside(ctx, b, kind):
+        for element in map(term, b) if kind is None or symbol == "-" else checked_elements(ctx, b, kind):
             a = z3.Store(a, element, TRUE if symbol == "|" else FALSE)
         return a
-    if symbol in OF_SETS and (sets := as_sets(ctx, a, b)) is not None:
-        return joined(*sets, OF_SETS[symbol])
-    if symbol in ("&", "|", "^") and is_truth(a) and is_truth(b):
-        return OF_SETS[symbol](term(a), term(b))
+    if symbol in SET_OPERATORS and (sets := as_sets(ctx, a, b)) is not None:
+        return combine(*sets, SET_OPERATORS[symbol])
+    if symbol in ("&", "|", "^") and is_boolean(a) and is_boolean(b):
+        return SET_OPERATORS[symbol](term(a), term(b))
     a, b = number(a), number(b)
     if symbol == "/" and isinstance(b, int) and b > 0:
         return Quotient(a, b)
     if symbol not in _ARITHMETIC:
         raise Untranslatable(f"with the operator {symbol}")
     if symbol in ("//", "%"):
-        return _divided(ctx, symbol, a, b)
+        return _divide(ctx, symbol, a, b)
     if symbol == "*" and is_term(a) and is_term(b):
         raise Untranslatable("a product of two unknown numbers")
     return _ARITHMETIC[symbol](a, b)
 
 
-def _divided(ctx: Machine, symbol: str, a: Any, b: Any) -> Any:
+def _divide(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
     if isinstance(b, int) and b != 0 and isinstance(a, int):
         return _ARITHMETIC[symbol](a, b)
     if isinstance(b, int) and b > 0:
@@ -162,72 +162,74 @@ def _divided(ctx: Machine, symbol: str, a: Any, b: Any) -> Any:
     if symbol != "%" or not is_term(b) or not b.eq(N):
         raise Untranslatable("whose divisor is neither a positive constant nor, after %, n")
     ctx.vocabulary.has_ring, a = True, term(a)
-    if (end := reached(a)) is not None and ctx.is_within(end, z3.IntVal(0), N):
+    if (end := ring_target(a)) is not None and ctx.is_in_range(end, z3.IntVal(0), N):
         return end
-    if ctx.is_within(a, -N, 2 * N):  # avoid modulo by n, which is hard for solvers
+    if ctx.is_in_range(a, -N, 2 * N):  # avoid modulo by n, which is hard for solvers
         return z3.If(a < 0, a + N, z3.If(a < N, a, a - N))
     wrapped = z3.If(z3.And(a >= N, a < 2 * N), a - N, z3.If(z3.And(a < 0, a >= -N), a + N, a % N))
     return z3.If(z3.And(a >= 0, a < N), a, wrapped)
 
 
-def equal(ctx: Machine, a: Any, b: Any) -> Any:
+def equal(ctx: TranslatorState, a: Any, b: Any) -> Any:
     if (sets := as_sets(ctx, a, b)) is not None:
-        return for_all(ctx, joined(*sets, operator.eq))
-    if is_plain(a) and is_plain(b):
+        return is_full(ctx, combine(*sets, operator.eq))
+    if is_concrete(a) and is_concrete(b):
         return a == b
     if isinstance(a, Quotient) or isinstance(b, Quotient):
-        return equal(ctx, *_whole_numbers(a, b))
-    if is_sequence(a) and is_sequence(b) and not isinstance(a, Listed) and not isinstance(b, Listed):
+        return equal(ctx, *_clear_denominators(a, b))
+    if is_sequence(a) and is_sequence(b) and not isinstance(a, ListValue) and not isinstance(b, ListValue):
         return len(a) == len(b) and z3.And([term(equal(ctx, *pair)) for pair in zip(a, b, strict=True)])
-    if isinstance(a, Fields) or isinstance(b, Fields):
-        lhs, rhs = (a, b) if isinstance(a, Fields) else (b, a)
+    if isinstance(a, RecordValue) or isinstance(b, RecordValue):
+        lhs, rhs = (a, b) if isinstance(a, RecordValue) else (b, a)
         if rhs is None:
             return z3.Not(lhs.is_some)
         return z3.And([x == y for x, y in zip(*(parts_of(lhs.kind.optional, v) for v in (lhs, rhs)), strict=True)])
-    if not all(is_term(value) or is_plain(value) for value in (a, b)):
+    if not all(is_term(value) or is_concrete(value) for value in (a, b)):
         raise Untranslatable("a comparison of more than simple values")
     if (a is None or b is None) and not z3.is_int(b if a is None else a):
         return False
     lhs, rhs = term(a), term(b)
     if lhs.sort() != rhs.sort():
-        raise Untranslatable(what="a comparison of values of different types")
-    return counted(ctx, lhs == rhs)
+        raise Untranslatable(subject="a comparison of values of different types")
+    return translate_comparison(ctx, lhs == rhs)
 
 
-def identical(ctx: Machine, a: Any, b: Any) -> Any:
+def identical(ctx: TranslatorState, a: Any, b: Any) -> Any:
     """Translate ``a is b``, where one operand is None, a Boolean or an Enum member."""
     if not any(value is None or isinstance(value, bool | Enum) for value in (a, b)):
-        raise Untranslatable(remedy="write == or !=", what="is")
-    if is_plain(a) and is_plain(b):
+        raise Untranslatable(remedy="write == or !=", subject="is")
+    if is_concrete(a) and is_concrete(b):
         return a is b
-    return not any(isinstance(value, tuple | Elements) for value in (a, b)) and equal(ctx, a, b)
+    return not any(isinstance(value, tuple | SymbolicCollection) for value in (a, b)) and equal(ctx, a, b)
 
 
-def in_order(ctx: Machine, symbol: str, a: Any, b: Any) -> Any:
+def compare_order(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
     if (sets := as_sets(ctx, a, b)) is not None:
         smaller, larger = sets if symbol in ("<", "<=") else sets[::-1]
-        is_subset = for_all(ctx, joined(smaller, larger, z3.Implies))
+        is_subset = is_full(ctx, combine(smaller, larger, z3.Implies))
         is_proper = symbol in ("<", ">")
-        return z3.And(is_subset, z3.Not(for_all(ctx, joined(smaller, larger, operator.eq)))) if is_proper else is_subset
+        return (
+            z3.And(is_subset, z3.Not(is_full(ctx, combine(smaller, larger, operator.eq)))) if is_proper else is_subset
+        )
     if type(a) is tuple and type(b) is tuple:
         if not a or not b:
             return _ORDER[symbol](len(a), len(b))
-        rest, first = in_order(ctx, symbol, a[1:], b[1:]), in_order(ctx, symbol[0], a[0], b[0])
+        rest, first = compare_order(ctx, symbol, a[1:], b[1:]), compare_order(ctx, symbol[0], a[0], b[0])
         return z3.If(term(equal(ctx, a[0], b[0])), term(rest), term(first))
-    a, b = _whole_numbers(a, b)
+    a, b = _clear_denominators(a, b)
     vocabulary = ctx.vocabulary
     vocabulary.ordered |= {kind for kind in map(vocabulary.kind_of, (a, b)) if kind is not None}
     kind = vocabulary.kind_of(a) if is_term(a) and z3.is_const(a) else None
-    if symbol == "<" and kind is not None and kind.low is not None and known(kind.low >= b) is True:
+    if symbol == "<" and kind is not None and kind.low is not None and as_bool(kind.low >= b) is True:
         return False  # such as a position in a queue that stays empty
     result = _ORDER[symbol](a, b)
-    return counted(ctx, result) if is_term(result) else result
+    return translate_comparison(ctx, result) if is_term(result) else result
 
 
-def _whole_numbers(a: Any, b: Any) -> tuple[Any, Any]:
+def _clear_denominators(a: Any, b: Any) -> tuple[Any, Any]:
     """Return two integers that compare as ``a`` and ``b`` do."""
     if isinstance(a, Quotient):
-        return _whole_numbers(a.numerator, _times(b, a.denominator))
+        return _clear_denominators(a.numerator, _times(b, a.denominator))
     if isinstance(b, Quotient):
         return _times(a, b.denominator), b.numerator
     return number(a), number(b)
@@ -239,10 +241,10 @@ def _times(value: Any, factor: int) -> Any:
     )
 
 
-def is_in(ctx: Machine, value: Any, collection: Any) -> Any:
-    if isinstance(collection, Elements):
+def is_in(ctx: TranslatorState, value: Any, collection: Any) -> Any:
+    if isinstance(collection, SymbolicCollection):
         is_present, element = as_element(collection.kind, value)
-        return z3.And(is_present, collection.holds(collection.kind.value(element)))
+        return z3.And(is_present, collection.contains(collection.kind.value(element)))
     if is_array(collection):
         return z3.Select(collection, term(value))
     if not isinstance(collection, tuple):
@@ -253,4 +255,4 @@ def is_in(ctx: Machine, value: Any, collection: Any) -> Any:
 def as_element(kind: Any, value: Any) -> tuple[Term, tuple[Term, ...]]:
     """Return the condition that ``value`` can be an element (None cannot be a record), and its scalar parts."""
     parts = parts_of(kind, value)
-    return value.is_some if isinstance(value, Fields) and not kind.is_optional else TRUE, parts
+    return value.is_some if isinstance(value, RecordValue) and not kind.is_optional else TRUE, parts

@@ -9,21 +9,21 @@ from typing import TYPE_CHECKING, Any
 
 import z3
 
-from conclave.every_n.translation.changes import Round
-from conclave.every_n.translation.copies import Total, number_of_copies
-from conclave.every_n.translation.counting import number_of
-from conclave.every_n.translation.evidence import Summed
-from conclave.every_n.translation.frames import unknown
-from conclave.every_n.translation.machine import Machine
-from conclave.every_n.translation.operators import choose, equal, in_order, is_truth, number, term, truth
-from conclave.every_n.translation.places import Elements, ForEach, Listed, Untranslatable
-from conclave.every_n.translation.records import Fields, OneOf, parts_of
-from conclave.every_n.translation.signature import TRUE, Kind, N, Term, is_term, known
+from conclave.every_n.translation.cardinality import fresh_cardinality
+from conclave.every_n.translation.evidence import SumWitness
+from conclave.every_n.translation.frames import poisoned
+from conclave.every_n.translation.message_counts import MessageTotal, number_of_copies
+from conclave.every_n.translation.operators import choose, compare_order, equal, is_boolean, number, term, truth
+from conclave.every_n.translation.records import RecordValue, SetLiteral, parts_of
+from conclave.every_n.translation.signature import TRUE, N, ScalarKind, Term, as_bool, is_term
 from conclave.every_n.translation.statements import store
+from conclave.every_n.translation.symbolic_state import TranslatorState
+from conclave.every_n.translation.symbolic_values import ForEach, ListValue, SymbolicCollection, Untranslatable
+from conclave.every_n.translation.writes import LoopVariable
 from conclave.frontend import core
 
 if TYPE_CHECKING:
-    from conclave.every_n.translation.execution import Execution
+    from conclave.every_n.translation.translator import RuleTranslator
 
 _MISSING = object()
 
@@ -32,10 +32,10 @@ _MISSING = object()
 class _Source:
     """A collection of unknown size that a clause iterates over. ``element`` stands for an arbitrary element."""
 
-    over: Elements
+    items: SymbolicCollection
     element: Any
     parts: tuple[Term, ...]
-    inside: Term
+    in_range: Term
 
 
 @dataclass(frozen=True, eq=False)
@@ -52,10 +52,10 @@ class _Case:
 
     @property
     def guard(self) -> Term:
-        return z3.And([*(source.inside for source in self.sources), *self.conditions])
+        return z3.And([*(source.in_range for source in self.sources), *self.conditions])
 
 
-def reduction(ctx: Execution, node: core.Reduce) -> Any:
+def reduction(ctx: RuleTranslator, node: core.Reduce) -> Any:
     if node.reverse is not None or (node.key is not None and node.kind not in ("min", "max")):
         raise Untranslatable
     return REDUCTIONS[node.kind](ctx, node)
@@ -72,49 +72,53 @@ def _generator(iterable: core.Expression) -> core.Generator:
 
 
 @contextmanager
-def _scope(ctx: Execution, generator: core.Generator) -> Iterator[None]:
+def _scope(ctx: RuleTranslator, generator: core.Generator) -> Iterator[None]:
     """Open the scope of a generator. Python may stop it early, so it must not write state or outer names."""
     frame = ctx.frame
-    assigned = unknown(core.assigned(generator), "which a comprehension assigns", generator)
+    assigned = poisoned(core.assigned(generator), "which a comprehension assigns", generator)
     outside, frame.names = frame.names, frame.names | assigned
-    with ctx.looking():
+    with ctx.read_only():
         yield
     frame.names = outside | assigned
 
 
 @contextmanager
-def _element(ctx: Execution, clause: core.Clause, value: Any, source: _Source | None = None) -> Iterator[list[Term]]:
+def _bind_target(
+    ctx: RuleTranslator, clause: core.Clause, value: Any, source: _Source | None = None
+) -> Iterator[list[Term]]:
     """Bind the target of a clause, and yield its conditions up to the first that is false."""
-    names, loop_vars, filters = ctx.frame.names, ctx.rounds, ctx.filters
+    names, loop_vars, filters = ctx.frame.names, ctx.loop_vars, ctx.filters
     ctx.frame.names = dict(names)
-    ctx.rounds = (*loop_vars, *(Round(part, source.inside) for part in source.parts)) if source else loop_vars
+    ctx.loop_vars = (
+        (*loop_vars, *(LoopVariable(part, source.in_range) for part in source.parts)) if source else loop_vars
+    )
     store(ctx, clause.target, value)
     conditions: list[Term] = []
     for test in clause.conditions:
-        if not conditions or known(conditions[-1]) is not False:
+        if not conditions or as_bool(conditions[-1]) is not False:
             conditions.append(ctx.condition(test))
             ctx.filters = (*ctx.filters, conditions[-1])
     yield conditions
-    ctx.frame.names, ctx.rounds, ctx.filters = names, loop_vars, filters
+    ctx.frame.names, ctx.loop_vars, ctx.filters = names, loop_vars, filters
 
 
-def _elements(ctx: Execution, clause: core.Clause) -> list[tuple[Any, _Source | None, Term]]:
+def _elements(ctx: RuleTranslator, clause: core.Clause) -> list[tuple[Any, _Source | None, Term]]:
     """Return the values of a clause's target, each with its source and the condition that it is present."""
     items = ctx.collection(clause.over)
-    if isinstance(items, OneOf):  # equal elements count once
+    if isinstance(items, SetLiteral):  # equal elements count once
         repeats = [z3.Or([term(equal(ctx, a, b)) for b in items[:k]]) for k, a in enumerate(items)]
         return [
             (item, None, z3.simplify(z3.Not(is_duplicate))) for item, is_duplicate in zip(items, repeats, strict=True)
         ]
     if isinstance(items, tuple):
         return [(item, None, TRUE) for item in items]
-    if not isinstance(items, Elements):
-        raise Untranslatable(what=f"going through {clause.over.text}")
-    element, parts = ctx.some(clause.target.name if isinstance(clause.target, core.Local) else "x", items.kind)
-    return [(element, _Source(items, element, parts, items.holds(element)), TRUE)]
+    if not isinstance(items, SymbolicCollection):
+        raise Untranslatable(subject=f"going through {clause.over.text}")
+    element, parts = ctx.fresh_value(clause.target.name if isinstance(clause.target, core.Local) else "x", items.kind)
+    return [(element, _Source(items, element, parts, items.contains(element)), TRUE)]
 
 
-def _cases(ctx: Execution, over: core.Expression, then: Callable[[Any], Any] = lambda value: value) -> list[_Case]:
+def _cases(ctx: RuleTranslator, over: core.Expression, then: Callable[[Any], Any] = lambda value: value) -> list[_Case]:
     """Return the cases of a collection or generator in order, applying ``then`` in the scope of each."""
     generator = _generator(over)
 
@@ -124,17 +128,17 @@ def _cases(ctx: Execution, over: core.Expression, then: Callable[[Any], Any] = l
             return [_Case((), (), then(ctx.value(generator.element)))]
         cases = []
         for value, source, is_present in _elements(ctx, clauses[0]):
-            with _element(ctx, clauses[0], value, source) as conditions:
-                guards = [guard for guard in (is_present, *conditions) if known(guard) is not True]
-                for case in () if any(known(guard) is False for guard in guards) else expand(clauses[1:]):
+            with _bind_target(ctx, clauses[0], value, source) as conditions:
+                guards = [guard for guard in (is_present, *conditions) if as_bool(guard) is not True]
+                for case in () if any(as_bool(guard) is False for guard in guards) else expand(clauses[1:]):
                     sources = case.sources if source is None else (source, *case.sources)
                     cases.append(_Case(sources, (*guards, *case.conditions), case.value))
         return cases
 
-    if isinstance(over, core.Display):  # as in max(a, b): Python evaluates every item, once
+    if isinstance(over, core.CollectionLiteral):  # as in max(a, b): Python evaluates every item, once
         values = ctx.value(over)
-        if not isinstance(values, OneOf):
-            with ctx.looking():
+        if not isinstance(values, SetLiteral):
+            with ctx.read_only():
                 return [_Case((), (), then(item)) for item in values]
         generator = _generator(core.Constant(over.at, values))
     with _scope(ctx, generator):
@@ -142,7 +146,7 @@ def _cases(ctx: Execution, over: core.Expression, then: Callable[[Any], Any] = l
 
 
 def _at(value: Any, pairs: Sequence[tuple[Term, Term]]) -> Any:
-    if isinstance(value, Fields):
+    if isinstance(value, RecordValue):
         return value.kind.value([_at(part, pairs) for part in value.parts])
     if isinstance(value, tuple):
         return tuple.__new__(type(value), (_at(part, pairs) for part in value))
@@ -152,7 +156,7 @@ def _at(value: Any, pairs: Sequence[tuple[Term, Term]]) -> Any:
 # any and all.
 
 
-def _quantified(ctx: Execution, node: core.Reduce) -> Term:
+def _quantified(ctx: RuleTranslator, node: core.Reduce) -> Term:
     generator, is_all = _generator(node.over), node.kind == "all"
 
     def expand(clauses: Sequence[core.Clause]) -> Term:
@@ -161,15 +165,15 @@ def _quantified(ctx: Execution, node: core.Reduce) -> Term:
             return truth(ctx, ctx.value(generator.element))
         operands = []
         for value, source, _ in _elements(ctx, clauses[0]):
-            with _element(ctx, clauses[0], value, source) as conditions:
-                is_never = any(known(test) is False for test in conditions)
+            with _bind_target(ctx, clauses[0], value, source) as conditions:
+                is_never = any(as_bool(test) is False for test in conditions)
                 body = term(is_all) if is_never else expand(clauses[1:])
             if conditions and not is_never:
                 body = z3.Implies(z3.And(conditions), body) if is_all else z3.And(*conditions, body)
             if source is not None and is_all:
-                return z3.ForAll(list(source.parts), z3.Implies(source.inside, body))
+                return z3.ForAll(list(source.parts), z3.Implies(source.in_range, body))
             if source is not None:
-                return z3.Exists(list(source.parts), z3.And(source.inside, body))
+                return z3.Exists(list(source.parts), z3.And(source.in_range, body))
             operands.append(body)
         return z3.And(operands) if is_all else z3.Or(operands)
 
@@ -180,111 +184,122 @@ def _quantified(ctx: Execution, node: core.Reduce) -> Term:
 # sum and len.
 
 
-def _sum(ctx: Execution, node: core.Reduce) -> Any:
+def _sum(ctx: RuleTranslator, node: core.Reduce) -> Any:
     totals = [_total(ctx, case) for case in _cases(ctx, node.over)]
     if node.default is not None:
-        totals.append(number(_last_argument(ctx, node.default)))
+        totals.append(number(_eager_argument(ctx, node.default)))
     return sum(totals[1:], totals[0]) if totals else 0
 
 
-def _last_argument(ctx: Execution, node: core.Expression) -> Any:
+def _eager_argument(ctx: RuleTranslator, node: core.Expression) -> Any:
     """Evaluate a key or default. Python does so before the generator, which is equivalent if it has no effects."""
     if core.assigned(node):
         raise Untranslatable("with := in its last argument")
-    with ctx.looking():
+    with ctx.read_only():
         return ctx.value(node)
 
 
-def length(ctx: Machine, items: Elements) -> Term:
-    if items.is_whole and items.is_in_order and isinstance(items.kind, Kind):
+def length(ctx: TranslatorState, items: SymbolicCollection) -> Term:
+    if items.is_whole and items.is_in_order and isinstance(items.kind, ScalarKind):
         size = z3.simplify(items.kind.high - items.kind.low)
-        return size if ctx.is_certain(size >= 0) else z3.If(size < 0, 0, size)
-    element, parts = ctx.some("x", items.kind)
-    return _total(ctx, _Case((_Source(items, element, parts, items.holds(element)),), (), 1))
+        return size if ctx.is_valid(size >= 0) else z3.If(size < 0, 0, size)
+    element, parts = ctx.fresh_value("x", items.kind)
+    return _total(ctx, _Case((_Source(items, element, parts, items.contains(element)),), (), 1))
 
 
-def _total(ctx: Machine, case: _Case) -> Any:
+def _total(ctx: TranslatorState, case: _Case) -> Any:
     conditions, addend = case.conditions, 1
-    if is_term(case.value) and is_truth(case.value):
+    if is_term(case.value) and is_boolean(case.value):
         conditions = (*conditions, case.value)
     else:
         addend = number(case.value)
     selector = conditions[0] if len(conditions) == 1 else z3.And(conditions)
     if not case.sources:
         return z3.If(selector, addend, 0) if conditions else addend
-    first, variables = case.sources[0].over, case.variables
+    first, variables = case.sources[0].items, case.variables
     guard = (
-        z3.And(*(source.inside for source in case.sources), selector)
+        z3.And(*(source.in_range for source in case.sources), selector)
         if conditions or len(case.sources) > 1
-        else case.sources[0].inside
+        else case.sources[0].in_range
     )
-    if len(case.sources) == 1 and isinstance(first.kind, Kind) and first.kind.few is not None and not first.may_repeat:
-        substs = [[(variables[0], value)] for value in first.kind.few]  # exact, such as a number of lock servers
+    if (
+        len(case.sources) == 1
+        and isinstance(first.kind, ScalarKind)
+        and first.kind.small_domain is not None
+        and not first.may_repeat
+    ):
+        substs = [
+            [(variables[0], value)] for value in first.kind.small_domain
+        ]  # exact, such as a number of lock servers
         return z3.Sum(z3.IntVal(0), *(z3.If(z3.simplify(_at(guard, sub)), _at(addend, sub), 0) for sub in substs))
     if is_term(addend):
-        return _witnessed(ctx, ctx.anything(z3.IntSort()), case, guard, addend)
-    count = _counted(ctx, case, guard, selector)
+        return _with_witness(ctx, ctx.havoc(z3.IntSort()), case, guard, addend)
+    count = _count(ctx, case, guard, selector)
     return count if addend == 1 else addend * count
 
 
-def _counted(ctx: Machine, case: _Case, guard: Term, selector: Term) -> Term:
+def _count(ctx: TranslatorState, case: _Case, guard: Term, selector: Term) -> Term:
     """Return the number of elements of the sources that satisfy ``guard``."""
     source, variables = case.sources[0], case.variables
-    copies = source.over.copies if len(case.sources) == 1 else None
-    if copies is not None and (exact := number_of_copies(source.over.kind, copies, variables, selector)) is not None:
+    copies = source.items.copies if len(case.sources) == 1 else None
+    if copies is not None and (exact := number_of_copies(source.items.kind, copies, variables, selector)) is not None:
         return exact
-    count = number_of(ctx, variables, guard, any(other.over.may_repeat for other in case.sources))
+    count = fresh_cardinality(ctx, variables, guard, any(other.items.may_repeat for other in case.sources))
     if copies is not None:
-        ctx.vocabulary.totals[str(count)] = Total(variables, z3.If(guard, copies(source.element), 0))
-    return _witnessed(ctx, count, case, guard, None)
+        ctx.vocabulary.totals[str(count)] = MessageTotal(variables, z3.If(guard, copies(source.element), 0))
+    return _with_witness(ctx, count, case, guard, None)
 
 
-def _witnessed(ctx: Machine, total: Term, case: _Case, guard: Term, summand: Term | None) -> Term:
+def _with_witness(ctx: TranslatorState, total: Term, case: _Case, guard: Term, summand: Term | None) -> Term:
     """Record the Python value of a havoc sum. A ``summand`` of None means 1."""
     weight, bound = term(1) if summand is None else summand, term(1) if summand is None else None
     for source in case.sources:
-        items, kind = source.over, source.over.kind
+        items, kind = source.items, source.items.kind
         if items.may_repeat and items.weight is None:
             return total
         weight = weight * items.weight(source.element) if items.weight is not None else weight
-        is_range = isinstance(kind, Kind) and kind.low is not None and not items.may_repeat
-        size = kind.parts[0].high - kind.parts[0].low + (kind.parts[0].optional is not None) if is_range else items.most
+        is_range = isinstance(kind, ScalarKind) and kind.low is not None and not items.may_repeat
+        size = (
+            kind.parts[0].high - kind.parts[0].low + (kind.parts[0].optional is not None)
+            if is_range
+            else items.capacity
+        )
         bound = None if bound is None or size is None else z3.simplify(bound * z3.If(size < 0, 0, size))
-    return ctx.witness(total, Summed(case.variables, guard, weight, bound))
+    return ctx.witness(total, SumWitness(case.variables, guard, weight, bound))
 
 
 # min, max and next.
 
 
-def _extreme(ctx: Execution, node: core.Reduce) -> Any:
-    key = None if node.key is None else _last_argument(ctx, node.key)
+def _extreme(ctx: RuleTranslator, node: core.Reduce) -> Any:
+    key = None if node.key is None else _eager_argument(ctx, node.key)
     cases = _cases(ctx, node.over, lambda item: (item, item if key is None else ctx.apply(key, [item])))
-    if node.key is not None and any(not source.over.is_in_order for case in cases for source in case.sources):
+    if node.key is not None and any(not source.items.is_in_order for case in cases for source in case.sources):
         raise Untranslatable("whose result may depend on the order of a set or a link", "go through self.Node, with if")
     return _best(ctx, node, cases, "<" if node.kind == "min" else ">")
 
 
-def _next(ctx: Execution, node: core.Reduce) -> Any:
+def _next(ctx: RuleTranslator, node: core.Reduce) -> Any:
     """Translate ``next`` as the element with the least position."""
     if not isinstance(node.over, core.Generator):
         raise Untranslatable("of something that is no generator")
     cases = _cases(ctx, node.over)
-    if any(not source.over.is_in_order for case in cases for source in case.sources):
+    if any(not source.items.is_in_order for case in cases for source in case.sources):
         raise Untranslatable("whose result may depend on the order of a set or a link", "use min(...) or max(...)")
     return _best(
         ctx, node, [replace(case, value=(case.value, case.variables[0] if case.sources else 0)) for case in cases], "<"
     )
 
 
-def _best(ctx: Execution, node: core.Reduce, cases: Sequence[_Case], order: str) -> Any:
+def _best(ctx: RuleTranslator, node: core.Reduce, cases: Sequence[_Case], order: str) -> Any:
     """Return the first value whose key is extreme under ``order``. Each case yields a (value, key) pair."""
-    default = _MISSING if node.default is None else _last_argument(ctx, node.default)
+    default = _MISSING if node.default is None else _eager_argument(ctx, node.default)
     if any(case.sources for case in cases):
         if len(cases) > 1 or len(cases[0].variables) > 1:
             raise Untranslatable("over more than one simple variable")
-        is_empty, best = _best_of_unknown(ctx, cases[0], order, has_ties=node.key is not None)
+        is_empty, best = _best_quantified(ctx, cases[0], order, has_ties=node.key is not None)
     else:
-        is_empty, best = _best_of_known(ctx, cases, order)
+        is_empty, best = _best_unrolled(ctx, cases, order)
     if default is _MISSING and best is _MISSING:
         raise Untranslatable("of no values", "give it a default")
     if default is _MISSING or best is _MISSING:  # the extreme of no values is a model error
@@ -292,7 +307,7 @@ def _best(ctx: Execution, node: core.Reduce, cases: Sequence[_Case], order: str)
     return choose(ctx, is_empty, default, best)
 
 
-def _best_of_known(ctx: Machine, cases: Sequence[_Case], order: str) -> tuple[Term, Any]:
+def _best_unrolled(ctx: TranslatorState, cases: Sequence[_Case], order: str) -> tuple[Term, Any]:
     """Return the condition that there is no value, and the best value, for a fixed list of cases."""
     if not cases:
         return TRUE, _MISSING
@@ -302,44 +317,44 @@ def _best_of_known(ctx: Machine, cases: Sequence[_Case], order: str) -> tuple[Te
         if all(is_term(key) or type(key) is int for key in keys) and all(z3.is_int(term(key)) for key in keys):
             is_better = term(keys[0] < keys[1] if order == "<" else keys[0] > keys[1])  # no rewriting of havoc values
         else:
-            is_better = term(in_order(ctx, order, *keys))
-        if case.conditions or known(is_empty) is not False:
+            is_better = term(compare_order(ctx, order, *keys))
+        if case.conditions or as_bool(is_empty) is not False:
             is_better = z3.And(case.guard, z3.Or(is_empty, is_better))
         best, is_empty = choose(ctx, is_better, case.value, best), z3.simplify(z3.And(is_empty, z3.Not(case.guard)))
     return is_empty, best[0]
 
 
-def _best_of_unknown(ctx: Machine, case: _Case, order: str, has_ties: bool) -> tuple[Term, Any]:
+def _best_quantified(ctx: TranslatorState, case: _Case, order: str, has_ties: bool) -> tuple[Term, Any]:
     """Return the condition that there is no value, and the best value, for a collection of unknown size."""
     (variable,), (value, key) = case.variables, case.value
-    best = ctx.anything(variable.sort(), is_told=True)
+    best = ctx.havoc(variable.sort(), is_determined=True)
     as_best = [(variable, best)]
-    loop_vars, ctx.rounds = ctx.rounds, (*ctx.rounds, Round(variable, case.sources[0].inside))
-    is_best = term(in_order(ctx, f"{order}=", _at(key, as_best), key))
+    loop_vars, ctx.loop_vars = ctx.loop_vars, (*ctx.loop_vars, LoopVariable(variable, case.sources[0].in_range))
+    is_best = term(compare_order(ctx, f"{order}=", _at(key, as_best), key))
     if has_ties:
-        is_best = z3.If(variable < best, term(in_order(ctx, order, _at(key, as_best), key)), is_best)
-    ctx.rounds = loop_vars
+        is_best = z3.If(variable < best, term(compare_order(ctx, order, _at(key, as_best), key)), is_best)
+    ctx.loop_vars = loop_vars
     is_optimal = z3.ForAll([variable], z3.Implies(case.guard, is_best))
     is_empty = z3.ForAll([variable], z3.Not(case.guard))
     constraint = z3.Or(z3.And(_at(case.guard, as_best), is_optimal), is_empty)
-    ctx.demand_choice(best, ctx.vocabulary.kinds[str(variable)], constraint)
+    ctx.require_choice(best, ctx.vocabulary.kinds[str(variable)], constraint)
     return is_empty, _at(value, as_best)
 
 
 # Comprehensions.
 
 
-def _collected(ctx: Execution, node: core.Reduce) -> Any:
+def _comprehension(ctx: RuleTranslator, node: core.Reduce) -> Any:
     cases, is_set = _cases(ctx, node.over), node.kind in ("set", "frozenset")
     if not any(case.sources or case.conditions for case in cases):
-        return (OneOf if is_set else Listed if node.kind == "list" else tuple)(case.value for case in cases)
+        return (SetLiteral if is_set else ListValue if node.kind == "list" else tuple)(case.value for case in cases)
     remedy = "choose among the elements of one type: {j for j in self.Node if ...}"
     if len(cases) > 1 or len(cases[0].sources) != 1:
         raise Untranslatable(remedy=remedy)
     (case,), (source,) = cases, cases[0].sources
-    items, kind, chosen = source.over, source.over.kind, case.guard
+    items, kind, chosen = source.items, source.items.kind, case.guard
     is_whole = items.is_whole and not case.conditions
-    is_for_nodes = is_whole and items.is_in_order and known(kind.parts[0].high - kind.parts[0].low == N) is True
+    is_for_nodes = is_whole and items.is_in_order and as_bool(kind.parts[0].high - kind.parts[0].low == N) is True
     if node.kind == "list" and is_for_nodes and (case.value is not source.element or ctx.is_declaration):
         return ForEach(source.parts[0], case.value, kind.parts[0].low)
     if case.value is not source.element or (items.is_set and not is_set):
@@ -349,28 +364,28 @@ def _collected(ctx: Execution, node: core.Reduce) -> Any:
         return z3.substitute(formula, *zip(source.parts, parts_of(kind, value), strict=True))
 
     if is_set:
-        return Elements(kind, lambda value: at(chosen, value), is_set=True)
+        return SymbolicCollection(kind, lambda value: at(chosen, value), is_set=True)
     copies = items.copies and z3.If(z3.And(case.conditions), items.copies(source.element), 0)
     return replace(
-        items, holds=lambda x: at(chosen, x), is_whole=is_whole, copies=items.copies and (lambda x: at(copies, x))
+        items, contains=lambda x: at(chosen, x), is_whole=is_whole, copies=items.copies and (lambda x: at(copies, x))
     )
 
 
-def _refused(ctx: Execution, node: core.Reduce) -> Any:
+def _refused(ctx: RuleTranslator, node: core.Reduce) -> Any:
     raise Untranslatable(f"which makes {'a dict' if node.kind == 'dict' else 'a sorted list'}")
 
 
-REDUCTIONS: dict[str, Callable[[Execution, core.Reduce], Any]] = {
+REDUCTIONS: dict[str, Callable[[RuleTranslator, core.Reduce], Any]] = {
     "any": _quantified,
     "all": _quantified,
     "sum": _sum,
     "min": _extreme,
     "max": _extreme,
     "next": _next,
-    "set": _collected,
-    "frozenset": _collected,
-    "list": _collected,
-    "tuple": _collected,
+    "set": _comprehension,
+    "frozenset": _comprehension,
+    "list": _comprehension,
+    "tuple": _comprehension,
     "sorted": _refused,
     "dict": _refused,
 }

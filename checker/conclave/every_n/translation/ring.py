@@ -11,7 +11,7 @@ def distance(start: Term, node: Term) -> Term:
     return z3.If(node >= start, node - start, node - start + N)
 
 
-def reached(steps: Term) -> Term | None:
+def ring_target(steps: Term) -> Term | None:
     """Return ``node`` if ``steps`` is ``start + distance(start, node)``, and otherwise None."""
     if not z3.is_add(steps) or steps.num_args() != 2 or steps.arg(1).decl().kind() != z3.Z3_OP_ITE:
         return None

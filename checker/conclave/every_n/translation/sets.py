@@ -8,12 +8,12 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation.machine import Machine
-from conclave.every_n.translation.places import Elements, Untranslatable
-from conclave.every_n.translation.records import OneOf, parts_of
-from conclave.every_n.translation.signature import Kind, Term, is_term
+from conclave.every_n.translation.records import SetLiteral, parts_of
+from conclave.every_n.translation.signature import ScalarKind, Term, is_term
+from conclave.every_n.translation.symbolic_state import TranslatorState
+from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
 
-OF_SETS: dict[str, Callable[[Any, Any], Any]] = {
+SET_OPERATORS: dict[str, Callable[[Any, Any], Any]] = {
     "|": z3.Or,
     "&": z3.And,
     "^": operator.ne,
@@ -26,14 +26,14 @@ def is_array(value: Any) -> bool:
     return is_term(value) and z3.is_array(value)
 
 
-def typed(ctx: Machine, value: Any, kind: Any) -> Any:
+def record_element_kind(ctx: TranslatorState, value: Any, kind: Any) -> Any:
     """Return ``value``. If it is an array, record its element type from ``kind``."""
     if is_array(value):
         ctx.arrays[value.get_id()] = value, kind.element
     return value
 
 
-def element_kind(ctx: Machine, array: Term) -> Kind | None:
+def element_kind(ctx: TranslatorState, array: Term) -> ScalarKind | None:
     """Return the element type of an array, or None if it is unknown."""
     if array.get_id() in ctx.arrays:
         return ctx.arrays[array.get_id()][1]
@@ -46,48 +46,50 @@ def element_kind(ctx: Machine, array: Term) -> Kind | None:
     return element_kind(ctx, array.arg(0)) if op == z3.Z3_OP_STORE else None
 
 
-def array_elements(ctx: Machine, array: Term) -> Elements:
+def array_elements(ctx: TranslatorState, array: Term) -> SymbolicCollection:
     element = element_kind(ctx, array)
     if element is None:
         raise Untranslatable("a set of which the type is not known")
-    return Elements(element, lambda value: z3.And(element.holds(value), z3.Select(array, value)), is_set=True)
+    return SymbolicCollection(
+        element, lambda value: z3.And(element.contains(value), z3.Select(array, value)), is_set=True
+    )
 
 
-def as_sets(ctx: Machine, a: Any, b: Any) -> tuple[Elements, Elements] | None:
+def as_sets(ctx: TranslatorState, a: Any, b: Any) -> tuple[SymbolicCollection, SymbolicCollection] | None:
     """Convert both operands to sets of one scalar type, if at least one is symbolic. Otherwise return None."""
-    kind = next((value.kind for value in (a, b) if isinstance(value, Elements)), None)
-    if not isinstance(kind, Kind):
+    kind = next((value.kind for value in (a, b) if isinstance(value, SymbolicCollection)), None)
+    if not isinstance(kind, ScalarKind):
         return None
     lhs, rhs = (_as_set(ctx, value, kind) for value in (a, b))
     return (lhs, rhs) if lhs is not None and rhs is not None and str(lhs.kind) == str(rhs.kind) else None
 
 
-def _as_set(ctx: Machine, value: Any, kind: Kind) -> Elements | None:
-    if isinstance(value, OneOf):
-        terms = inside(ctx, value, kind)
-        return Elements(kind, lambda element: z3.Or([element == value for value in terms]), is_set=True)
+def _as_set(ctx: TranslatorState, value: Any, kind: ScalarKind) -> SymbolicCollection | None:
+    if isinstance(value, SetLiteral):
+        terms = checked_elements(ctx, value, kind)
+        return SymbolicCollection(kind, lambda element: z3.Or([element == value for value in terms]), is_set=True)
     if is_array(value):
         return array_elements(ctx, value)
-    return value if isinstance(value, Elements) and value.is_set else None
+    return value if isinstance(value, SymbolicCollection) and value.is_set else None
 
 
-def inside(ctx: Machine, values: Iterable[Any], kind: Kind) -> list[Term]:
+def checked_elements(ctx: TranslatorState, values: Iterable[Any], kind: ScalarKind) -> list[Term]:
     """Convert ``values`` to terms. They must belong to ``kind``, since formulas about sets see no other values."""
     terms = [parts_of(kind, value)[0] for value in values]
-    if not ctx.is_certain(z3.And([kind.holds(value) for value in terms]), is_here=True):
+    if not ctx.is_valid(z3.And([kind.contains(value) for value in terms]), on_path=True):
         raise Untranslatable(f"in which an element may be no {kind.name}", "test that before, with when(...) or if")
     return terms
 
 
-def for_all(ctx: Machine, items: Elements) -> Term:
+def is_full(ctx: TranslatorState, items: SymbolicCollection) -> Term:
     """State that ``items`` contains every value of its type."""
-    assert isinstance(items.kind, Kind)
-    if items.kind.few is not None:
-        return z3.simplify(z3.And([items.holds(value) for value in items.kind.few]))
+    assert isinstance(items.kind, ScalarKind)
+    if items.kind.small_domain is not None:
+        return z3.simplify(z3.And([items.contains(value) for value in items.kind.small_domain]))
     element = ctx.fresh("x", items.kind)
-    return z3.ForAll([element], z3.Implies(items.kind.holds(element), items.holds(element)))
+    return z3.ForAll([element], z3.Implies(items.kind.contains(element), items.contains(element)))
 
 
-def joined(a: Elements, b: Elements, connective: Callable[[Any, Any], Term]) -> Elements:
+def combine(a: SymbolicCollection, b: SymbolicCollection, connective: Callable[[Any, Any], Term]) -> SymbolicCollection:
     """Return the set whose membership is ``connective`` of the memberships in ``a`` and ``b``."""
-    return Elements(a.kind, lambda element: connective(a.holds(element), b.holds(element)), is_set=True)
+    return SymbolicCollection(a.kind, lambda element: connective(a.contains(element), b.contains(element)), is_set=True)

@@ -21,15 +21,15 @@ Term = Any
 """A Z3 term or formula."""
 
 N = z3.Int("n")
-NOBODY = z3.Int("nobody")
+NIL = z3.Int("nobody")
 TRUE, FALSE = z3.BoolVal(True), z3.BoolVal(False)
 
 
-FEW = 16
+MAX_ENUMERATED_VALUES = 16
 
 
 @dataclass(frozen=True, eq=False)
-class Kind:
+class ScalarKind:
     """A declared scalar type: a Z3 sort and, for integers, the range ``low <= x < high``.
 
     ``optional``: for an optional type, the type of its values other than None.
@@ -41,20 +41,20 @@ class Kind:
     sort: Any
     low: Term = None
     high: Term = None
-    optional: Kind | None = None
-    element: Kind | None = None
+    optional: ScalarKind | None = None
+    element: ScalarKind | None = None
     is_party: bool = False
 
     @property
-    def bare(self) -> Kind:
+    def bare(self) -> ScalarKind:
         return self.optional or self
 
     @property
-    def parts(self) -> tuple[Kind, ...]:
+    def parts(self) -> tuple[ScalarKind, ...]:
         return (self,)
 
     @property
-    def first(self) -> Any:
+    def default(self) -> Any:
         """The initial value of variables that declare none."""
         if self.element is not None:
             return set_of(self.element, ())
@@ -62,40 +62,40 @@ class Kind:
             return None if self.optional else False
         return self.low if self.low is not None else self.sort.constructor(0)()
 
-    def holds(self, term: Term) -> Term:
+    def contains(self, term: Term) -> Term:
         """State that ``term`` is a value of this type."""
         if self.low is None:
             return TRUE
         in_range = self.low <= term if self.high is None else z3.And(self.low <= term, term < self.high)
-        return z3.Or(term == NOBODY, in_range) if self.optional else in_range
+        return z3.Or(term == NIL, in_range) if self.optional else in_range
 
     def value(self, parts: Sequence[Term]) -> Term:
         (term,) = parts
         return term
 
     @property
-    def few(self) -> list[Term] | None:
+    def small_domain(self) -> list[Term] | None:
         """All values, if the type is small for every n. Types with one value are left to ``Cardinality``."""
         if self.sort == z3.BoolSort():
             return [FALSE, TRUE]
         if self.low is None or self.optional is not None:
             return None
         size = z3.simplify(self.high - self.low)
-        is_small = z3.is_int_value(size) and 1 < size.as_long() <= FEW
+        is_small = z3.is_int_value(size) and 1 < size.as_long() <= MAX_ENUMERATED_VALUES
         return [z3.simplify(self.low + k) for k in range(size.as_long())] if is_small else None
 
 
-BOOL = Kind("Bool", z3.BoolSort())
+BOOL = ScalarKind("Bool", z3.BoolSort())
 
-COPIES = Kind("copies", z3.IntSort(), z3.IntVal(0))
+COPIES = ScalarKind("copies", z3.IntSort(), z3.IntVal(0))
 """The type of the number of copies of a message in transit: any natural number."""
 
 
-def set_kind(element: Kind) -> Kind:
-    return Kind(f"Set({element.name})", z3.ArraySort(element.sort, z3.BoolSort()), element=element)
+def set_kind(element: ScalarKind) -> ScalarKind:
+    return ScalarKind(f"Set({element.name})", z3.ArraySort(element.sort, z3.BoolSort()), element=element)
 
 
-def set_of(element: Kind, values: Sequence[Term]) -> Term:
+def set_of(element: ScalarKind, values: Sequence[Term]) -> Term:
     array = z3.K(element.sort, FALSE)
     for value in values:
         array = z3.Store(array, value, TRUE)
@@ -103,12 +103,12 @@ def set_of(element: Kind, values: Sequence[Term]) -> Term:
 
 
 @cache
-def enum_kind(enum: type[Enum]) -> Kind:
-    return Kind(enum.__name__, _members(enum)[0])
+def enum_kind(enum: type[Enum]) -> ScalarKind:
+    return ScalarKind(enum.__name__, _enum_sort(enum)[0])
 
 
 def member(value: Enum) -> Term:
-    return _members(type(value))[1][value]
+    return _enum_sort(type(value))[1][value]
 
 
 def members_of(sort: Any) -> list[Enum]:
@@ -119,7 +119,7 @@ _ENUMS: dict[str, list[Enum]] = {}
 
 
 @cache
-def _members(enum: type[Enum]) -> tuple[Any, dict[Enum, Term]]:
+def _enum_sort(enum: type[Enum]) -> tuple[Any, dict[Enum, Term]]:
     # The name must not depend on which other models were loaded, and notebooks have no file.
     file = Path(getattr(sys.modules.get(enum.__module__), "__file__", None) or enum.__module__).stem
     for k in count():
@@ -144,8 +144,8 @@ class Leaf:
     """
 
     name: str
-    keys: tuple[Kind, ...]
-    value: Kind
+    keys: tuple[ScalarKind, ...]
+    value: ScalarKind
     is_network: bool = False
     is_set: bool = False
     is_length: bool = False
@@ -185,7 +185,7 @@ def as_term(value: object) -> Term:
     if is_term(value):
         return value
     if value is None:
-        return NOBODY
+        return NIL
     if isinstance(value, bool):
         return TRUE if value else FALSE
     if isinstance(value, Enum):
@@ -195,28 +195,28 @@ def as_term(value: object) -> Term:
     raise TypeError(value)
 
 
-ANY = "any!"
+HAVOC_PREFIX = "any!"
 """Name prefix of havoc values: constants and functions that the formulas leave unconstrained."""
 
-TOLD = f"{ANY}told!"
+DETERMINED_PREFIX = f"{HAVOC_PREFIX}told!"
 """Name prefix of havoc values for which the guard leaves only one value, or only equivalent ones."""
 
 
-def is_any(term: Term) -> bool:
-    return z3.is_app(term) and str(term.decl().name()).startswith(ANY)
+def is_havoc(term: Term) -> bool:
+    return z3.is_app(term) and str(term.decl().name()).startswith(HAVOC_PREFIX)
 
 
-def is_told(term: Term) -> bool:
-    return is_any(term) and str(term.decl().name()).startswith(TOLD)
+def is_determined_havoc(term: Term) -> bool:
+    return is_havoc(term) and str(term.decl().name()).startswith(DETERMINED_PREFIX)
 
 
-def known(formula: Term) -> bool | None:
+def as_bool(formula: Term) -> bool | None:
     """Return the truth value of a formula that simplifies to a constant, and otherwise None."""
     simplified = z3.simplify(formula)
     return True if z3.is_true(simplified) else False if z3.is_false(simplified) else None
 
 
-def within(formula: Term, is_deep: bool = True) -> Iterator[Term]:
+def subterms(formula: Term, is_deep: bool = True) -> Iterator[Term]:
     """Yield each subterm once, in post-order. ``is_deep`` enters quantifiers, whose variables are de Bruijn indices."""
     seen: set[int] = set()
     stack = [(formula, False)]
@@ -238,7 +238,7 @@ def conjuncts(formula: Term) -> Iterator[Term]:
         yield from conjuncts(part)
 
 
-def opened(quantifier: Term) -> tuple[list[Term], Term]:
+def open_quantifier(quantifier: Term) -> tuple[list[Term], Term]:
     """Return the variables of a quantifier as constants, and its body over these constants."""
     names = [z3.Const(quantifier.var_name(k), quantifier.var_sort(k)) for k in range(quantifier.num_vars())]
     return names, z3.substitute_vars(quantifier.body(), *reversed(names))

@@ -7,33 +7,33 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation.changes import Round, Write
-from conclave.every_n.translation.machine import Machine
 from conclave.every_n.translation.signature import TRUE, Leaf, Term, as_term
+from conclave.every_n.translation.symbolic_state import TranslatorState
+from conclave.every_n.translation.writes import LoopVariable, Write
 
 
-def timers_run(translator: Machine, *clock: Any) -> Term:
+def any_timer_runs(translator: TranslatorState, *clock: Any) -> Term:
     """State that some timer runs. ``clock`` restricts this to one node's clock, or to true time if it is None."""
     cases = []
     for leaf, keys, free_keys in _timers(translator, *clock):
-        guards = [kind.holds(key) for key, kind in zip(keys, leaf.keys, strict=True)]
+        guards = [kind.contains(key) for key, kind in zip(keys, leaf.keys, strict=True)]
         is_running = z3.And(as_term(translator.read(leaf, keys) > 0), *guards)
         cases.append(z3.Exists(free_keys, is_running) if free_keys else is_running)
     return z3.Or(cases)
 
 
-def run_down(translator: Machine, *clock: Any) -> None:
+def decrement_timers(translator: TranslatorState, *clock: Any) -> None:
     """Decrement all running timers, or only those that follow ``clock``."""
     for leaf, keys, free_keys in _timers(translator, *clock):
         remaining = as_term(translator.read(leaf, keys))
-        loop_vars = tuple(Round(key, TRUE) for key in free_keys)
+        loop_vars = tuple(LoopVariable(key, TRUE) for key in free_keys)
         translator.write(leaf, Write(translator.path, keys, z3.If(remaining > 0, remaining - 1, remaining), loop_vars))
 
 
-def _timers(translator: Machine, *clock: Any) -> Iterator[tuple[Leaf, tuple[Term, ...], list[Term]]]:
+def _timers(translator: TranslatorState, *clock: Any) -> Iterator[tuple[Leaf, tuple[Term, ...], list[Term]]]:
     """Yield each timer with its keys, and the subset of the keys that range freely."""
     for leaf in (leaf for leaf in translator.vocabulary.leaves.values() if leaf.value in translator.vocabulary.timers):
-        is_per_node = leaf.keys[:1] == (translator.vocabulary.kind_of_nodes,)
+        is_per_node = leaf.keys[:1] == (translator.vocabulary.node_kind,)
         if not clock or is_per_node == (clock[0] is not None):
             fixed_keys = clock if is_per_node else ()
             free_keys = [translator.fresh("key", kind) for kind in leaf.keys[len(fixed_keys) :]]

@@ -8,34 +8,34 @@ from typing import Any
 import z3
 
 from conclave.every_n.translation import queues
-from conclave.every_n.translation.changes import Keys, Round, Write, value_after
-from conclave.every_n.translation.copies import exact_copies, nothing
-from conclave.every_n.translation.counting import known_counts
-from conclave.every_n.translation.evidence import ROOM
-from conclave.every_n.translation.machine import Machine
+from conclave.every_n.translation.cardinality import cardinality_facts
+from conclave.every_n.translation.evidence import DEFAULT_CAPACITY
+from conclave.every_n.translation.message_counts import absent_value, exact_copies
 from conclave.every_n.translation.operators import as_element, term
-from conclave.every_n.translation.places import Elements, Place, Untranslatable
-from conclave.every_n.translation.records import OneOf, RecordKind, parts_of, place_of_field
-from conclave.every_n.translation.sets import array_elements, is_array, typed
-from conclave.every_n.translation.signature import COPIES, TRUE, Kind, Term, as_term
+from conclave.every_n.translation.records import RecordKind, SetLiteral, field_slice, parts_of
+from conclave.every_n.translation.sets import array_elements, is_array, record_element_kind
+from conclave.every_n.translation.signature import COPIES, TRUE, ScalarKind, Term, as_term
+from conclave.every_n.translation.symbolic_state import TranslatorState
+from conclave.every_n.translation.symbolic_values import Place, SymbolicCollection, Untranslatable
+from conclave.every_n.translation.writes import Keys, LoopVariable, Write, value_after
 
 THROUGH_SELF = "change the variable itself: self.x[i].field = ..., self.x[i].add(...)"
 
 
-def under(ctx: Machine, place: Place, key: Any) -> Place:
+def subscript(ctx: TranslatorState, place: Place, key: Any) -> Place:
     """Return the entry of a map or queue at ``key``."""
     if place.is_queue:
-        return queues.element_at(ctx, place, _of_sort(key, z3.IntSort(), place))
+        return queues.element_at(ctx, place, _checked_key(key, z3.IntSort(), place))
     if not place.is_map:
         raise Untranslatable("an index of something that is no map or queue")
     return replace(place, keys=(*place.keys, next_key(place, key)))
 
 
 def next_key(place: Place, key: Any) -> Term:
-    return _of_sort(key, place.leaf.keys[len(place.keys)].sort, place)
+    return _checked_key(key, place.leaf.keys[len(place.keys)].sort, place)
 
 
-def _of_sort(key: Any, sort: Any, place: Place) -> Term:
+def _checked_key(key: Any, sort: Any, place: Place) -> Term:
     result = term(key)
     if result.sort() != sort:
         raise Untranslatable(f"which has another type than the keys of {place.leaf.title}")
@@ -46,115 +46,118 @@ def field(place: Place, name: str) -> Place:
     kind = place.kind
     if not isinstance(kind, RecordKind) or name not in kind.fields:
         raise Untranslatable("which is no field")
-    leaves = place.leaves[int(kind.is_optional) :][place_of_field(kind, name)]
+    leaves = place.leaves[int(kind.is_optional) :][field_slice(kind, name)]
     return replace(place, leaves=leaves, kind=kind.fields[name])
 
 
-def stamp(ctx: Machine, place: Place) -> dict[str, tuple[Write, ...]]:
+def snapshot(ctx: TranslatorState, place: Place) -> dict[str, tuple[Write, ...]]:
     return {leaf.name: ctx.writes.get(leaf.name, ()) for leaf in place.leaves}
 
 
-def is_as_stamped(ctx: Machine, earlier: Any) -> bool:
+def is_unchanged_since(ctx: TranslatorState, earlier: Any) -> bool:
     return all(len(ctx.writes.get(name, ())) == len(writes) for name, writes in earlier.items())
 
 
-def loaded(ctx: Machine, place: Place) -> Any:
+def load(ctx: TranslatorState, place: Place) -> Any:
     """Read a place. A map remains a place, which can be read as long as the map does not change."""
-    _check_held(ctx, place)
+    _check_snapshot(ctx, place)
     if place.is_set:
         return contents(ctx, place)
     if place.is_queue:
         return queues.elements(ctx, place)
     if place.is_map:
-        return replace(place, held=stamp(ctx, place))
+        return replace(place, snapshot=snapshot(ctx, place))
     if not place.is_value:
-        raise Untranslatable(what="a whole network as a value")
+        raise Untranslatable(subject="a whole network as a value")
     parts = [ctx.read(leaf, place.keys) for leaf in place.leaves]
-    if isinstance(place.kind, Kind):
-        return typed(ctx, parts[0], place.kind)
+    if isinstance(place.kind, ScalarKind):
+        return record_element_kind(ctx, parts[0], place.kind)
     return place.kind.value([as_term(part) for part in parts])
 
 
-def _check_held(ctx: Machine, place: Place) -> None:
+def _check_snapshot(ctx: TranslatorState, place: Place) -> None:
     """Refuse a stale alias of a map. In Python the local name holds a copy, which the formulas do not keep."""
-    if place.held is not None and not is_as_stamped(ctx, place.held):
+    if place.snapshot is not None and not is_unchanged_since(ctx, place.snapshot):
         raise Untranslatable("a map that has changed since it got this name", "read it through self")
 
 
-def contents(ctx: Machine, place: Place) -> Elements:
+def contents(ctx: TranslatorState, place: Place) -> SymbolicCollection:
     """Return the current contents of a set or link. Later writes do not affect the result."""
     leaf, writes = place.leaf, ctx.writes.get(place.leaf.name, ())
-    ctx.touch(leaf, (*place.keys, *ctx.some("x", place.kind)[1]))
+    ctx.record_read(leaf, (*place.keys, *ctx.fresh_value("x", place.kind)[1]))
 
     def keys(value: Any) -> Keys:
         return (*place.keys, *parts_of(place.kind, value))
 
     def is_member(value: Any) -> Term:
-        return z3.And(place.kind.holds(value), as_term(ctx.held(leaf, keys(value), writes)))
+        return z3.And(place.kind.contains(value), as_term(ctx.value_after(leaf, keys(value), writes)))
 
     def copies(value: Any) -> Term:
         constant = ctx.vocabulary.constants.get(leaf.name)
         return value_after(leaf, writes, keys(value)) if constant is None else constant
 
     if not leaf.is_network:
-        return Elements(place.kind, is_member, is_set=True)
-    return Elements(
+        return SymbolicCollection(place.kind, is_member, is_set=True)
+    return SymbolicCollection(
         place.kind,
         is_member,
         may_repeat=True,
         copies=copies if leaf.value is COPIES else None,
         weight=lambda value: exact_copies(leaf, writes, keys(value)),
-        most=ctx.vocabulary.capacities.get(leaf.name, ROOM),
+        capacity=ctx.vocabulary.capacities.get(leaf.name, DEFAULT_CAPACITY),
     )
 
 
-def contains(ctx: Machine, place: Place, value: Any) -> Any:
-    _check_held(ctx, place)
+def contains(ctx: TranslatorState, place: Place, value: Any) -> Any:
+    _check_snapshot(ctx, place)
     is_present, parts = as_element(place.kind, value)
     is_member = ctx.read(place.leaf, (*place.keys, *parts))
     return is_member if is_present is TRUE else z3.And(is_present, is_member)
 
 
-def changeable(place: Any) -> Place:
+def writable(place: Any) -> Place:
     """Return ``place`` if it may be written, and otherwise refuse it."""
-    if not isinstance(place, Place) or place.held is not None:
+    if not isinstance(place, Place) or place.snapshot is not None:
         raise Untranslatable("a change of something that is not reached through self", THROUGH_SELF)
     return place
 
 
-def put(ctx: Machine, place: Place, value: Any) -> None:
-    if place.is_set and isinstance(value, OneOf):
+def put(ctx: TranslatorState, place: Place, value: Any) -> None:
+    if place.is_set and isinstance(value, SetLiteral):
         clear(ctx, place)
         for element in value:
-            include(ctx, place, element, TRUE)
-    elif place.is_set and (isinstance(value, Elements) or is_array(value)):
+            set_membership(ctx, place, element, TRUE)
+    elif place.is_set and (isinstance(value, SymbolicCollection) or is_array(value)):
         _fill(ctx, place, array_elements(ctx, value) if is_array(value) else value)
     elif place.is_value:
         for leaf, new in zip(place.leaves, parts_of(place.kind, value), strict=True):
-            if leaf.value.bare in ctx.vocabulary.endless:
-                ctx.demand(new < leaf.value.high)
-            for fact in known_counts(ctx, new):
-                ctx.demand(fact)
+            if leaf.value.bare in ctx.vocabulary.unbounded:
+                ctx.require(new < leaf.value.high)
+            for fact in cardinality_facts(ctx, new):
+                ctx.require(fact)
             ctx.write(leaf, Write(ctx.path, place.keys, new))
     else:
         raise Untranslatable("an assignment of more than a simple value, a record or a set")
 
 
-def include(ctx: Machine, place: Place, value: Any, is_in: Term) -> None:
+def set_membership(ctx: TranslatorState, place: Place, value: Any, is_in: Term) -> None:
     valid, parts = as_element(place.kind, value)
     ctx.write(place.leaf, Write(ctx.path if valid is TRUE else z3.And(ctx.path, valid), (*place.keys, *parts), is_in))
 
 
-def _fill(ctx: Machine, place: Place, value: Elements) -> None:
+def _fill(ctx: TranslatorState, place: Place, value: SymbolicCollection) -> None:
     if str(value.kind) != str(place.kind):
         raise Untranslatable("an assignment of elements of another type")
-    element, parts = ctx.some("x", place.kind)
-    loop_vars = tuple(Round(var, kind.holds(var)) for var, kind in zip(parts, place.kind.parts, strict=True))
-    is_present = z3.And(ctx.path, *(var.inside for var in loop_vars))
-    ctx.write(place.leaf, Write(is_present, (*place.keys, *parts), value.holds(element), loop_vars))
+    element, parts = ctx.fresh_value("x", place.kind)
+    loop_vars = tuple(LoopVariable(var, kind.contains(var)) for var, kind in zip(parts, place.kind.parts, strict=True))
+    is_present = z3.And(ctx.path, *(var.in_range for var in loop_vars))
+    ctx.write(place.leaf, Write(is_present, (*place.keys, *parts), value.contains(element), loop_vars))
 
 
-def clear(ctx: Machine, place: Place, loop_vars: tuple[Round, ...] = ()) -> None:
-    _, parts = ctx.some("x", place.kind)
-    loop_vars = (*loop_vars, *(Round(var, kind.holds(var)) for var, kind in zip(parts, place.kind.parts, strict=True)))
-    ctx.write(place.leaf, Write(ctx.path, (*place.keys, *parts), nothing(place.leaf), loop_vars))
+def clear(ctx: TranslatorState, place: Place, loop_vars: tuple[LoopVariable, ...] = ()) -> None:
+    _, parts = ctx.fresh_value("x", place.kind)
+    loop_vars = (
+        *loop_vars,
+        *(LoopVariable(var, kind.contains(var)) for var, kind in zip(parts, place.kind.parts, strict=True)),
+    )
+    ctx.write(place.leaf, Write(ctx.path, (*place.keys, *parts), absent_value(place.leaf), loop_vars))

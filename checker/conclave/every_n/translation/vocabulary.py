@@ -13,12 +13,12 @@ import z3
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation.evidence import Witness
 from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import NOBODY, Kind, Leaf, N, Term, is_term, within
+from conclave.every_n.translation.signature import NIL, Leaf, N, ScalarKind, Term, is_term, subterms
 from conclave.language.domains import Domain, Fifo
 
 
 @dataclass(frozen=True, eq=False)
-class Variable:
+class StateVariable:
     """A state variable, with one function per scalar part of its values.
 
     ``kind``: the type of its values, of a set's elements, or of a network's messages.
@@ -28,10 +28,10 @@ class Variable:
     leaves: tuple[Leaf, ...]
     kind: AnyKind
     declared: Domain[Any]
-    ends: tuple[Kind, ...] = ()
+    ends: tuple[ScalarKind, ...] = ()
 
     def has_link(self, source: Term, target: Term) -> Term:
-        return z3.Or([z3.And(a.holds(source), b.holds(target)) for a, b in permutations(self.ends, 2)])
+        return z3.Or([z3.And(a.contains(source), b.contains(target)) for a, b in permutations(self.ends, 2)])
 
 
 @dataclass(eq=False)
@@ -53,31 +53,31 @@ class Vocabulary:
 
     cls: type[Any]
     parameters: dict[str, Any]
-    variables: dict[str, Variable | ModelMistake] = field(default_factory=dict)
+    variables: dict[str, StateVariable | ModelMistake] = field(default_factory=dict)
     constants: dict[str, Any] = field(default_factory=dict)
-    kinds: dict[str, Kind] = field(default_factory=dict)
-    declared: dict[int, Kind] = field(default_factory=dict)
-    ordered: set[Kind] = field(default_factory=set)
-    endless: list[Kind] = field(default_factory=list)
-    timers: list[Kind] = field(default_factory=list)
+    kinds: dict[str, ScalarKind] = field(default_factory=dict)
+    declared: dict[int, ScalarKind] = field(default_factory=dict)
+    ordered: set[ScalarKind] = field(default_factory=set)
+    unbounded: list[ScalarKind] = field(default_factory=list)
+    timers: list[ScalarKind] = field(default_factory=list)
     counts: dict[str, Any] = field(default_factory=dict)
     totals: dict[str, Any] = field(default_factory=dict)
     histories: dict[str, Any] = field(default_factory=dict)
     witnesses: dict[str, Witness] = field(default_factory=dict)
     capacities: dict[str, Term] = field(default_factory=dict)
-    forgetting_nothing: set[str] = field(default_factory=set)
+    persistent_networks: set[str] = field(default_factory=set)
     counts_messages: bool = False
     has_ring: bool = False
     has_majorities: bool = False
-    least: int = 1
-    parties: Kind | None = None
-    numbers: Iterator[int] = field(default_factory=count)
-    _kept: list[object] = field(default_factory=list)
+    min_nodes: int = 1
+    parties: ScalarKind | None = None
+    fresh_ids: Iterator[int] = field(default_factory=count)
+    _keep_alive: list[object] = field(default_factory=list)
 
     @property
     def leaves(self) -> dict[str, Leaf]:
         """The functions of all translatable variables, by name."""
-        translated = [variable for variable in self.variables.values() if isinstance(variable, Variable)]
+        translated = [variable for variable in self.variables.values() if isinstance(variable, StateVariable)]
         return {leaf.name: leaf for variable in translated for leaf in variable.leaves}
 
     def attribute(self, name: str) -> Any:
@@ -95,24 +95,24 @@ class Vocabulary:
         return inspect.getattr_static(self.cls, name, None)
 
     @property
-    def kind_of_nodes(self) -> Kind:
+    def node_kind(self) -> ScalarKind:
         return self.declared[id(self.cls.Node)]
 
-    def declare(self, declaration: object, kind: Kind) -> None:
+    def declare(self, declaration: object, kind: ScalarKind) -> None:
         self.declared[id(declaration)] = kind
-        self._kept.append(declaration)  # Python may reuse the id of a freed object
+        self._keep_alive.append(declaration)  # Python may reuse the id of a freed object
 
     def declaration(self, leaf: Leaf) -> Any:
         """Return the declaration of the variable that ``leaf`` belongs to, or None for a ghost variable."""
         variable = self.variables.get(leaf.variable)
-        return variable.declared if isinstance(variable, Variable) else None
+        return variable.declared if isinstance(variable, StateVariable) else None
 
-    def variable(self, name: str, kind: Kind) -> Term:
+    def variable(self, name: str, kind: ScalarKind) -> Term:
         """Return a typed constant that quantifiers may bind."""
         self.kinds[name] = kind
         return z3.Const(name, kind.sort)
 
-    def kind_of(self, value: Term) -> Kind | None:
+    def kind_of(self, value: Term) -> ScalarKind | None:
         """Return the declared type of a constant or function application, if it has one."""
         if not is_term(value) or not z3.is_app(value):
             return None
@@ -122,10 +122,10 @@ class Vocabulary:
 
     def typing(self, formula: Term) -> list[Term]:
         """Return the type invariants for all reads in ``formula`` outside of quantifiers."""
-        facts = [self.least <= N, *(kind.low > NOBODY for kind in self.declared.values())]
+        facts = [self.min_nodes <= N, *(kind.low > NIL for kind in self.declared.values())]
         leaves = self.leaves
-        for term in filter(z3.is_app, within(formula, is_deep=False)):
+        for term in filter(z3.is_app, subterms(formula, is_deep=False)):
             leaf = leaves.get(term.decl().name())
             if leaf is not None and leaf.value.low is not None:
-                facts.append(leaf.value.holds(term))
+                facts.append(leaf.value.contains(term))
         return facts

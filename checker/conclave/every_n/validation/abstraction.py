@@ -11,11 +11,11 @@ from conclave.compiler.expr import Expr
 from conclave.compiler.packing import unpack
 from conclave.compiler.symbolic_values import bool_leaves
 from conclave.every_n.translation.signature import COPIES, Leaf
-from conclave.every_n.translation.vocabulary import Variable
+from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.validation.compiled_instance import CompiledInstance
-from conclave.every_n.validation.findings import NoAnswer
+from conclave.every_n.validation.errors import Inconclusive
 from conclave.language import types
-from conclave.language.ever_sent import SaidType
+from conclave.language.ever_sent import SentSetType
 from conclave.language.types import Plain, Type
 
 Value = Any
@@ -25,7 +25,7 @@ Parts = tuple[Value, ...]
 """The scalar parts of a value, as the formulas flatten it."""
 
 
-class Values:
+class ValueEncoder:
     """Converts the values of a compiled instance to those of the formulas. ``nil`` represents None."""
 
     def __init__(self, instance: CompiledInstance) -> None:
@@ -34,19 +34,21 @@ class Values:
         parameters = (param.type for rule in model.rules for param in rule.parameters)
         self._types = {inner for typ in (*model.variables.values(), *parameters) for inner in _types_in(typ)}
         bounds = [bound for typ in self._types if isinstance(typ, types.IntType) for bound in (typ.least, typ.most)]
-        self.least, self.most = min([0, *bounds]), max([instance.size.nodes, instance.size.numbers, *bounds])
-        self.nobody = self.terms.int(self.least - 2 * (self.most - self.least) - 8)
+        self.lowest, self.highest = min([0, *bounds]), max([instance.size.nodes, instance.size.numbers, *bounds])
+        self.nil = self.terms.int(self.lowest - 2 * (self.highest - self.lowest) - 8)
         self._outside: dict[tuple[str, Type], Parts] = {}
         self._plain: dict[tuple[Type, Plain], Parts] = {}
 
     @cached_property
     def elements(self) -> list[Expr]:
         """All possible elements of sets that are values."""
-        sets = [typ.of for typ in self._types if isinstance(typ, types.SetType) and typ.of.is_scalar]
-        numbers = {self.terms.number(self.plain(typ, item)[0]) for typ in sets for item in typ}
+        sets = [
+            typ.element_type for typ in self._types if isinstance(typ, types.SetType) and typ.element_type.is_scalar
+        ]
+        numbers = {self.terms.number(self.concrete(typ, item)[0]) for typ in sets for item in typ}
         return sorted(numbers | {*map(self.terms.int, range(self.instance.size.nodes))}, key=lambda item: item.data)
 
-    def plain(self, typ: Type, value: Plain) -> Parts:
+    def concrete(self, typ: Type, value: Plain) -> Parts:
         if (typ, value) not in self._plain:
             leaves = map(self.instance.literal, typ.leaves, typ.split(value), bool_leaves(typ))
             self._plain[typ, value] = self.parts(typ, list(leaves))
@@ -55,13 +57,13 @@ class Values:
     def packed(self, typ: Type, packed: Expr) -> Parts:
         return self.parts(typ, unpack(self.terms, typ, packed).leaves)
 
-    def some(self, typ: Type) -> Parts:
-        return self.parts(typ, self.instance.some(typ))
+    def arbitrary(self, typ: Type) -> Parts:
+        return self.parts(typ, self.instance.fresh_leaves(typ))
 
     def outside(self, variable: str, typ: Type) -> Parts:
         """Return an arbitrary value for keys outside a variable's domain, so that formulas cannot rely on it."""
         if (variable, typ) not in self._outside:
-            self._outside[variable, typ] = self.some(typ)
+            self._outside[variable, typ] = self.arbitrary(typ)
         return self._outside[variable, typ]
 
     def parts(self, typ: Type, leaves: Sequence[Expr]) -> Parts:
@@ -69,62 +71,65 @@ class Values:
         terms = self.terms
         if isinstance(typ, types.ScalarType):
             return (leaves[0],)
-        if isinstance(typ, types.OptionalType) and isinstance(typ.of, types.ScalarType):
-            number = terms.add(leaves[0], terms.int(typ.of.low - 1))
-            return (terms.ite(terms.eq(leaves[0], terms.int(0)), self.nobody, number),)
+        if isinstance(typ, types.OptionalType) and isinstance(typ.element_type, types.ScalarType):
+            number = terms.add(leaves[0], terms.int(typ.element_type.low - 1))
+            return (terms.ite(terms.eq(leaves[0], terms.int(0)), self.nil, number),)
         if isinstance(typ, types.OptionalType):
-            return (leaves[0], *self.parts(typ.of, leaves[1:]))
+            return (leaves[0], *self.parts(typ.element_type, leaves[1:]))
         if isinstance(typ, types.RecordType):
             fields = (self.parts(field, leaves[typ.starts[k] : typ.starts[k + 1]]) for k, field in enumerate(typ.types))
             return tuple(part for field in fields for part in field)
-        if isinstance(typ, types.SetType) and typ.of.is_scalar:
+        if isinstance(typ, types.SetType) and typ.element_type.is_scalar:
             membership = {terms.number(element): is_in for is_in, (element,) in self.members(typ, leaves)}
             return (tuple(membership.get(element, terms.false) for element in self.elements),)
-        raise NoAnswer
+        raise Inconclusive
 
     def members(self, typ: Type, leaves: Sequence[Expr]) -> list[tuple[Expr, Parts]]:
         """Return the possible elements of a set or link, each with the condition that it is present."""
         terms = self.terms
-        if isinstance(typ, SaidType):
-            return [(is_in, self.plain(typ.domain, item)) for is_in, item in zip(leaves, typ.keys, strict=True)]
+        if isinstance(typ, SentSetType):
+            return [(is_in, self.concrete(typ.domain, item)) for is_in, item in zip(leaves, typ.keys, strict=True)]
         if isinstance(typ, types.SetType):
             bits = [
                 terms.extract(mask, k, 1)
                 for mask, leaf in zip(leaves, typ.scalar_leaves, strict=True)
                 for k in range(leaf.bits)
             ]
-            return [(terms.truth(bit), self.plain(typ.of, item)) for bit, item in zip(bits, typ.of, strict=True)]
+            return [
+                (terms.truth(bit), self.concrete(typ.element_type, item))
+                for bit, item in zip(bits, typ.element_type, strict=True)
+            ]
         if isinstance(typ, types.FifoType):
             indices = [terms.int(k) for k in range(typ.capacity)]
             slots = [(terms.lt(k, terms.length(leaves[0])), terms.item(leaves[0], k)) for k in indices]
         elif isinstance(typ, types.BagType):
             slots = [(terms.truth(slot), terms.sub(slot, terms.int(1))) for slot in leaves]
         else:
-            raise NoAnswer
-        max_code = (1 << typ.of.bits) - 1
+            raise Inconclusive
+        max_code = (1 << typ.element_type.bits) - 1
         return [
-            (is_in, self.packed(typ.of, terms.narrow(terms.ite(is_in, code, terms.int(0)), 0, max_code)))
+            (is_in, self.packed(typ.element_type, terms.narrow(terms.ite(is_in, code, terms.int(0)), 0, max_code)))
             for is_in, code in slots
         ]
 
-    def same(self, lhs: Sequence[Value], rhs: Sequence[Value]) -> Expr:
+    def equal(self, lhs: Sequence[Value], rhs: Sequence[Value]) -> Expr:
         equalities = []
         for a, b in zip(lhs, rhs, strict=True):
-            equalities.append(self.same(a, b) if isinstance(a, tuple) else self.terms.eq(a, b))
+            equalities.append(self.equal(a, b) if isinstance(a, tuple) else self.terms.eq(a, b))
             if equalities[-1] is self.terms.false:
                 return self.terms.false
         return self.terms.and_(*equalities)
 
-    def either(self, condition: Expr, then: Value, otherwise: Value) -> Value:
+    def ite(self, condition: Expr, then: Value, otherwise: Value) -> Value:
         if isinstance(then, tuple):
-            return tuple(self.either(condition, a, b) for a, b in zip(then, otherwise, strict=True))
+            return tuple(self.ite(condition, a, b) for a, b in zip(then, otherwise, strict=True))
         return self.terms.ite(condition, then, otherwise)
 
 
-class State:
+class AbstractedState:
     """A compiled state with symbolic cells, viewed through the functions of the formulas."""
 
-    def __init__(self, values: Values, cells: Sequence[Expr]) -> None:
+    def __init__(self, values: ValueEncoder, cells: Sequence[Expr]) -> None:
         self._values, self._terms, self.cells = values, values.terms, cells
         self._entries: dict[tuple[str, Parts], tuple[Expr, Type, Parts]] = {}
         self._members: dict[tuple[str, Parts], list[tuple[Expr, Parts]]] = {}
@@ -136,7 +141,7 @@ class State:
         if leaf.is_set or leaf.is_network:
             return terms.or_(*self._hits(leaf, keys))
         variable = values.instance.rules.vocabulary.variables[leaf.variable]
-        assert isinstance(variable, Variable)
+        assert isinstance(variable, StateVariable)
         depth, part = self._depth(leaf), variable.leaves.index(leaf)
         is_key, t, cells = self._entry(leaf.variable, keys[:depth])
         if not isinstance(t, types.FifoType):
@@ -144,15 +149,15 @@ class State:
         elif leaf.is_length:
             t, value = types.IntType(0, t.capacity), terms.length(cells[0])
         else:
-            t, part, index = t.of, part - 1, keys[depth]
+            t, part, index = t.element_type, part - 1, keys[depth]
             is_key = terms.and_(is_key, terms.le(terms.int(0), index), terms.lt(index, terms.length(cells[0])))
             value = values.packed(t, terms.item(cells[0], index))[part]
-        return value if is_key is terms.true else values.either(is_key, value, values.outside(leaf.variable, t)[part])
+        return value if is_key is terms.true else values.ite(is_key, value, values.outside(leaf.variable, t)[part])
 
     def copies(self, leaf: Leaf, keys: Parts) -> Expr:
         """Count the copies of a message on a link. A persistent network always has another copy."""
         terms = self._terms
-        weight = terms.int(2 if self._values.instance.model.networks[leaf.variable].forgets_nothing else 1)
+        weight = terms.int(2 if self._values.instance.model.networks[leaf.variable].is_monotonic else 1)
         total = terms.int(0)
         for hit in self._hits(leaf, keys):
             total = terms.add(total, terms.ite(hit, weight, terms.int(0)))
@@ -166,43 +171,46 @@ class State:
             self._members[leaf.variable, keys] = [member for member in members if member[0] is not self._terms.false]
         return self._members[leaf.variable, keys]
 
-    def some_keys(self, leaf: Leaf) -> tuple[Parts, Expr]:
+    def arbitrary_keys(self, leaf: Leaf) -> tuple[Parts, Expr]:
         """Return arbitrary keys of a function, and the condition that its variable has an entry there."""
         values, terms = self._values, self._terms
-        domains, typ = _taken_apart(values.instance.model.variables[leaf.variable])
-        keys = tuple(part for domain in domains for part in values.some(domain))
+        domains, typ = _split_maps(values.instance.model.variables[leaf.variable])
+        keys = tuple(part for domain in domains for part in values.arbitrary(domain))
         if leaf.is_set or leaf.is_network:
             inner: Any = typ
-            return (*keys, *values.some(typ.domain if isinstance(typ, SaidType) else inner.of)), terms.true
+            return (
+                *keys,
+                *values.arbitrary(typ.domain if isinstance(typ, SentSetType) else inner.element_type),
+            ), terms.true
         if not isinstance(typ, types.FifoType) or leaf.is_length:
             return keys, terms.true
-        index = values.instance.some_number(0, typ.capacity - 1)
+        index = values.instance.fresh_int(0, typ.capacity - 1)
         return (*keys, index), terms.lt(index, terms.length(self._entry(leaf.variable, keys)[2][0]))
 
-    def is_everywhere(self, leaf: Leaf, value: Value) -> Expr:
+    def is_constant(self, leaf: Leaf, value: Value) -> Expr:
         """State that a function equals ``value`` at all keys or, for a set or link, that it is empty."""
         values, terms = self._values, self._terms
-        domains, typ = _taken_apart(values.instance.model.variables[leaf.variable])
+        domains, typ = _split_maps(values.instance.model.variables[leaf.variable])
         conditions = []
-        for map_keys in product(*([values.plain(domain, key) for key in domain] for domain in domains)):
+        for map_keys in product(*([values.concrete(domain, key) for key in domain] for domain in domains)):
             keys = tuple(part for key in map_keys for part in key)
             if leaf.is_set or leaf.is_network:
                 conditions += [terms.not_(is_in) for is_in, _ in self.members(leaf, keys)]
             elif isinstance(typ, types.FifoType) and not leaf.is_length:
                 for k, (is_in, _) in enumerate(self.members(leaf, keys)):
-                    is_same = values.same([self.read(leaf, (*keys, terms.int(k)))], [value])
+                    is_same = values.equal([self.read(leaf, (*keys, terms.int(k)))], [value])
                     conditions.append(terms.or_(terms.not_(is_in), is_same))
             else:
-                conditions.append(values.same([self.read(leaf, keys)], [value]))
+                conditions.append(values.equal([self.read(leaf, keys)], [value]))
         return terms.and_(*conditions)
 
     def _hits(self, leaf: Leaf, keys: Parts) -> list[Expr]:
-        depth, same = self._depth(leaf), self._values.same
+        depth, same = self._depth(leaf), self._values.equal
         return [self._terms.and_(is_in, same(item, keys[depth:])) for is_in, item in self.members(leaf, keys[:depth])]
 
     def _depth(self, leaf: Leaf) -> int:
-        domains, _ = _taken_apart(self._values.instance.model.variables[leaf.variable])
-        return sum(len(self._values.plain(domain, domain.first)) for domain in domains)
+        domains, _ = _split_maps(self._values.instance.model.variables[leaf.variable])
+        return sum(len(self._values.concrete(domain, domain.first)) for domain in domains)
 
     def _entry(self, variable: str, keys: Parts) -> tuple[Expr, Type, Parts]:
         """Return the condition that a variable has ``keys``, and the type and the cells of the entry there."""
@@ -212,30 +220,33 @@ class State:
             is_key, cells, rest = terms.true, tuple(self.cells[number] for number in numbers), keys
             while rest:
                 assert isinstance(typ, types.MapType)
-                map_keys = [values.plain(typ.domain, key) for key in typ.keys]
-                hits = [values.same(key, rest[: len(key)]) for key in map_keys]
+                map_keys = [values.concrete(typ.domain, key) for key in typ.keys]
+                hits = [values.equal(key, rest[: len(key)]) for key in map_keys]
                 width = len(cells) // len(hits)
                 entry = cells[:width]
                 for k, hit in enumerate(hits):
-                    entry = (
-                        entry if hit is terms.false else values.either(hit, cells[k * width : (k + 1) * width], entry)
-                    )
-                is_key, typ, cells, rest = terms.and_(is_key, terms.or_(*hits)), typ.of, entry, rest[len(map_keys[0]) :]
+                    entry = entry if hit is terms.false else values.ite(hit, cells[k * width : (k + 1) * width], entry)
+                is_key, typ, cells, rest = (
+                    terms.and_(is_key, terms.or_(*hits)),
+                    typ.element_type,
+                    entry,
+                    rest[len(map_keys[0]) :],
+                )
             self._entries[variable, keys] = is_key, typ, cells
         return self._entries[variable, keys]
 
 
-def _taken_apart(typ: Type) -> tuple[list[Type], Type]:
+def _split_maps(typ: Type) -> tuple[list[Type], Type]:
     """Return the domains of the nested maps in a type, and the type of their entries."""
     domains = []
-    while isinstance(typ, types.MapType) and not isinstance(typ, SaidType):
+    while isinstance(typ, types.MapType) and not isinstance(typ, SentSetType):
         domains.append(typ.domain)
-        typ = typ.of
+        typ = typ.element_type
     return domains, typ
 
 
 def _types_in(typ: Type) -> Iterator[Type]:
     yield typ
-    for inner in (getattr(typ, "of", None), getattr(typ, "domain", None), *getattr(typ, "types", ())):
+    for inner in (getattr(typ, "element_type", None), getattr(typ, "domain", None), *getattr(typ, "types", ())):
         if isinstance(inner, Type):
             yield from _types_in(inner)

@@ -12,27 +12,27 @@ from typing import Any
 import z3
 
 from conclave.compiler.compile import compile_model
-from conclave.compiler.expr import Expr, Kind, Terms, cells_in
-from conclave.compiler.rebuild import rebuilt
+from conclave.compiler.expr import Expr, Sort, Terms, cells_in
+from conclave.compiler.substitution import substitute
 from conclave.compiler.symbolic_values import bool_leaves
 from conclave.compiler.system import TransitionSystem
-from conclave.every_n.translation.steps import Rules
-from conclave.every_n.validation.findings import NoAnswer
+from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.every_n.validation.errors import Inconclusive
 from conclave.language.model import InitialKind, InitialValues, Model
 from conclave.language.sizes import SIZES, open_sizes
 from conclave.language.types import FifoLeaf, MapType, ScalarLeaf, Type
 from conclave.smt.numbers import Number, Term, width_of
 from conclave.smt.solvers import check
-from conclave.smt.state_conditions import initial_conditions, typed
+from conclave.smt.state_conditions import initial_conditions, type_constraints
 from conclave.smt.translate import Translator
 from conclave.smt.variables import state_vector
 
-LARGEST = 2_000_000
+MAX_INSTANCE_SIZE = 2_000_000
 """An instance is compiled only if its number of steps times its number of cells is at most this."""
 
 
 @dataclass(frozen=True, order=True)
-class Size:
+class InstanceSize:
     """The number of ``nodes`` of an instance, and the number of values (``numbers``) of its unbounded counters.
 
     Links of open size have a capacity of ``numbers - 2``.
@@ -42,26 +42,26 @@ class Size:
     numbers: int = 4
 
 
-def with_size(model: Model, size: Size) -> Model:
+def with_size(model: Model, size: InstanceSize) -> Model:
     """Return the same configuration with another size. Raises ``ConclaveError`` if the model rejects it."""
     capacities = {link.name: size.numbers - 2 for link in open_sizes(model) if link.keyword}
     return type(model)(**{**model.parameters, "n": size.nodes, **({SIZES: capacities} if capacities else {})})
 
 
 @dataclass
-class Budget:
+class SolverBudget:
     """Z3 resource units shared by several queries. About three million take a second."""
 
-    left: int
+    remaining: int
 
-    def ask(self, solver: Any) -> Any:
+    def solve(self, solver: Any) -> Any:
         """Run ``solver`` and charge its work. The result is unknown if the budget is exhausted."""
-        if self.left <= 0:
+        if self.remaining <= 0:
             return z3.unknown
-        solver.set("rlimit", self.left)
+        solver.set("rlimit", self.remaining)
         before = _spent(solver)
         result = check(solver)
-        self.left -= (_spent(solver) - before) % 2**32
+        self.remaining -= (_spent(solver) - before) % 2**32
         return result
 
 
@@ -73,11 +73,11 @@ def _spent(solver: Any) -> int:
 class CompiledInstance:
     """A compiled model with symbolic ``cells``. Raises ``Inconclusive`` if it is too large, and compiler errors."""
 
-    def __init__(self, model: Model, rules: Rules, size: Size) -> None:
+    def __init__(self, model: Model, rules: TranslatedRules, size: InstanceSize) -> None:
         self.model, self.rules, self.size = model, rules, size
-        if _steps(model) * sum(typ.width for typ in model.variables.values()) > LARGEST:
-            raise NoAnswer
-        self.system = _for_any_state(model, {leaf.variable for leaf in rules.leaves.values()})
+        if _estimate_steps(model) * sum(typ.width for typ in model.variables.values()) > MAX_INSTANCE_SIZE:
+            raise Inconclusive
+        self.system = _compile_for_any_state(model, {leaf.variable for leaf in rules.leaves.values()})
         self.terms = Terms()
         self._state = state_vector(self.system)
         self._values = dict(self._state.values)
@@ -86,21 +86,21 @@ class CompiledInstance:
         self._count = len(self.system.cells)
         self.cells = [self._cell(cell.number) for cell in self.system.cells]
         self._by_number = dict(enumerate(self.cells))
-        self._own: dict[Expr, Expr] = {}
+        self._imported: dict[Expr, Expr] = {}
         for typ, numbers in self.system.places.values():
             while isinstance(typ, MapType):
-                typ = typ.of
+                typ = typ.element_type
             for start in range(0, len(numbers), typ.width):
-                self._note_type(typ, [self.cells[number] for number in numbers[start : start + typ.width]])
+                self._record_typing(typ, [self.cells[number] for number in numbers[start : start + typ.width]])
 
-    def _note_type(self, typ: Type, leaves: Sequence[Expr]) -> None:
+    def _record_typing(self, typ: Type, leaves: Sequence[Expr]) -> None:
         """Record a type invariant per cell. A query includes only those of its own cells; others take defaults."""
-        if conditions := typed(typ, self._translator.values(leaves)):
+        if conditions := type_constraints(typ, self._translator.values(leaves)):
             self._typing |= dict.fromkeys(cells_in(leaves), z3.And(conditions))
 
-    def own(self, expr: Expr) -> Expr:
+    def import_expr(self, expr: Expr) -> Expr:
         """Rebuild an expression of the transition system over ``cells``."""
-        return rebuilt(self.terms, expr, self._by_number, self._own)
+        return substitute(self.terms, expr, self._by_number, self._imported)
 
     def _cell(self, number: int) -> Expr:
         cell, terms = self.system.cells[number], self.terms
@@ -120,12 +120,12 @@ class CompiledInstance:
 
     # Auxiliary unknowns.
 
-    def some_truth(self) -> Expr:
+    def fresh_bool(self) -> Expr:
         self._count += 1
         self._values[self._count - 1] = z3.Bool(f"unknown {self._count}")
-        return self.terms.cell(self._count - 1, 0, 1, Kind.BOOL)
+        return self.terms.cell(self._count - 1, 0, 1, Sort.BOOL)
 
-    def some_number(self, low: int, high: int) -> Expr:
+    def fresh_int(self, low: int, high: int) -> Expr:
         """Return an arbitrary integer from ``low`` to ``high``, inclusive."""
         if high <= low:
             return self.terms.int(low)
@@ -134,15 +134,15 @@ class CompiledInstance:
         self._values[self._count - 1] = Number(term, low, high)
         if (high - low + 1) & (high - low):
             self._typing[self._count - 1] = z3.ULE(term, high - low)
-        return self.terms.cell(self._count - 1, low, high, Kind.INT)
+        return self.terms.cell(self._count - 1, low, high, Sort.INT)
 
-    def some(self, typ: Type) -> list[Expr]:
+    def fresh_leaves(self, typ: Type) -> list[Expr]:
         leaves = [
-            self.some_truth() if is_bool else self.some_number(leaf.low, leaf.high)
+            self.fresh_bool() if is_bool else self.fresh_int(leaf.low, leaf.high)
             for leaf, is_bool in zip(typ.scalar_leaves, bool_leaves(typ), strict=True)
         ]
         if not typ.is_scalar:
-            self._note_type(typ, leaves)
+            self._record_typing(typ, leaves)
         return leaves
 
     # Queries.
@@ -150,11 +150,11 @@ class CompiledInstance:
     @cached_property
     def is_initial(self) -> Expr:
         """The condition that every variable has one of its initial values."""
-        flag = self.some_truth()
+        flag = self.fresh_bool()
         self._values[flag.data] = z3.And(initial_conditions(self._state))
         return flag
 
-    def example(self, condition: Expr, budget: Budget) -> Sequence[Any] | None:
+    def find_state(self, condition: Expr, budget: SolverBudget) -> Sequence[Any] | None:
         """Return the cells and unknowns of a well-typed state that satisfies ``condition``, or None.
 
         Raises ``Inconclusive`` if Z3 exhausts the budget.
@@ -165,10 +165,12 @@ class CompiledInstance:
         typing = {id(inv): inv for cell in sorted(cells_in([query])) if (inv := self._typing.get(cell)) is not None}
         solver = z3.SolverFor("QF_BV")
         solver.add(*typing.values(), self._translator.truth(query))
-        result = budget.ask(solver)
+        result = budget.solve(solver)
         if result == z3.unknown:
-            raise NoAnswer
-        return None if result == z3.unsat else _Example(self._state.read(model := solver.model()), self._values, model)
+            raise Inconclusive
+        return (
+            None if result == z3.unsat else _Assignment(self._state.read(model := solver.model()), self._values, model)
+        )
 
     @cached_property
     def _links_exist(self) -> Expr:
@@ -177,13 +179,13 @@ class CompiledInstance:
         for name, links in self.model.networks.items():
             cells, width = self.system.places[name][1], links.link.width
             for k, ends in enumerate(product(links.node, repeat=2)):
-                for cell in () if links.has(*ends) else cells[k * width : (k + 1) * width]:
+                for cell in () if links.has_link(*ends) else cells[k * width : (k + 1) * width]:
                     link = self.cells[cell]
-                    empty.append(terms.not_(terms.truth(terms.length(link) if link.kind is Kind.FIFO else link)))
+                    empty.append(terms.not_(terms.truth(terms.length(link) if link.kind is Sort.FIFO else link)))
         return terms.and_(*empty)
 
 
-class _Example(Sequence[Any]):
+class _Assignment(Sequence[Any]):
     """The cells of a state, followed by the auxiliary unknowns, which are read from Z3's model on demand."""
 
     def __init__(self, state: Sequence[Any], values: dict[int, Any], model: Any) -> None:
@@ -205,7 +207,7 @@ class _Example(Sequence[Any]):
         return iter(self._state)
 
 
-def _for_any_state(model: Model, changing: set[str]) -> TransitionSystem:
+def _compile_for_any_state(model: Model, changing: set[str]) -> TransitionSystem:
     """Compile the model without folding the ``changing`` variables, even if this instance never changes them."""
     declared = dict(model.initial_values)
     free = {name: InitialValues(InitialKind.ANYTHING, typ) for name, typ in model.variables.items() if name in changing}
@@ -216,7 +218,7 @@ def _for_any_state(model: Model, changing: set[str]) -> TransitionSystem:
         model.initial_values.update(declared)
 
 
-def _steps(model: Model) -> int:
+def _estimate_steps(model: Model) -> int:
     links = {name: network.node.size**2 for name, network in model.networks.items()}
     return sum(
         links.get(rule.network or "", 1) * prod(param.type.size for param in rule.parameters) for rule in model.rules

@@ -15,15 +15,15 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.invariants.worlds import NONE, place_of
-from conclave.every_n.translation.majorities import told_of_most
-from conclave.every_n.translation.signature import NOBODY, Leaf, N, Term, is_any, is_told, within
+from conclave.every_n.invariants.structures import NONE, enum_index
+from conclave.every_n.translation.majorities import majority_body
+from conclave.every_n.translation.signature import NIL, Leaf, N, Term, is_determined_havoc, is_havoc, subterms
 from conclave.every_n.translation.vocabulary import Vocabulary
 
 Function = Callable[..., Any]
 """Takes the tables, the values of constants, the range of each type, and an oracle for havoc values."""
 
-_JOINED = {
+_INFIX_OPERATORS = {
     z3.Z3_OP_AND: " and ",
     z3.Z3_OP_OR: " or ",
     z3.Z3_OP_EQ: " == ",
@@ -38,20 +38,20 @@ _JOINED = {
     z3.Z3_OP_IDIV: " // ",
     z3.Z3_OP_MOD: " % ",
 }
-_OF_SETS = {
+_SET_TEMPLATES = {
     z3.Z3_OP_CONST_ARRAY: "frozenset()",
     z3.Z3_OP_SELECT: "({1} in {0})",
     z3.Z3_OP_STORE: "({0} | {{{1}}} if {2} else {0} - {{{1}}})",
 }
-_DEEP = 30
+_MAX_NESTING = 30
 """Python rejects expressions whose parentheses are nested much deeper."""
 
-_LONG = 2000
+_MAX_INLINE_CHARS = 2000
 """Maximum length of an expression with havoc values that is repeated at each use."""
 
 
 @dataclass
-class Coder:
+class FormulaCompiler:
     """Generates the Python functions for one model. ``ranges`` has the (sort, type) pairs of bound variables."""
 
     vocabulary: Vocabulary
@@ -60,7 +60,7 @@ class Coder:
     _numbers: Iterator[int] = field(default_factory=count)
 
     def __post_init__(self) -> None:
-        self.places = {name: k for k, name in enumerate(self.leaves)}
+        self.table_index = {name: k for k, name in enumerate(self.leaves)}
 
     def function(self, *formulas: Term) -> Function:
         """Return a function that evaluates ``formulas`` to a tuple."""
@@ -74,13 +74,13 @@ class Coder:
 
     def _scope(self, formula: Term, bound: list[str], lines: list[str], indent: str) -> str:
         """Return the expression for ``formula``, and append the statements that it needs to ``lines``."""
-        parts = list(within(formula, is_deep=False))
+        parts = list(subterms(formula, is_deep=False))
         uses = Counter(child.get_id() for term in parts if not z3.is_quantifier(term) for child in term.children())
         emitted: dict[int, tuple[str, int]] = {}
         for term in parts:
             text, depth = self._term(term, emitted, bound, lines, indent)
-            has_havoc = "U(" in text and len(text) < _LONG  # query the oracle only where the value matters
-            if (uses[term.get_id()] > 1 and depth and not has_havoc) or depth > _DEEP:
+            has_havoc = "U(" in text and len(text) < _MAX_INLINE_CHARS  # query the oracle only where the value matters
+            if (uses[term.get_id()] > 1 and depth and not has_havoc) or depth > _MAX_NESTING:
                 name = f"t{next(self._numbers)}"
                 lines.append(f"{indent}{name} = {text}")
                 text, depth = name, 0
@@ -98,8 +98,8 @@ class Coder:
         parts = [emitted[part.get_id()][0] for part in term.children()]
         depth = 1 + max((emitted[part.get_id()][1] for part in term.children()), default=-1)
         kind, name = term.decl().kind(), term.decl().name()
-        if kind in _JOINED:
-            return (f"({_JOINED[kind].join(parts)})" if parts else str(kind == z3.Z3_OP_AND)), depth
+        if kind in _INFIX_OPERATORS:
+            return (f"({_INFIX_OPERATORS[kind].join(parts)})" if parts else str(kind == z3.Z3_OP_AND)), depth
         if kind == z3.Z3_OP_NOT:
             return f"(not {parts[0]})", depth
         if kind == z3.Z3_OP_IMPLIES:
@@ -113,35 +113,35 @@ class Coder:
         if z3.is_int_value(term):
             return f"({term.as_long()})", 0
         if kind == z3.Z3_OP_DT_CONSTRUCTOR:
-            return str(place_of(term)), 0
-        if kind in _OF_SETS:
-            return _OF_SETS[kind].format(*parts), depth
+            return str(enum_index(term)), 0
+        if kind in _SET_TEMPLATES:
+            return _SET_TEMPLATES[kind].format(*parts), depth
         if kind != z3.Z3_OP_UNINTERPRETED:
             raise NotImplementedError(f"{name} in a formula")
         key = f"({''.join(f'{part}, ' for part in parts)})"
-        if name in self.places:
-            table = f"T[{self.places[name]}]"
+        if name in self.table_index:
+            table = f"T[{self.table_index[name]}]"
             return (f"({key} in {table})" if term.sort() == z3.BoolSort() else f"{table}[{key}]"), 1
         if term.eq(N):
             return "n", 0
-        if term.eq(NOBODY):
+        if term.eq(NIL):
             return "NONE", 0
-        if is_any(term):
-            return f"U({name!r}, {self._range(term.sort(), None)}, {key})", 1
+        if is_havoc(term):
+            return f"U({name!r}, {self._range_index(term.sort(), None)}, {key})", 1
         if parts:
             raise NotImplementedError(f"{name} in a formula")
         return f"K[{name!r}]", 0
 
     def _quantifier(self, term: Term, bound: list[str], lines: list[str], indent: str) -> str:
         """Emit a quantifier as a search for a witness or, if it is universal, for a counterexample."""
-        body = told_of_most(term)
+        body = majority_body(term)
         if body is not None:  # the majority's own variable is bound outside and unused
             node = f"x{next(self._numbers)}"
             test = self._condition(body, [*bound, *term.num_vars() * [""], node], [node], lines, indent)[0]
             return f"(2 * sum(bool({test}) for {node} in range(n)) > n)"
         names = [f"x{next(self._numbers)}" for _ in range(term.num_vars())]
         parts = list(_conjuncts(term.body(), not term.is_forall()))
-        table, body = self._table([part for part, is_true in parts if is_true], names)
+        table, body = self._table_loop([part for part, is_true in parts if is_true], names)
         order = [*body, *(name for name in names if name not in body)]
         conditions: dict[str, list[str]] = {name: [] for name in order}
         for part, is_true in parts:
@@ -151,17 +151,17 @@ class Coder:
         loops = f"{table}{''.join(conditions[body[-1]])}" if body else ""
         for k, name in ((names.index(name), name) for name in order[len(body) :]):
             kind = self.vocabulary.kinds.get(term.var_name(k))
-            loops += f" for {name} in R[{self._range(term.var_sort(k), kind)}]{''.join(conditions[name])}"
+            loops += f" for {name} in R[{self._range_index(term.var_sort(k), kind)}]{''.join(conditions[name])}"
         return f"({'not ' if term.is_forall() else ''}any(True{loops}))"
 
-    def _table(self, conditions: Sequence[Term], names: Sequence[str]) -> tuple[str, list[str]]:
+    def _table_loop(self, conditions: Sequence[Term], names: Sequence[str]) -> tuple[str, list[str]]:
         """Return a loop over the true keys of a function in ``conditions``, and the variables that it binds.
 
         This is far shorter than a loop over all values, such as all possible messages.
         """
         best: tuple[str, list[str]] = "", []
         for condition in conditions:
-            if z3.is_app(condition) and condition.decl().name() in self.places:
+            if z3.is_app(condition) and condition.decl().name() in self.table_index:
                 variables: list[str] = []
                 keys = []
                 for part in condition.children():
@@ -170,7 +170,7 @@ class Coder:
                     keys.append(names[index] if is_new else "_")
                     variables += [names[index]] if is_new else []
                 if len(variables) > len(best[1]):
-                    best = f" for ({', '.join(keys)},) in T[{self.places[condition.decl().name()]}]", variables
+                    best = f" for ({', '.join(keys)},) in T[{self.table_index[condition.decl().name()]}]", variables
         return best
 
     def _condition(
@@ -187,7 +187,7 @@ class Coder:
             text = f"{name}({parameters})"
         return text, last
 
-    def _range(self, sort: Any, kind: Any) -> int:
+    def _range_index(self, sort: Any, kind: Any) -> int:
         for k, (other_sort, other_kind) in enumerate(self.ranges):
             if other_sort == sort and other_kind is kind:
                 return k
@@ -209,5 +209,5 @@ def _conjuncts(formula: Term, is_true: bool) -> Iterator[tuple[Term, bool]]:
         yield formula, is_true
 
 
-def speaks_of_unknowns(formula: Term, but_told: bool = False) -> bool:
-    return any(is_any(term) and not (but_told and is_told(term)) for term in within(formula))
+def has_havoc_values(formula: Term, ignore_determined: bool = False) -> bool:
+    return any(is_havoc(term) and not (ignore_determined and is_determined_havoc(term)) for term in subterms(formula))

@@ -8,14 +8,14 @@ from itertools import combinations, product
 
 import z3
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.compiler.expr import Expr, Terms, TooLarge
-from conclave.every_n.translation.signature import NOBODY, N
-from conclave.every_n.validation.abstraction import Parts, State, Value, Values
-from conclave.every_n.validation.findings import NoAnswer
-from conclave.every_n.validation.formula_graph import Form, Name, Node
+from conclave.every_n.translation.signature import NIL, N
+from conclave.every_n.validation.abstraction import AbstractedState, Parts, Value, ValueEncoder
+from conclave.every_n.validation.errors import Inconclusive
+from conclave.every_n.validation.formula_graph import FormulaNode, NodeForm, Symbol
 
-MOST_CASES = 400_000
+MAX_CASES = 400_000
 
 Bound = Mapping[str, Value]
 """The values of bound variables."""
@@ -41,44 +41,44 @@ _OPERATORS: dict[int, Callable[..., Expr]] = {
 class Grounding:
     """Evaluates formulas in a state. Constants missing from ``constants`` are arbitrary values of their type."""
 
-    def __init__(self, values: Values, state: State) -> None:
+    def __init__(self, values: ValueEncoder, state: AbstractedState) -> None:
         self._values, self._state, self._terms = values, state, values.terms
         instance, terms = values.instance, values.terms
-        limits = {str(kind.high): terms.int(instance.size.numbers) for kind in instance.rules.vocabulary.endless}
+        limits = {str(kind.high): terms.int(instance.size.numbers) for kind in instance.rules.vocabulary.unbounded}
         self.constants: dict[str, Value] = {
             str(N): terms.int(instance.size.nodes),
-            str(NOBODY): values.nobody,
+            str(NIL): values.nil,
             **limits,
         }
-        self._known: dict[tuple[object, ...], Value] = {}
-        self._left = MOST_CASES
+        self._cache: dict[tuple[object, ...], Value] = {}
+        self._fuel = MAX_CASES
 
-    def of(self, node: Node, bound: Bound | None = None) -> Value:
+    def ground(self, node: FormulaNode, bound: Bound | None = None) -> Value:
         """Ground a term. Raises ``Inconclusive`` if it has too many cases."""
-        self._left = MOST_CASES
+        self._fuel = MAX_CASES
         try:
             return self._value(node, bound or {})
         except (RecursionError, TooLarge):
-            raise NoAnswer from None
+            raise Inconclusive from None
 
-    def _value(self, node: Node, bound: Bound) -> Value:
-        if node.form is Form.NAME and node.free[0] in bound:
+    def _value(self, node: FormulaNode, bound: Bound) -> Value:
+        if node.form is NodeForm.NAME and node.free[0] in bound:
             return bound[node.free[0]]
         key = (node, *map(bound.get, node.free))
-        value = self._known.get(key)
+        value = self._cache.get(key)
         if value is None:
             self._spend()
-            value = self._known[key] = self._computed(node, bound)
+            value = self._cache[key] = self._compute(node, bound)
         return value
 
     def _spend(self) -> None:
-        self._left -= 1
-        if not self._left % 1024:
-            keep_going()
-        if self._left < 0:
-            raise NoAnswer
+        self._fuel -= 1
+        if not self._fuel % 1024:
+            check_deadlines()
+        if self._fuel < 0:
+            raise Inconclusive
 
-    def _computed(self, node: Node, bound: Bound) -> Value:
+    def _compute(self, node: FormulaNode, bound: Bound) -> Value:
         terms, form = self._terms, node.form
         if form in (z3.Z3_OP_AND, z3.Z3_OP_OR):
             return self._junction(form == z3.Z3_OP_AND, (self._value(arg, bound) for arg in node.arguments))
@@ -89,10 +89,12 @@ class Grounding:
             if truth is terms.true:
                 return then
             otherwise = self._value(rest[1], bound) if form == z3.Z3_OP_ITE else terms.true
-            return otherwise if then is None else self._values.either(truth, then, otherwise)
-        if form in (Form.EXISTS, Form.FOR_ALL, Form.MOST, Form.SUMMED, Form.CHOSEN):
-            return self._over_all(node, {name: value for name, value in bound.items() if name not in _texts(node.data)})
-        return self._applied(node, tuple(self._value(arg, bound) for arg in node.arguments))
+            return otherwise if then is None else self._values.ite(truth, then, otherwise)
+        if form in (NodeForm.EXISTS, NodeForm.FOR_ALL, NodeForm.MAJORITY, NodeForm.SUMMED, NodeForm.CHOSEN):
+            return self._expand_binder(
+                node, {name: value for name, value in bound.items() if name not in _texts(node.data)}
+            )
+        return self._apply(node, tuple(self._value(arg, bound) for arg in node.arguments))
 
     def _junction(self, is_and: bool, parts: Iterator[Expr]) -> Expr:
         operands, decisive = [], self._terms.bool(not is_and)
@@ -102,27 +104,27 @@ class Grounding:
             operands.append(part)
         return self._terms.and_(*operands) if is_and else self._terms.or_(*operands)
 
-    def _applied(self, node: Node, arguments: Parts) -> Value:
+    def _apply(self, node: FormulaNode, arguments: Parts) -> Value:
         terms, values = self._terms, self._values
         match node.form:
-            case Form.NUMBER:
+            case NodeForm.NUMBER:
                 return terms.int(node.data)
-            case Form.NAME:
+            case NodeForm.NAME:
                 if node.data.text not in self.constants:
-                    self.constants[node.data.text] = self._some(node.data)
+                    self.constants[node.data.text] = self._arbitrary(node.data)
                 return self.constants[node.data.text]
-            case Form.LEAF:
+            case NodeForm.LEAF:
                 return self._state.read(node.data, arguments)
-            case Form.COPIES:
+            case NodeForm.COPIES:
                 return self._state.copies(node.data, arguments)
-            case Form.OPEN:
+            case NodeForm.HAVOC:
                 return self._value(node.data[1][0], dict(zip(node.data[0], arguments, strict=True)))
-            case Form.UNWITNESSED:
-                return self._some(Name(node.data[0], node.data[1], None, ()))
+            case NodeForm.UNWITNESSED:
+                return self._arbitrary(Symbol(node.data[0], node.data[1], None, ()))
             case z3.Z3_OP_EQ:
-                return values.same(arguments[:1], arguments[1:])
+                return values.equal(arguments[:1], arguments[1:])
             case z3.Z3_OP_DISTINCT:
-                return terms.not_(terms.or_(*(values.same([a], [b]) for a, b in combinations(arguments, 2))))
+                return terms.not_(terms.or_(*(values.equal([a], [b]) for a, b in combinations(arguments, 2))))
             case z3.Z3_OP_CONST_ARRAY:
                 return arguments * len(values.elements)
             case z3.Z3_OP_SELECT:
@@ -132,71 +134,73 @@ class Grounding:
                 return tuple(terms.ite(hit, is_in, old) for hit, old in zip(self._hits(element), array, strict=True))
             case int(operator) if operator in _OPERATORS:
                 return _OPERATORS[operator](terms, *arguments)
-        raise NoAnswer
+        raise Inconclusive
 
     def _hits(self, element: Expr) -> list[Expr]:
         return [self._terms.eq(self._terms.number(element), candidate) for candidate in self._values.elements]
 
     # Variables.
 
-    def _numbers(self, name: Name, bound: Bound) -> range:
+    def _numbers(self, name: Symbol, bound: Bound) -> range:
         if not name.bounds:
-            return range(self._values.least, self._values.most + 1)
+            return range(self._values.lowest, self._values.highest + 1)
         return range(self._value(name.bounds[0], bound).low, self._value(name.bounds[1], bound).high)
 
-    def _some(self, name: Name) -> Value:
+    def _arbitrary(self, name: Symbol) -> Value:
         instance = self._values.instance
         if name.sort == z3.BoolSort():
-            return instance.some_truth()
+            return instance.fresh_bool()
         if name.sort.kind() == z3.Z3_ARRAY_SORT:
-            return tuple(instance.some_truth() for _ in self._values.elements)
+            return tuple(instance.fresh_bool() for _ in self._values.elements)
         if name.sort != z3.IntSort():
-            return instance.some_number(0, name.sort.num_constructors() - 1)
+            return instance.fresh_int(0, name.sort.num_constructors() - 1)
         numbers = self._numbers(name, {})
-        number = instance.some_number(numbers.start, numbers.stop - 1)
+        number = instance.fresh_int(numbers.start, numbers.stop - 1)
         may_be_none = name.kind is None or name.kind.optional is not None
-        return self._terms.ite(instance.some_truth(), self._values.nobody, number) if may_be_none else number
+        return self._terms.ite(instance.fresh_bool(), self._values.nil, number) if may_be_none else number
 
-    def _all(self, name: Name, bound: Bound) -> Sequence[Value]:
+    def _domain(self, name: Symbol, bound: Bound) -> Sequence[Value]:
         """Return a variable's values. Integers also get None and both neighbors, which the formula must exclude."""
         terms = self._terms
         if name.sort == z3.BoolSort():
             return [terms.false, terms.true]
         if name.sort.kind() == z3.Z3_ARRAY_SORT:
-            if len(self._values.elements) > MOST_CASES.bit_length():
-                raise NoAnswer
+            if len(self._values.elements) > MAX_CASES.bit_length():
+                raise Inconclusive
             return list(product([terms.false, terms.true], repeat=len(self._values.elements)))
         if name.sort != z3.IntSort():
             return [terms.int(k) for k in range(name.sort.num_constructors())]
         numbers = self._numbers(name, bound)
-        if len(numbers) > MOST_CASES:
-            raise NoAnswer
-        return [*map(terms.int, (*numbers, numbers.stop, numbers.start - 1)), self._values.nobody]
+        if len(numbers) > MAX_CASES:
+            raise Inconclusive
+        return [*map(terms.int, (*numbers, numbers.stop, numbers.start - 1)), self._values.nil]
 
-    def _over_all(self, node: Node, bound: Bound) -> Value:
+    def _expand_binder(self, node: FormulaNode, bound: Bound) -> Value:
         terms, names, body = self._terms, node.data, node.arguments[0]
-        if node.form is Form.MOST:
+        if node.form is NodeForm.MAJORITY:
             nodes = self._values.instance.size.nodes
             votes = (terms.number(self._value(body, {**bound, names[0].text: terms.int(k)})) for k in range(nodes))
             return terms.lt(terms.int(nodes // 2), reduce(terms.add, votes))
-        cases = dict(self._cases(names, body, node.form is not Form.FOR_ALL, bound))
-        if node.form in (Form.EXISTS, Form.FOR_ALL):
-            return self._junction(node.form is Form.FOR_ALL, (self._value(body, case) for case in cases.values()))
-        if node.form is Form.CHOSEN:
-            chosen = self._all(names[0], bound)[0]
+        cases = dict(self._cases(names, body, node.form is not NodeForm.FOR_ALL, bound))
+        if node.form in (NodeForm.EXISTS, NodeForm.FOR_ALL):
+            return self._junction(node.form is NodeForm.FOR_ALL, (self._value(body, case) for case in cases.values()))
+        if node.form is NodeForm.CHOSEN:
+            chosen = self._domain(names[0], bound)[0]
             for (value,), case in reversed(cases.items()):
-                chosen = self._values.either(self._value(body, case), value, chosen)
+                chosen = self._values.ite(self._value(body, case), value, chosen)
             return chosen
         total, counted = terms.int(0), list[Parts]()
         for values, case in cases.items():
             counts = self._value(body, case)
             if counts is not terms.false:
-                counts = terms.and_(counts, *(terms.not_(self._values.same(values, earlier)) for earlier in counted))
+                counts = terms.and_(counts, *(terms.not_(self._values.equal(values, earlier)) for earlier in counted))
                 total = terms.add(total, terms.ite(counts, self._value(node.arguments[1], case), terms.int(0)))
                 counted.append(values)
         return total
 
-    def _cases(self, names: Sequence[Name], body: Node, is_true: bool, bound: Bound) -> Iterator[tuple[Parts, Bound]]:
+    def _cases(
+        self, names: Sequence[Symbol], body: FormulaNode, is_true: bool, bound: Bound
+    ) -> Iterator[tuple[Parts, Bound]]:
         """Yield assignments of ``names`` that include all for which ``body`` has the value ``is_true``."""
         for case in self._support(body, is_true, {var for var in _texts(names) if var not in bound}, bound):
             self._spend()
@@ -204,10 +208,10 @@ class Grounding:
             if name is None:
                 yield tuple(case[var.text] for var in names), case
                 continue
-            for value in self._all(name, case):
+            for value in self._domain(name, case):
                 yield from self._cases(names, body, is_true, {**case, name.text: value})
 
-    def _support(self, node: Node, is_true: bool, sought: set[str], bound: Bound) -> list[Bound]:
+    def _support(self, node: FormulaNode, is_true: bool, sought: set[str], bound: Bound) -> list[Bound]:
         """Return partial assignments of ``sought`` that cover all ways for ``node`` to have the value ``is_true``.
 
         This prunes the expansion, as a link holds far fewer messages than its type has. A positive number counts as
@@ -232,20 +236,22 @@ class Grounding:
             cases = [extended for case in taken for extended in self._support(parts[1], True, sought, case)]
             cases += self._support(parts[2], True, sought, bound)
             return [bound] if any(case is bound for case in cases) else cases
-        if form == z3.Z3_OP_GT and parts[1].form is Form.NUMBER and parts[1].data >= 0:
+        if form == z3.Z3_OP_GT and parts[1].form is NodeForm.NUMBER and parts[1].data >= 0:
             return self._support(parts[0], True, sought, bound)
         if form == z3.Z3_OP_EQ:
             for name, value_node in (parts, parts[::-1]):
-                if name.form is Form.NAME and not any(text in sought and text not in bound for text in value_node.free):
+                if name.form is NodeForm.NAME and not any(
+                    text in sought and text not in bound for text in value_node.free
+                ):
                     return [{**bound, name.data.text: self._value(value_node, bound)}]
-        if form in (Form.LEAF, Form.COPIES) and node.data.is_network:
-            return self._messages(node, sought, bound)
+        if form in (NodeForm.LEAF, NodeForm.COPIES) and node.data.is_network:
+            return self._message_support(node, sought, bound)
         return [bound]
 
-    def _messages(self, node: Node, sought: set[str], bound: Bound) -> list[Bound]:
+    def _message_support(self, node: FormulaNode, sought: set[str], bound: Bound) -> list[Bound]:
         """Return the support of a message lookup: one assignment per message that may be on the link."""
         ends, message = node.arguments[:2], node.arguments[2:]
-        names = {k: arg.data.text for k, arg in enumerate(message) if arg.form is Form.NAME}
+        names = {k: arg.data.text for k, arg in enumerate(message) if arg.form is NodeForm.NAME}
         names = {k: name for k, name in names.items() if name in sought and name not in bound}
         if not names or any(name in sought and name not in bound for arg in ends for name in arg.free):
             return [bound]
@@ -253,5 +259,5 @@ class Grounding:
         return [{**bound, **{name: parts[k] for k, name in names.items()}} for _, parts in members]
 
 
-def _texts(names: Sequence[Name]) -> list[str]:
+def _texts(names: Sequence[Symbol]) -> list[str]:
     return [name.text for name in names]

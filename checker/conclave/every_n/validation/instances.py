@@ -11,43 +11,43 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.invariants.worlds import NONE, entries_of, numbers_of, queues_in
+from conclave.every_n.invariants.structures import NONE, entries_of, numbers_of, queues_in
 from conclave.every_n.translation.history import History
-from conclave.every_n.translation.records import Fields
-from conclave.every_n.translation.signature import COPIES, Kind, Leaf, N, Term, is_term
-from conclave.every_n.translation.steps import Rules, Step
-from conclave.every_n.translation.vocabulary import Variable
-from conclave.every_n.validation.formula_code import Coder, Function
+from conclave.every_n.translation.records import RecordValue
+from conclave.every_n.translation.signature import COPIES, Leaf, N, ScalarKind, Term, is_term
+from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.every_n.translation.vocabulary import StateVariable
+from conclave.every_n.validation.formula_code import FormulaCompiler, Function
 from conclave.language import types
-from conclave.language.ever_sent import SaidType
+from conclave.language.ever_sent import SentSetType
 from conclave.language.model import Model, State
 from conclave.language.steps import Argument
 
-END = 6
+COUNTER_VALUES = 6
 """Number of values that an unbounded counter has."""
 
-TRIES = 4000
+MAX_TRIES = 4000
 
-MOST_OPEN = 300
+MAX_HAVOC_VALUES = 300
 
 Key = tuple[int, ...]
 Table = Any
 """The set of keys at which a function is true, or a value for each key."""
 
-Memory = tuple[frozenset[Key], ...]
+GhostState = tuple[frozenset[Key], ...]
 """The contents of each history variable."""
 
 
-class Held(dict[Key, int]):
+class ValueTable(dict[Key, int]):
     """A value for each key. Other keys do not matter, and yield some value of the type."""
 
-    some: int = 0
+    fallback: int = 0
 
     def __missing__(self, key: Key) -> int:
-        return next(iter(self.values()), self.some)
+        return next(iter(self.values()), self.fallback)
 
 
-class Copies(Held):
+class CopyTable(ValueTable):
     """The number of copies of each message in transit."""
 
     def __missing__(self, key: Key) -> int:
@@ -69,102 +69,105 @@ class Subsets(Collection[frozenset[Any]]):
             yield from map(frozenset, combinations(self._values, size))
 
 
-class Undecided(Exception):
+class TooManyCases(Exception):
     """The search for havoc values has reached a limit."""
 
 
-class _Open(Exception):
+class _UnassignedHavoc(Exception):
     """A formula has read a havoc value that is not assigned yet."""
 
     def __init__(self, key: tuple[str, Key], range_index: int) -> None:
-        self.key, self.place = key, range_index
+        self.key, self.range_index = key, range_index
 
 
-class Instance:
+class ConcreteInstance:
     """A model with a fixed number of nodes, whose unbounded counters are not normalized and stay below ``end``."""
 
-    def __init__(self, model: Model, rules: Rules, coder: Coder, end: int = END) -> None:
+    def __init__(self, model: Model, rules: TranslatedRules, coder: FormulaCompiler, end: int = COUNTER_VALUES) -> None:
         self.model, self.rules, self.coder, self.end = model, rules, coder, end
         self.nodes = int(model.parameters["n"])
-        self.constants: dict[str, Any] = {"n": self.nodes, **{str(kind.high): end for kind in rules.vocabulary.endless}}
+        self.constants: dict[str, Any] = {
+            "n": self.nodes,
+            **{str(kind.high): end for kind in rules.vocabulary.unbounded},
+        }
         parameters = (param.type for rule in model.rules for param in rule.parameters)
         numbers = [bound for typ in (*model.variables.values(), *parameters) for bound in _bounds(typ)]
         self._numbers = range(min([0, *numbers]) - 1, max([self.nodes, end, *numbers]) + 2)
         self._values: list[Collection[Any]] = []
         self._tables: dict[tuple[str, Any], Mapping[str, Table]] = {}
 
-    def tables(self, state: State, memory: Memory = ()) -> list[Table]:
+    def tables(self, state: State, memory: GhostState = ()) -> list[Table]:
         """Return the table of each function of the rules in a state."""
         tables: dict[str, Table] = {}
         for name, value in zip(self.model.variables, state, strict=True):
-            tables |= self._of_variable(name, value)
+            tables |= self._variable_tables(name, value)
         ghosts = {history.leaf.name: keys for history, keys in zip(self.rules.histories, memory, strict=True)}
         return [tables[name] if name in tables else ghosts[name] for name in self.rules.leaves]
 
     def table(self, leaf: Leaf, state: State) -> Table:
         """Return the table of one function, which may be constant."""
         index = list(self.model.variables).index(leaf.variable)
-        return self._of_variable(leaf.variable, state[index])[leaf.name]
+        return self._variable_tables(leaf.variable, state[index])[leaf.name]
 
-    def held(self, leaf: Leaf, state: State) -> Iterator[Any]:
+    def leaf_values(self, leaf: Leaf, state: State) -> Iterator[Any]:
         """Yield all values of a function, which may be constant. For sets and links, one per element."""
         variable = self.rules.vocabulary.variables[leaf.variable]
-        assert isinstance(variable, Variable)
+        assert isinstance(variable, StateVariable)
         if variable.leaves[0].is_length:
             table = self.table(leaf, state)
-            yield from table.values() if isinstance(table, Held) else map(bool, table)
+            yield from table.values() if isinstance(table, ValueTable) else map(bool, table)
             return
         index = variable.leaves.index(leaf)
         value = state[list(self.model.variables).index(leaf.variable)]
         yield from (values[index] for _, values in entries_of(self.model.variables[leaf.variable], value))
 
-    def remembered(self, state: State, memory: Memory | None = None) -> Memory:
+    def ghost_state(self, state: State, memory: GhostState | None = None) -> GhostState:
         """Update the history variables for ``state``. ``memory`` is None for an initial state."""
         contents = []
         for k, history in enumerate(self.rules.histories):
             before: frozenset[Key] = frozenset() if memory is None else memory[k]
-            contents.append(before | frozenset(self._held_now(history, state)))
+            contents.append(before | frozenset(self._current_entries(history, state)))
         return tuple(contents)
 
-    def _held_now(self, history: History, state: State) -> Iterator[Key]:
-        tables = [self.table(leaf, state) for leaf in history.of]
-        flags = [self.table(leaf, state) for leaf in history.where]
-        typ = self.model.variables[history.of[0].variable]
+    def _current_entries(self, history: History, state: State) -> Iterator[Key]:
+        tables = [self.table(leaf, state) for leaf in history.tracked]
+        flags = [self.table(leaf, state) for leaf in history.presence_flags]
+        typ = self.model.variables[history.tracked[0].variable]
         for key in (numbers_of(typ.domain, node) for node in typ.keys):  # type: ignore[attr-defined]
             values = tuple(key in table if isinstance(table, frozenset) else table[key] for table in tables)
             if NONE not in values and all(key in table for table in flags):
                 yield (*key, *values)
 
-    def _of_variable(self, name: str, value: Any) -> Mapping[str, Table]:
+    def _variable_tables(self, name: str, value: Any) -> Mapping[str, Table]:
         if (name, value) not in self._tables:
             variable = self.rules.vocabulary.variables.get(name)
             tables: dict[str, Table] = {}
-            if isinstance(variable, Variable) and variable.leaves[0].is_length:
-                tables = _of_queues(variable, list(queues_in(self.model.variables[name], value)))
+            if isinstance(variable, StateVariable) and variable.leaves[0].is_length:
+                tables = _queue_tables(variable, list(queues_in(self.model.variables[name], value)))
             elif variable is not None and not isinstance(variable, ModelMistake):
                 entries = [*entries_of(self.model.variables[name], value)]
                 for index, leaf in enumerate(variable.leaves):
                     if leaf.value.sort == z3.BoolSort():
                         tables[leaf.name] = frozenset(keys for keys, values in entries if values[index])
                     elif leaf.value is COPIES:
-                        tables[leaf.name] = Copies(Counter(keys for keys, _ in entries))
+                        tables[leaf.name] = CopyTable(Counter(keys for keys, _ in entries))
                     else:
-                        tables[leaf.name] = Held({keys: values[index] for keys, values in entries})
+                        tables[leaf.name] = ValueTable({keys: values[index] for keys, values in entries})
             self._tables[name, value] = tables
         return self._tables[name, value]
 
-    def key(self, leaf: Leaf, random: Random) -> Key | None:
+    def random_key(self, leaf: Leaf, random: Random) -> Key | None:
         """Return a random key of a function, or None for history variables and queues."""
         variable = self.rules.vocabulary.variables.get(leaf.variable)
-        is_queue = isinstance(variable, Variable) and variable.leaves[0].is_length
+        is_queue = isinstance(variable, StateVariable) and variable.leaves[0].is_length
         typ = None if is_queue else self.model.variables.get(leaf.variable)
-        return None if typ is None else tuple(_key(typ, random))
+        return None if typ is None else tuple(_random_key(typ, random))
 
-    def arguments(self, step: Step, given: Sequence[Argument]) -> dict[str, Any]:
+    def arguments(self, step: GuardedTransition, given: Sequence[Argument]) -> dict[str, Any]:
         """Bind the constants for a step's parameters to concrete arguments."""
         bindings: dict[str, Any] = {}
         for symbolic, argument in zip(step.arguments, given, strict=False):
-            parts = symbolic.parts if isinstance(symbolic, Fields) else (symbolic,) if is_term(symbolic) else ()
+            parts = symbolic.parts if isinstance(symbolic, RecordValue) else (symbolic,) if is_term(symbolic) else ()
             if parts:
                 bindings |= zip(map(str, parts), numbers_of(argument.type, argument.value), strict=True)
         return bindings
@@ -177,7 +180,7 @@ class Instance:
             self._values.append(self._values_of(sort, kind))
         return self._values
 
-    def _values_of(self, sort: Any, kind: Kind | None) -> Collection[Any]:
+    def _values_of(self, sort: Any, kind: ScalarKind | None) -> Collection[Any]:
         if sort == z3.BoolSort():
             return (False, True)
         if sort.kind() == z3.Z3_ARRAY_SORT:
@@ -192,19 +195,19 @@ class Instance:
         """Evaluate a bound of a type, or return None if the instance does not determine it."""
         sizes = [
             (N, z3.IntVal(self.nodes)),
-            *((kind.high, z3.IntVal(self.end)) for kind in self.rules.vocabulary.endless),
+            *((kind.high, z3.IntVal(self.end)) for kind in self.rules.vocabulary.unbounded),
         ]
         value = z3.simplify(z3.substitute(bound, *sizes))
         return int(value.as_long()) if z3.is_int_value(value) else None
 
-    def some(self, variable: Term, random: Random) -> Any:
+    def random_value(self, variable: Term, random: Random) -> Any:
         kind = self.rules.vocabulary.kinds[str(variable)]
         values: Collection[Any] = self._values_of(kind.sort, kind)
         if kind.low is not None:
             values = range(self._number(kind.low) or 0, self._number(kind.high) or 0) or values
         return next(islice(values, random.randrange(len(values)), None))
 
-    def can_be(self, conditions: Sequence[Callable[[Any], bool]]) -> bool:
+    def is_satisfiable(self, conditions: Sequence[Callable[[Any], bool]]) -> bool:
         """Search for havoc values that satisfy all ``conditions``, by backtracking. Raises ``TooManyCases``."""
         values = self.values()
         chosen: dict[tuple[str, Key], Any] = {}
@@ -212,20 +215,20 @@ class Instance:
 
         def oracle(name: str, range_index: int, key: Key) -> Any:
             if (name, key) not in chosen:
-                raise _Open((name, key), range_index)
+                raise _UnassignedHavoc((name, key), range_index)
             return chosen[name, key]
 
         def holds(first: int) -> bool:
             nonlocal tries
             for k in range(first, len(conditions)):
                 tries += 1
-                if tries > TRIES or len(chosen) > MOST_OPEN:
-                    raise Undecided
+                if tries > MAX_TRIES or len(chosen) > MAX_HAVOC_VALUES:
+                    raise TooManyCases
                 try:
                     if not conditions[k](oracle):
                         return False
-                except _Open as missing:
-                    key, range_index = missing.key, missing.place
+                except _UnassignedHavoc as missing:
+                    key, range_index = missing.key, missing.range_index
                 else:
                     continue
                 for value in values[range_index]:
@@ -241,38 +244,40 @@ class Instance:
     def is_true(self, function: Function, tables: Sequence[Table]) -> bool:
         """Return whether a formula holds in a state for all havoc values. Raises ``TooManyCases``."""
         values = self.values()
-        return not self.can_be([lambda oracle: not all(function(tables, self.constants, values, oracle))])
+        return not self.is_satisfiable([lambda oracle: not all(function(tables, self.constants, values, oracle))])
 
 
-def _of_queues(variable: Variable, queues: Sequence[tuple[Key, Any, Any]]) -> dict[str, Table]:
+def _queue_tables(variable: StateVariable, queues: Sequence[tuple[Key, Any, Any]]) -> dict[str, Table]:
     length, *parts = variable.leaves
-    tables: dict[str, Table] = {length.name: Held({keys: len(items) for keys, _, items in queues})}
+    tables: dict[str, Table] = {length.name: ValueTable({keys: len(items) for keys, _, items in queues})}
     for k, leaf in enumerate(parts):
-        entries = {(*keys, p): numbers_of(q.of, x)[k] for keys, q, xs in queues for p, x in enumerate(xs)}
+        entries = {(*keys, p): numbers_of(q.element_type, x)[k] for keys, q, xs in queues for p, x in enumerate(xs)}
         if leaf.value.sort == z3.BoolSort():
             tables[leaf.name] = frozenset(key for key, item in entries.items() if item)
         else:
-            tables[leaf.name] = Held(entries)
-            tables[leaf.name].some = next(numbers_of(fifo.of, fifo.of.first)[k] for _, fifo, _ in queues)
+            tables[leaf.name] = ValueTable(entries)
+            tables[leaf.name].fallback = next(
+                numbers_of(fifo.element_type, fifo.element_type.first)[k] for _, fifo, _ in queues
+            )
     return tables
 
 
-def _key(typ: Any, random: Random) -> Iterator[int]:
-    if isinstance(typ, SaidType | types.SetType | types.FifoType | types.BagType):
-        inner = typ.domain if isinstance(typ, SaidType) else typ.of
-        yield from numbers_of(inner, _some(inner, random))
+def _random_key(typ: Any, random: Random) -> Iterator[int]:
+    if isinstance(typ, SentSetType | types.SetType | types.FifoType | types.BagType):
+        inner = typ.domain if isinstance(typ, SentSetType) else typ.element_type
+        yield from numbers_of(inner, _random_element(inner, random))
     elif isinstance(typ, types.MapType):
         yield from numbers_of(typ.domain, random.choice(typ.keys))
-        yield from _key(typ.of, random)
+        yield from _random_key(typ.element_type, random)
 
 
-def _some(typ: Any, random: Random) -> Any:
+def _random_element(typ: Any, random: Random) -> Any:
     if isinstance(typ, types.RecordType):
-        return tuple(_some(part, random) for part in typ.types)
+        return tuple(_random_element(part, random) for part in typ.types)
     if isinstance(typ, types.OptionalType):
-        return _some(typ.of, random) if random.random() < 0.8 else None
+        return _random_element(typ.element_type, random) if random.random() < 0.8 else None
     if isinstance(typ, types.CounterType):
-        return random.randrange(END)
+        return random.randrange(COUNTER_VALUES)
     return typ.at(random.randrange(typ.size)) if typ.is_numbered else typ.first
 
 
@@ -280,6 +285,6 @@ def _bounds(typ: Any) -> Iterator[int]:
     """Yield the bounds of all integer types within a type."""
     if isinstance(typ, types.IntType):
         yield from (typ.least, typ.most)
-    for inner in (getattr(typ, "of", None), getattr(typ, "domain", None), *getattr(typ, "types", ())):
+    for inner in (getattr(typ, "element_type", None), getattr(typ, "domain", None), *getattr(typ, "types", ())):
         if isinstance(inner, types.Type):
             yield from _bounds(inner)

@@ -8,84 +8,88 @@ from itertools import islice
 from random import Random
 from typing import Any
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
-from conclave.every_n.validation.instances import END, Instance, Memory
+from conclave.every_n.validation.instances import COUNTER_VALUES, ConcreteInstance, GhostState
 from conclave.language import types
-from conclave.language.counters import numbers_in
+from conclave.language.counters import counter_values
 from conclave.language.model import State
 from conclave.runs.interpreter import Interpreter
 
-BRANCHES = 6
+MAX_SUCCESSORS = 6
 
-FIRST = 200
+INITIAL_POOL = 200
 """Number of initial states from which the starting states are chosen."""
 
 
 @dataclass(frozen=True)
-class Point:
+class SamplePoint:
     """A state with its history variables. Unless ``is_reached``, it is merely well typed."""
 
     state: State
-    memory: Memory
+    memory: GhostState
     is_reached: bool
 
 
-def points_of(instance: Instance, limit: int) -> list[Point]:
+def sample_points(instance: ConcreteInstance, limit: int) -> list[SamplePoint]:
     """Return at most ``limit`` reachable states, and half as many mutated ones."""
     random, interpreter = Random(instance.nodes), Interpreter(instance.model)
-    initial = list(islice(instance.model.initial_states(), FIRST))
+    initial = list(islice(instance.model.initial_states(), INITIAL_POOL))
     starts = random.sample(initial, min(len(initial), 1 + limit // 5))
-    seen = dict.fromkeys((state, instance.remembered(state)) for state in starts)
+    seen = dict.fromkeys((state, instance.ghost_state(state)) for state in starts)
     frontier, taken = list(seen), Counter[str]()
     while frontier and len(seen) < limit:
-        keep_going()
+        check_deadlines()
         state, memory = frontier.pop(random.randrange(len(frontier)))
         moves = [
             (outcome.step.rule, outcome.state) for outcome in interpreter.outcomes(state) if outcome.state is not None
         ]
         random.shuffle(moves)
         moves.sort(key=lambda e: taken[e[0]])  # prefer rules that were rarely taken
-        for rule, target in moves[:BRANCHES]:
+        for rule, target in moves[:MAX_SUCCESSORS]:
             taken[rule] += 1
-            pair = target, instance.remembered(target, memory)
+            pair = target, instance.ghost_state(target, memory)
             if pair not in seen and is_covered(instance, target):
                 seen[pair] = None
                 frontier.append(pair)
-    reached = [Point(state, memory, is_reached=True) for state, memory in seen]
-    mutants = [_disturbed(instance, point, random) for point in random.choices(reached, k=limit // 2)]
+    reached = [SamplePoint(state, memory, is_reached=True) for state, memory in seen]
+    mutants = [_mutate_state(instance, point, random) for point in random.choices(reached, k=limit // 2)]
     return [*reached, *mutants]
 
 
-def is_covered(instance: Instance, state: State) -> bool:
+def is_covered(instance: ConcreteInstance, state: State) -> bool:
     """Return whether all unbounded counters are within the range that the instance gives the formulas."""
     values = zip(instance.model.variables.values(), state, strict=True)
-    return all(number < instance.end for typ, value in values for _, number in numbers_in(typ, value))
+    return all(number < instance.end for typ, value in values for _, number in counter_values(typ, value))
 
 
-def _disturbed(instance: Instance, point: Point, random: Random) -> Point:
+def _mutate_state(instance: ConcreteInstance, point: SamplePoint, random: Random) -> SamplePoint:
     rules, state = instance.rules, list(point.state)
-    names = {leaf.variable for leaf in rules.names}
+    names = {leaf.variable for leaf in rules.identifiers}
     for k, (name, typ) in enumerate(instance.model.variables.items()):
         variable = rules.vocabulary.variables.get(name)
         if variable is None or isinstance(variable, ModelMistake) or name in names:
             continue
         if all(leaf.name in rules.leaves for leaf in variable.leaves) and random.random() < 0.7:
-            state[k] = _changed(typ, state[k], random)
-    return Point(tuple(state), instance.remembered(tuple(state), point.memory), is_reached=False)
+            state[k] = _mutate_value(typ, state[k], random)
+    return SamplePoint(tuple(state), instance.ghost_state(tuple(state), point.memory), is_reached=False)
 
 
-def _changed(typ: Any, value: Any, random: Random) -> Any:
+def _mutate_value(typ: Any, value: Any, random: Random) -> Any:
     if isinstance(typ, types.MapType) and type(typ) is types.MapType:
-        return tuple(_changed(typ.of, item, random) if random.random() < 0.5 else item for item in value)
+        return tuple(_mutate_value(typ.element_type, item, random) if random.random() < 0.5 else item for item in value)
     if isinstance(typ, types.RecordType):
-        return tuple(_changed(part, item, random) for part, item in zip(typ.types, value, strict=True))
+        return tuple(_mutate_value(part, item, random) for part, item in zip(typ.types, value, strict=True))
     if isinstance(typ, types.OptionalType):
-        return None if random.random() < 0.3 else _changed(typ.of, typ.of.first if value is None else value, random)
+        return (
+            None
+            if random.random() < 0.3
+            else _mutate_value(typ.element_type, typ.element_type.first if value is None else value, random)
+        )
     if isinstance(typ, types.CounterType):
-        return random.randrange(END - 2)
+        return random.randrange(COUNTER_VALUES - 2)
     if isinstance(typ, types.ScalarType):
         return typ.at(random.randrange(typ.size))
     if isinstance(typ, types.SetType):
-        return frozenset(item for item in typ.of.values() if random.random() < 0.5)
+        return frozenset(item for item in typ.element_type.values() if random.random() < 0.5)
     return value if random.random() < 0.5 else typ.first

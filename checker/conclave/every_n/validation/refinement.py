@@ -15,33 +15,33 @@ from conclave.base.errors import Position
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.expr import Expr
 from conclave.compiler.system import Instance
-from conclave.every_n.translation.evidence import Branch, Claim
-from conclave.every_n.translation.records import Fields
+from conclave.every_n.translation.evidence import Branch, PredicateFormula
+from conclave.every_n.translation.records import RecordValue
 from conclave.every_n.translation.signature import Leaf, Term, as_term, is_term
-from conclave.every_n.translation.steps import Step
-from conclave.every_n.validation.abstraction import Parts, State, Values
-from conclave.every_n.validation.compiled_instance import Budget, CompiledInstance
-from conclave.every_n.validation.findings import NoAnswer, Wrong
+from conclave.every_n.translation.transitions import GuardedTransition
+from conclave.every_n.validation.abstraction import AbstractedState, Parts, ValueEncoder
+from conclave.every_n.validation.compiled_instance import CompiledInstance, SolverBudget
+from conclave.every_n.validation.errors import Inconclusive, TranslationMismatch
 from conclave.every_n.validation.formula_graph import FormulaGraph
 from conclave.every_n.validation.grounding import Grounding
-from conclave.language.model import Action, Rule
+from conclave.language.model import Rule, RuleAction
 from conclave.language.model import State as PlainState
-from conclave.language.source_places import position_of
+from conclave.language.source_positions import position_of
 
-AT_ONCE = 500_000
-IN_PARTS = 4_000_000
+WHOLE_RULE_RLIMIT = 500_000
+SPLIT_RULE_RLIMIT = 4_000_000
 """Z3's budgets for a rule: first for a single query, then for one query per node or link."""
 
-FOR_STATES = 6_000_000
+DEFAULT_RLIMIT = 6_000_000
 """Z3's budget for any other query."""
 
 
 @dataclass(frozen=True, eq=False)
-class Ends:
+class EndConditions:
     """Formulas that hold whenever all rules that satisfy ``prevents_end`` are disabled."""
 
     formulas: Sequence[Term]
-    goes_on: Callable[[Rule], bool]
+    prevents_end: Callable[[Rule], bool]
 
 
 @dataclass(frozen=True)
@@ -53,30 +53,30 @@ class _Difference:
     position: Position | None
 
 
-class Refinement:
+class RefinementChecker:
     """Each check raises ``TranslationMismatch`` on a difference, and ``Inconclusive`` unless Z3 excludes one."""
 
     def __init__(self, instance: CompiledInstance, graph: FormulaGraph) -> None:
         self.instance, self._graph, self._terms = instance, graph, instance.terms
-        self._rules, self._values = instance.rules, Values(instance)
-        self._now = State(self._values, instance.cells)
-        self._anywhere = Grounding(self._values, self._now)
+        self._rules, self._values = instance.rules, ValueEncoder(instance)
+        self._now = AbstractedState(self._values, instance.cells)
+        self._grounding = Grounding(self._values, self._now)
         self._with_n = f"with n={instance.size.nodes}"
         leaves = self._rules.vocabulary.leaves.values()
         self._leaves = [leaf for leaf in leaves if leaf.variable in instance.model.variables]
 
-    def check_beginning(self) -> None:
+    def check_initial_states(self) -> None:
         """Check that the formulas include all initial states, and that the axioms hold."""
         terms, grounding = self._terms, Grounding(self._values, self._now)
         vocabulary, differences = self._rules.vocabulary, []
         for leaf in vocabulary.leaves.values():
             if leaf not in self._leaves:
-                raise Wrong(f"the model has no variable {leaf.title} {self._with_n}")
-            position, (keys, is_key) = vocabulary.declaration(leaf).position, self._now.some_keys(leaf)
+                raise TranslationMismatch(f"the model has no variable {leaf.title} {self._with_n}")
+            position, (keys, is_key) = vocabulary.declaration(leaf).position, self._now.arbitrary_keys(leaf)
             names = _key_names(leaf)
-            types = z3.And(*(kind.holds(name) for kind, name in zip(leaf.keys, names, strict=True)))
-            types = z3.And(types, leaf.value.holds(leaf(*names)))
-            is_typed = grounding.of(self._graph.node(types), dict(zip(map(str, names), keys, strict=True)))
+            types = z3.And(*(kind.contains(name) for kind, name in zip(leaf.keys, names, strict=True)))
+            types = z3.And(types, leaf.value.contains(leaf(*names)))
+            is_typed = grounding.ground(self._graph.node(types), dict(zip(map(str, names), keys, strict=True)))
             problem = f"{leaf.title} has another type than the formulas say"
             differences.append(_Difference(terms.and_(is_key, terms.not_(is_typed)), problem, position))
             differs = self._differs(grounding, self._rules.initially, leaf, self._now)
@@ -84,10 +84,10 @@ class Refinement:
             differences.append(
                 _Difference(differs, f"{leaf.title} starts with another value than its formula says", position)
             )
-            if leaf in self._rules.names:
-                keys2, _ = self._now.some_keys(leaf)
+            if leaf in self._rules.identifiers:
+                keys2, _ = self._now.arbitrary_keys(leaf)
                 are_equal = terms.eq(self._now.read(leaf, keys), self._now.read(leaf, keys2))
-                clash = terms.and_(self.instance.is_initial, are_equal, terms.not_(self._values.same(keys, keys2)))
+                clash = terms.and_(self.instance.is_initial, are_equal, terms.not_(self._values.equal(keys, keys2)))
                 differences.append(_Difference(clash, f"{leaf.title} does not tell nodes apart", position))
         self._exclude(terms.true, differences, lambda _: "in an initial state")
 
@@ -99,109 +99,126 @@ class Refinement:
             return
         step = next((step for step in (*self._rules.steps, *self._rules.impossible) if step.name == rule.name), None)
         if step is None:  # duplication has no effect unless messages are counted
-            is_left_out = rule.action is Action.DUPLICATE and not self._rules.vocabulary.counts_messages
-            step = Step(rule.name, as_term(is_left_out), {}, self._rules.leaves, is_impossible=not is_left_out)
+            is_left_out = rule.action is RuleAction.DUPLICATE and not self._rules.vocabulary.counts_messages
+            step = GuardedTransition(
+                rule.name, as_term(is_left_out), {}, self._rules.leaves, is_impossible=not is_left_out
+            )
         try:
-            self._check_steps(rule, step, instances, Budget(AT_ONCE), is_part=False)
-        except NoAnswer:  # one node or link at a time is easier
+            self._check_steps(rule, step, instances, SolverBudget(WHOLE_RULE_RLIMIT), is_part=False)
+        except Inconclusive:  # one node or link at a time is easier
             if is_hard:
                 raise
-            budget = Budget(IN_PARTS)
+            budget = SolverBudget(SPLIT_RULE_RLIMIT)
             for _, group in groupby(instances, key=lambda inst: inst.arguments[: 1 if rule.network is None else 2]):
                 self._check_steps(rule, step, list(group), budget, is_part=True)
 
-    def _check_steps(self, rule: Rule, step: Step, insts: Sequence[Instance], budget: Budget, is_part: bool) -> None:
+    def _check_steps(
+        self, rule: Rule, step: GuardedTransition, insts: Sequence[Instance], budget: SolverBudget, is_part: bool
+    ) -> None:
         instance, terms, system = self.instance, self._terms, self.instance.system
-        selector = instance.some_number(0, len(insts) - 1)
-        enabled = [terms.and_(instance.own(inst.guard), terms.not_(instance.own(inst.fault))) for inst in insts]
+        selector = instance.fresh_int(0, len(insts) - 1)
+        enabled = [
+            terms.and_(instance.import_expr(inst.guard), terms.not_(instance.import_expr(inst.error))) for inst in insts
+        ]
         cells, chosen = list(instance.cells), [terms.eq(selector, terms.int(k)) for k in range(len(insts))]
         for is_chosen, inst in zip(chosen, insts, strict=True):
             for number, value in inst.updates.items():
-                cells[number] = terms.ite(is_chosen, instance.own(value), cells[number])
+                cells[number] = terms.ite(is_chosen, instance.import_expr(value), cells[number])
         grounding = Grounding(self._values, self._now)
         for is_chosen, inst in zip(chosen, insts, strict=True):
             for name, value in self._arguments(rule, step, inst):
-                grounding.constants[name] = self._values.either(is_chosen, value, grounding.constants.get(name, value))
+                grounding.constants[name] = self._values.ite(is_chosen, value, grounding.constants.get(name, value))
 
         def describe_step(cells: Sequence[Any]) -> str:
             inst = insts[evaluate([selector], cells)[0]]
             code = 0 if inst.message_code is None else evaluate([inst.message_code], cells)[0]
             return f"in step {system.step(inst.label + code, cells)}"
 
-        differences = list(self._differences(grounding, step, State(self._values, cells), rule.position, is_part))
+        differences = list(
+            self._differences(grounding, step, AbstractedState(self._values, cells), rule.position, is_part)
+        )
         is_taken = terms.or_(*map(terms.and_, chosen, enabled))
         self._exclude(terms.and_(self._is_constant, is_taken), differences, describe_step, budget)
 
-    def check_claim(self, translated: Claim) -> None:
+    def check_predicate(self, translated: PredicateFormula) -> None:
         """Check that the predicate has the stated value wherever its formula holds."""
         instance, terms, name = self.instance, self._terms, translated.function.__name__
         if not self._graph.node(translated.formula).is_exact:
-            raise NoAnswer
+            raise Inconclusive
         predicate = instance.system.compile_predicate(name, translated.function, translated.arguments)
-        differs = terms.not_(terms.eq(instance.own(predicate.value), terms.bool(translated.value)))
+        differs = terms.not_(terms.eq(instance.import_expr(predicate.value), terms.bool(translated.value)))
         problem = f"{name} is {not translated.value} where its formula is {translated.value}"
-        grounded = self._anywhere.of(self._graph.node(translated.formula))
+        grounded = self._grounding.ground(self._graph.node(translated.formula))
         self._exclude(
-            terms.and_(self._is_constant, terms.not_(instance.own(predicate.fault))),
+            terms.and_(self._is_constant, terms.not_(instance.import_expr(predicate.error))),
             [_Difference(terms.and_(grounded, differs), problem, position_of(translated.function))],
             lambda _: "in some state",
         )
 
-    def check_ends(self, ends: Ends) -> None:
+    def check_ends(self, ends: EndConditions) -> None:
         """Check that a termination proof relies on no step that the model lacks."""
         system, terms = self.instance.system, self._terms
-        fair = {k for k, rule in enumerate(system.model.rules) if ends.goes_on(rule)}
-        enabling = [part for inst in system.instances if inst.rule in fair for part in (inst.guard, inst.fault)]
-        enabling += [cut.condition for cut in system.beyond if cut.block.rule in fair]
+        fair = {k for k, rule in enumerate(system.model.rules) if ends.prevents_end(rule)}
+        enabling = [part for inst in system.instances if inst.rule in fair for part in (inst.guard, inst.error)]
+        enabling += [cut.condition for cut in system.cut_off if cut.block.rule in fair]
         problem = "a run may end where the formulas have a further step"
-        differences = [_Difference(self._denied(self._anywhere, formula), problem, None) for formula in ends.formulas]
-        may_end = terms.not_(terms.or_(*map(self.instance.own, enabling)))
+        differences = [
+            _Difference(self._negation(self._grounding, formula), problem, None) for formula in ends.formulas
+        ]
+        may_end = terms.not_(terms.or_(*map(self.instance.import_expr, enabling)))
         self._exclude(terms.and_(self._is_constant, may_end), differences, lambda _: "in some state")
 
-    def entered(self, branches: Iterable[Branch]) -> dict[object, PlainState]:
+    def covering_states(self, branches: Iterable[Branch]) -> dict[object, PlainState]:
         """Map the site of each branch that some state enters to such a state. Never raises."""
         states: dict[object, PlainState] = {}
         seen: list[Sequence[Any]] = []
         for branch in reversed(list(branches)):  # a state that reaches a late branch also enters many earlier ones
             if branch.site not in states:
-                with suppress(NoAnswer):
-                    condition = self._anywhere.of(self._graph.node(branch.condition))
+                with suppress(Inconclusive):
+                    condition = self._grounding.ground(self._graph.node(branch.condition))
                     cells = next((cells for cells in seen[::-1][:3] if evaluate([condition], cells)[0]), None)
                     if cells is None:
-                        cells = self.instance.example(
-                            self._terms.and_(self._is_constant, condition), Budget(FOR_STATES)
+                        cells = self.instance.find_state(
+                            self._terms.and_(self._is_constant, condition), SolverBudget(DEFAULT_RLIMIT)
                         )
                         seen += [] if cells is None else [cells]
                     if cells is not None:
                         states[branch.site] = self.instance.system.decode(list(cells))
         return states
 
-    def _arguments(self, rule: Rule, step: Step, inst: Instance) -> Iterator[tuple[str, Any]]:
+    def _arguments(self, rule: Rule, step: GuardedTransition, inst: Instance) -> Iterator[tuple[str, Any]]:
         """Yield the constants for a step's parameters, with their values in one instance of the rule."""
-        given: list[Callable[[], Parts]] = [partial(self._values.plain, arg.type, arg.value) for arg in inst.arguments]
-        if rule.network is not None and not rule.may_never_come:
+        given: list[Callable[[], Parts]] = [
+            partial(self._values.concrete, arg.type, arg.value) for arg in inst.arguments
+        ]
+        if rule.network is not None and not rule.is_delivery_optional:
             system = self.instance.system
             queue = system.block_of(inst.label).queue
             if queue is not None:
                 code = self._terms.item(self.instance.cells[queue], self._terms.int(0))
             else:
                 assert inst.message_code is not None
-                code = self.instance.own(inst.message_code)
+                code = self.instance.import_expr(inst.message_code)
             given.insert(2, partial(self._values.packed, system.model.networks[rule.network].carries, code))
         for argument, value in zip(step.arguments, given, strict=False):
-            if isinstance(argument, Fields) or is_term(argument):
-                names = argument.parts if isinstance(argument, Fields) else (argument,)
+            if isinstance(argument, RecordValue) or is_term(argument):
+                names = argument.parts if isinstance(argument, RecordValue) else (argument,)
                 yield from zip(map(str, names), value(), strict=True)
 
     def _differences(
-        self, grounding: Grounding, step: Step, after: State, fallback: Position | None, by_link: bool
+        self,
+        grounding: Grounding,
+        step: GuardedTransition,
+        after: AbstractedState,
+        fallback: Position | None,
+        by_link: bool,
     ) -> Iterator[_Difference]:
         if step.is_impossible:
             yield _Difference(self._terms.true, "the formulas say that the step is never possible", fallback)
             return
         problem = "the formulas say that the step is not possible"
-        for condition, position in (*step.demands, (step.guard, fallback)):
-            yield _Difference(self._denied(grounding, condition), problem, position or fallback)
+        for condition, position in (*step.requirements, (step.guard, fallback)):
+            yield _Difference(self._negation(grounding, condition), problem, position or fallback)
         for leaf in self._leaves:
             cells = self.instance.system.places[leaf.variable][1]
             if leaf.name in step.writes or any(after.cells[cell] is not self._now.cells[cell] for cell in cells):
@@ -210,27 +227,27 @@ class Refinement:
                 differs = self._differs(grounding, step, leaf, after, by_link)
                 yield _Difference(differs, problem, positions[-1] if positions else fallback)
 
-    def _denied(self, grounding: Grounding, formula: Term) -> Expr | None:
+    def _negation(self, grounding: Grounding, formula: Term) -> Expr | None:
         node = self._graph.node(formula)
-        return self._terms.not_(grounding.of(node)) if node.is_exact else None
+        return self._terms.not_(grounding.ground(node)) if node.is_exact else None
 
     def _differs(
-        self, grounding: Grounding, step: Step, leaf: Leaf, after: State, by_link: bool = False
+        self, grounding: Grounding, step: GuardedTransition, leaf: Leaf, after: AbstractedState, by_link: bool = False
     ) -> Expr | None:
         """Return the condition that ``leaf`` differs from the formulas at some key after the step."""
         names, constants = _key_names(leaf), self._rules.vocabulary.constants
         node = self._graph.node(as_term(constants[leaf.name]) if leaf.name in constants else step.after(leaf(*names)))
         if not node.is_exact:
             return None
-        keys, is_key = after.some_keys(leaf)
+        keys, is_key = after.arbitrary_keys(leaf)
         choices, mismatches = [keys], []
         if by_link and leaf.is_network:  # most links are untouched, which simplification shows without Z3
             party = self.instance.model.networks[leaf.variable].node
-            ends = [self._values.plain(party, end) for end in party]
+            ends = [self._values.concrete(party, end) for end in party]
             choices = [(*source, *target, *keys[2:]) for source in ends for target in ends]
         for chosen in choices:
-            expected = grounding.of(node, dict(zip(map(str, names), chosen, strict=True)))
-            mismatches.append(self._terms.not_(self._values.same([expected], [after.read(leaf, chosen)])))
+            expected = grounding.ground(node, dict(zip(map(str, names), chosen, strict=True)))
+            mismatches.append(self._terms.not_(self._values.equal([expected], [after.read(leaf, chosen)])))
         return self._terms.and_(is_key, self._terms.or_(*mismatches))
 
     @cached_property
@@ -238,8 +255,8 @@ class Refinement:
         """The condition that the functions assumed constant have their values. Steps are checked to preserve it."""
         constants, conditions = self._rules.vocabulary.constants, []
         for leaf in (leaf for leaf in self._leaves if leaf.name in constants):
-            value = self._anywhere.of(self._graph.node(as_term(constants[leaf.name])))
-            conditions.append(self._now.is_everywhere(leaf, value))
+            value = self._grounding.ground(self._graph.node(as_term(constants[leaf.name])))
+            conditions.append(self._now.is_constant(leaf, value))
         return self._terms.and_(*conditions)
 
     def _exclude(
@@ -247,17 +264,19 @@ class Refinement:
         assumed: Expr,
         differences: Iterable[_Difference],
         describe: Callable[[Sequence[Any]], str],
-        budget: Budget | None = None,
+        budget: SolverBudget | None = None,
     ) -> None:
         diffs = list(differences)
         exact = {diff.condition: diff for diff in reversed(diffs) if diff.condition is not None}
-        cells = self.instance.example(self._terms.and_(assumed, self._terms.or_(*exact)), budget or Budget(FOR_STATES))
+        cells = self.instance.find_state(
+            self._terms.and_(assumed, self._terms.or_(*exact)), budget or SolverBudget(DEFAULT_RLIMIT)
+        )
         if cells is not None:
             truths = dict(zip(exact, evaluate(list(exact), cells), strict=True))
             first = next((diff for diff in diffs if diff.condition is not None and truths[diff.condition]), diffs[0])
-            raise Wrong(f"{describe(cells)} {self._with_n}, {first.problem}", first.position)
+            raise TranslationMismatch(f"{describe(cells)} {self._with_n}, {first.problem}", first.position)
         if any(diff.condition is None for diff in diffs):
-            raise NoAnswer
+            raise Inconclusive
 
 
 def _key_names(leaf: Leaf) -> list[Term]:

@@ -14,201 +14,213 @@ from typing import Any
 
 import z3
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError, Disabled, ModelFault, ModelMistake, Position
 from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.translation.evidence import Claim
-from conclave.every_n.translation.signature import Leaf, Term, as_term, within
-from conclave.every_n.translation.steps import Rules
+from conclave.every_n.translation.evidence import PredicateFormula
+from conclave.every_n.translation.signature import Leaf, Term, as_term, subterms
+from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.coded_steps import CodedStep
-from conclave.every_n.validation.compiled_instance import Size, with_size
-from conclave.every_n.validation.findings import Wrong
-from conclave.every_n.validation.formula_code import Coder, speaks_of_unknowns
-from conclave.every_n.validation.instances import END, Held, Instance, Table, Undecided
-from conclave.every_n.validation.points import Point, is_covered, points_of
-from conclave.language.model import Action, Model, Rule, State
-from conclave.language.source_places import place_in, position_of
+from conclave.every_n.validation.compiled_instance import InstanceSize, with_size
+from conclave.every_n.validation.errors import TranslationMismatch
+from conclave.every_n.validation.formula_code import FormulaCompiler, has_havoc_values
+from conclave.every_n.validation.instances import COUNTER_VALUES, ConcreteInstance, Table, TooManyCases, ValueTable
+from conclave.every_n.validation.points import SamplePoint, is_covered, sample_points
+from conclave.language.model import Model, Rule, RuleAction, State
+from conclave.language.source_positions import exception_position, position_of
 from conclave.language.steps import Step as Taken
+from conclave.runs.absolute_counters import absolute_model
 from conclave.runs.interpreter import Interpreter, StepOutcome
-from conclave.runs.real_numbers import that_counts_on
 
-NODES = 4
+MAX_NODES = 4
 
-STATES = 120
+SAMPLED_STATES = 120
 """Number of reachable states sampled per instance."""
 
-TRIED = 60
+LEMMA_STATES = 60
 """Number of sampled states in which lemmas are evaluated."""
 
-COMPARED = 30
+STEPS_PER_RULE = 30
 """Number of enabled steps, and of disabled ones, that are compared per rule and instance."""
 
-INITIAL = 20
+COMPARED_INITIAL_STATES = 20
 
 
 class SampledValidation:
     """Compares the formulas with the interpreter. Each check raises ``TranslationMismatch`` on a difference."""
 
-    def __init__(self, model: Model, rules: Rules) -> None:
+    def __init__(self, model: Model, rules: TranslatedRules) -> None:
         self._model, self._rules = model, rules
-        self.coder = Coder(rules.vocabulary, rules.leaves)
+        self.coder = FormulaCompiler(rules.vocabulary, rules.leaves)
         self._steps = {step.name: CodedStep(step, self.coder) for step in (*rules.steps, *rules.impossible)}
-        self._beginning = CodedStep(rules.initially, self.coder)
-        self._facts = [self.coder.function(fact) for fact in rules.facts if not _is_about_owners(fact)]
+        self._initial = CodedStep(rules.initially, self.coder)
+        self._facts = [self.coder.function(fact) for fact in rules.facts if not _mentions_owner(fact)]
         vocabulary = rules.vocabulary
         self._constants = [
             (vocabulary.leaves[name], self.coder.function(as_term(value)))
             for name, value in vocabulary.constants.items()
         ]
-        self._instances: list[tuple[Instance, list[Point]]] = []
+        self._instances: list[tuple[ConcreteInstance, list[SamplePoint]]] = []
 
     def check_rules(self) -> None:
         """Compare initial states and steps, and check the axioms in reachable states."""
         for instance, points in self.instances():
-            self._check_beginning(instance)
-            _Comparison(instance, self._steps, self._check_constants).run(points)
+            self._check_initial_states(instance)
+            _StepComparison(instance, self._steps, self._check_constants).compare(points)
             for point in points:
                 if point.is_reached:
                     self._check_facts(instance, point)
 
     def check_lemmas(self, lemmas: Sequence[Lemma]) -> None:
         """Check that the lemmas hold in the reachable samples."""
-        compiled = [(lemma, self.coder.function(lemma.everywhere)) for lemma in lemmas]
+        compiled = [(lemma, self.coder.function(lemma.closed)) for lemma in lemmas]
         for instance, points in self.instances():
-            for point in points[:: 1 + len(points) // TRIED]:
-                keep_going()
+            for point in points[:: 1 + len(points) // LEMMA_STATES]:
+                check_deadlines()
                 tables = instance.tables(point.state, point.memory)
                 for lemma, function in compiled if point.is_reached else ():
-                    with suppress(Undecided):
+                    with suppress(TooManyCases):
                         if not instance.is_true(function, tables):
-                            text = lemma.said or str(lemma.formula)
-                            raise Wrong(f"a lemma of the proof is violated with n={instance.nodes}: {text}")
+                            text = lemma.description or str(lemma.formula)
+                            raise TranslationMismatch(
+                                f"a lemma of the proof is violated with n={instance.nodes}: {text}"
+                            )
 
     def check_property(self, function: Callable[[Any], bool], goal: Lemma) -> None:
         """Check that a property holds in the reachable samples, and agrees with its formula in all samples."""
-        compiled, has_havoc = self.coder.function(goal.everywhere), speaks_of_unknowns(goal.everywhere)
+        compiled, has_havoc = self.coder.function(goal.closed), has_havoc_values(goal.closed)
         for instance, points in self.instances():
             interpreter = Interpreter(instance.model)
             for point in points:
-                keep_going()
+                check_deadlines()
                 tables = instance.tables(point.state, point.memory)
-                with suppress(ModelFault, Undecided):
+                with suppress(ModelFault, TooManyCases):
                     holds = self._holds(interpreter, function, point)
                     if holds is None:
                         holds = instance.is_true(compiled, tables)
                     if point.is_reached and not holds:
-                        raise Wrong(f"{function.__name__} is violated with n={instance.nodes}", position_of(function))
+                        raise TranslationMismatch(
+                            f"{function.__name__} is violated with n={instance.nodes}", position_of(function)
+                        )
                     formula_holds = instance.is_true(compiled, tables)
                     if formula_holds != holds and (formula_holds or not has_havoc):
                         problem = f"{function.__name__} is {holds} in a state where its formula is {formula_holds}"
-                        raise Wrong(problem, position_of(function))
+                        raise TranslationMismatch(problem, position_of(function))
 
-    def _holds(self, interpreter: Interpreter, function: Callable[[Any], bool], point: Point) -> bool | None:
+    def _holds(self, interpreter: Interpreter, function: Callable[[Any], bool], point: SamplePoint) -> bool | None:
         """Evaluate a property in Python. Return None if it refers to history variables."""
         try:
             return bool(interpreter.evaluate(function, point.state))
         except ModelMistake:
             return None
 
-    def instances(self) -> list[tuple[Instance, list[Point]]]:
+    def instances(self) -> list[tuple[ConcreteInstance, list[SamplePoint]]]:
         if not self._instances:
-            min_nodes = self._rules.vocabulary.least
-            for n in range(min_nodes, max(min_nodes, NODES) + 1):
+            min_nodes = self._rules.vocabulary.min_nodes
+            for n in range(min_nodes, max(min_nodes, MAX_NODES) + 1):
                 with suppress(ConclaveError):  # the model may reject some numbers of nodes
                     instance = self._instance(n)
-                    self._instances.append((instance, points_of(instance, STATES if n <= NODES else STATES // 5)))
+                    self._instances.append(
+                        (instance, sample_points(instance, SAMPLED_STATES if n <= MAX_NODES else SAMPLED_STATES // 5))
+                    )
         return self._instances
 
-    def _instance(self, nodes: int, numbers: int = Size.numbers) -> Instance:
-        model = that_counts_on(with_size(self._model, Size(nodes, numbers)))
-        return Instance(model, self._rules, self.coder, max(numbers, END))
+    def _instance(self, nodes: int, numbers: int = InstanceSize.numbers) -> ConcreteInstance:
+        model = absolute_model(with_size(self._model, InstanceSize(nodes, numbers)))
+        return ConcreteInstance(model, self._rules, self.coder, max(numbers, COUNTER_VALUES))
 
-    def check_states(self, size: Size, states: Sequence[State], predicates: Sequence[Claim]) -> None:
+    def check_states(self, size: InstanceSize, states: Sequence[State], predicates: Sequence[PredicateFormula]) -> None:
         """Compare steps and predicates in the given states and, for a large instance, in random ones."""
         instance = self._instance(size.nodes, size.numbers)
-        points = [Point(state, instance.remembered(state), is_reached=False) for state in states]
+        points = [SamplePoint(state, instance.ghost_state(state), is_reached=False) for state in states]
         for point in points:
-            _Comparison(instance, self._steps, self._check_constants).run([point], limit=None)
-        sampled = points_of(instance, STATES // 5) if size.nodes > NODES else []
-        _Comparison(instance, self._steps, self._check_constants).run(sampled)
-        self._check_beginning(instance)
+            _StepComparison(instance, self._steps, self._check_constants).compare([point], limit=None)
+        sampled = sample_points(instance, SAMPLED_STATES // 5) if size.nodes > MAX_NODES else []
+        _StepComparison(instance, self._steps, self._check_constants).compare(sampled)
+        self._check_initial_states(instance)
         for predicate in predicates:
-            self._check_claim(instance, predicate, [*points, *sampled])
+            self._check_predicate(instance, predicate, [*points, *sampled])
 
-    def _check_claim(self, instance: Instance, pred: Claim, points: Sequence[Point]) -> None:
+    def _check_predicate(
+        self, instance: ConcreteInstance, pred: PredicateFormula, points: Sequence[SamplePoint]
+    ) -> None:
         coded, interpreter = self.coder.function(pred.formula), Interpreter(instance.model)
         for point in points:
-            keep_going()
-            with suppress(ModelFault, Undecided):
+            check_deadlines()
+            with suppress(ModelFault, TooManyCases):
                 holds = self._holds(interpreter, lambda model: pred.function(model, *pred.arguments), point)
                 if holds is (not pred.value) and instance.is_true(coded, instance.tables(point.state, point.memory)):
                     problem = f"{pred.function.__name__} is {holds} in a state where its formula is {pred.value}"
-                    raise Wrong(problem, position_of(pred.function))
+                    raise TranslationMismatch(problem, position_of(pred.function))
 
-    def _check_beginning(self, instance: Instance) -> None:
+    def _check_initial_states(self, instance: ConcreteInstance) -> None:
         empty: list[Table] = [
-            frozenset() if leaf.value.sort == z3.BoolSort() else Held() for leaf in self._rules.leaves.values()
+            frozenset() if leaf.value.sort == z3.BoolSort() else ValueTable() for leaf in self._rules.leaves.values()
         ]
-        for state in islice(instance.model.initial_states(), INITIAL):
-            after = instance.tables(state, instance.remembered(state))
-            self._beginning.check(instance, {}, empty, after, f"the beginning with n={instance.nodes}")
+        for state in islice(instance.model.initial_states(), COMPARED_INITIAL_STATES):
+            after = instance.tables(state, instance.ghost_state(state))
+            self._initial.check(instance, {}, empty, after, f"the beginning with n={instance.nodes}")
 
-    def _check_facts(self, instance: Instance, point: Point) -> None:
-        keep_going()
+    def _check_facts(self, instance: ConcreteInstance, point: SamplePoint) -> None:
+        check_deadlines()
         tables = instance.tables(point.state, point.memory)
         if not all(instance.is_true(fact, tables) for fact in self._facts):
-            raise Wrong(f"a variable has a value outside of its type with n={instance.nodes}")
-        for leaf in self._rules.names:
+            raise TranslationMismatch(f"a variable has a value outside of its type with n={instance.nodes}")
+        for leaf in self._rules.identifiers:
             table = instance.table(leaf, point.state)
             if len({*table.values()}) < len(table):
-                raise Wrong(f"{leaf.title} does not tell nodes apart", self._declared(leaf))
+                raise TranslationMismatch(f"{leaf.title} does not tell nodes apart", self._declaration_position(leaf))
         self._check_constants(instance, point.state)
 
-    def _check_constants(self, instance: Instance, state: State) -> None:
+    def _check_constants(self, instance: ConcreteInstance, state: State) -> None:
         for leaf, value in self._constants:
             (expected,) = value((), instance.constants, instance.values(), None)
-            if any(value != expected for value in instance.held(leaf, state)):
-                raise Wrong(
-                    f"with n={instance.nodes}, {leaf.title} changes, although no formula says so", self._declared(leaf)
+            if any(value != expected for value in instance.leaf_values(leaf, state)):
+                raise TranslationMismatch(
+                    f"with n={instance.nodes}, {leaf.title} changes, although no formula says so",
+                    self._declaration_position(leaf),
                 )
 
-    def _declared(self, leaf: Leaf) -> Position | None:
+    def _declaration_position(self, leaf: Leaf) -> Position | None:
         position: Position | None = self._rules.vocabulary.declaration(leaf).position
         return position
 
 
-class _Comparison:
+class _StepComparison:
     """Compares the interpreter's steps in one instance with their formulas."""
 
     def __init__(
-        self, instance: Instance, steps: dict[str, CodedStep], check_constants: Callable[[Instance, State], None]
+        self,
+        instance: ConcreteInstance,
+        steps: dict[str, CodedStep],
+        check_constants: Callable[[ConcreteInstance, State], None],
     ) -> None:
         self._instance, self._steps, self._check_constants = instance, steps, check_constants
         self._interpreter = Interpreter(instance.model)
         self._rules = {rule.name: rule for rule in instance.model.rules}
-        self._most: int | None = COMPARED
+        self._limit: int | None = STEPS_PER_RULE
         self._done: dict[tuple[str, bool], int] = {}
 
-    def run(self, points: Sequence[Point], limit: int | None = COMPARED) -> None:
+    def compare(self, points: Sequence[SamplePoint], limit: int | None = STEPS_PER_RULE) -> None:
         """Compare up to ``limit`` steps per rule, or all if it is None."""
-        self._most = limit
+        self._limit = limit
         for point in Random(0).sample(points, len(points)):  # shuffled, since the first states of runs are similar
             tables = self._instance.tables(point.state, point.memory)
             for step in self._interpreter.steps(point.state):
-                keep_going()
+                check_deadlines()
                 rule = self._rules[step.rule]
                 if rule.name not in self._steps or self._is_enough(rule, is_enabled=True):
                     continue
                 outcome = self._interpreter.perform(point.state, step)
                 if outcome is None:
-                    self._check_impossible(rule, step, point, tables)
+                    self._check_disabled(rule, step, point, tables)
                 elif outcome.state is not None and is_covered(self._instance, outcome.state):
-                    self._check_possible(rule, outcome, point, tables)
+                    self._check_enabled(rule, outcome, point, tables)
 
     def _is_enough(self, rule: Rule, is_enabled: bool) -> bool:
-        return self._most is not None and self._done.get((rule.name, is_enabled), 0) >= self._most
+        return self._limit is not None and self._done.get((rule.name, is_enabled), 0) >= self._limit
 
-    def _check_possible(self, rule: Rule, outcome: StepOutcome, point: Point, tables: Sequence[Table]) -> None:
+    def _check_enabled(self, rule: Rule, outcome: StepOutcome, point: SamplePoint, tables: Sequence[Table]) -> None:
         coded, instance = self._steps.get(rule.name), self._instance
         label = f"{outcome.step} with n={instance.nodes}"
         assert outcome.state is not None
@@ -216,13 +228,13 @@ class _Comparison:
             return
         self._check_constants(instance, outcome.state)
         self._done[rule.name, True] = self._done.get((rule.name, True), 0) + 1
-        after = instance.tables(outcome.state, instance.remembered(outcome.state, point.memory))
+        after = instance.tables(outcome.state, instance.ghost_state(outcome.state, point.memory))
         coded.check(instance, instance.arguments(coded.step, outcome.step.arguments), tables, after, label)
 
-    def _check_impossible(self, rule: Rule, step: Taken, point: Point, tables: Sequence[Table]) -> None:
+    def _check_disabled(self, rule: Rule, step: Taken, point: SamplePoint, tables: Sequence[Table]) -> None:
         """Check that an exact guard also rejects a step that the interpreter rejects."""
         coded, instance = self._steps.get(rule.name), self._instance
-        if coded is None or not coded.is_exact or rule.action is not Action.METHOD:
+        if coded is None or not coded.is_exact or rule.action is not RuleAction.METHOD:
             return  # the formulas do not track how many messages may still be lost or duplicated
         if self._is_enough(rule, is_enabled=False):
             return
@@ -230,10 +242,12 @@ class _Comparison:
         if coded.allows(instance, instance.arguments(coded.step, step.arguments), tables):
             obstacle = self._interpreter.obstacle(point.state, step)
             if type(obstacle) is Disabled:  # a proof need not end at the horizon
-                pos = place_in(obstacle) or rule.position
-                raise Wrong(f"{step} with n={instance.nodes} is not possible, but its formula says that it is", pos)
+                pos = exception_position(obstacle) or rule.position
+                raise TranslationMismatch(
+                    f"{step} with n={instance.nodes} is not possible, but its formula says that it is", pos
+                )
 
 
-def _is_about_owners(fact: Term) -> bool:
+def _mentions_owner(fact: Term) -> bool:
     """Return whether a fact uses the inverse of an identifier function, for which states have no table."""
-    return any(z3.is_app(term) and str(term.decl().name()).startswith("owner of ") for term in within(fact))
+    return any(z3.is_app(term) and str(term.decl().name()).startswith("owner of ") for term in subterms(fact))

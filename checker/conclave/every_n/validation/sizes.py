@@ -12,28 +12,32 @@ from typing import Any
 import z3
 
 from conclave import language
-from conclave.every_n.translation.evidence import ROOM, Branch, Exactly, Summed
-from conclave.every_n.translation.signature import COPIES, N, Term, is_any, within
-from conclave.every_n.translation.steps import Rules
-from conclave.every_n.validation.compiled_instance import Size
+from conclave.every_n.translation.evidence import DEFAULT_CAPACITY, Branch, SumWitness, TermWitness
+from conclave.every_n.translation.signature import COPIES, N, Term, is_havoc, subterms
+from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.every_n.validation.compiled_instance import InstanceSize
 from conclave.language.domains import Domain
 from conclave.language.expressions import Expression
 from conclave.language.model import Model
 from conclave.smt.solvers import check
 
-FEW = 3
+ALWAYS_CHECKED_NODES = 3
 
-EFFORT = 1_000_000
+RLIMIT = 1_000_000
 """Z3's resource limit for a query about a branch."""
 
 
-def first_sizes(model: Model, min_nodes: int) -> list[Size]:
+def first_sizes(model: Model, min_nodes: int) -> list[InstanceSize]:
     """Return the smallest sizes, and one on each side of every constant that occurs next to n in the model."""
-    boundaries = {constant + offset for constant in _Constants(model).beside_n(type(model)) for offset in (0, 1)}
-    return [Size(n) for n in sorted({min_nodes, *range(min_nodes, FEW + 1), *boundaries}) if n >= min_nodes]
+    boundaries = {constant + offset for constant in _ConstantFinder(model).beside_n(type(model)) for offset in (0, 1)}
+    return [
+        InstanceSize(n)
+        for n in sorted({min_nodes, *range(min_nodes, ALWAYS_CHECKED_NODES + 1), *boundaries})
+        if n >= min_nodes
+    ]
 
 
-class _Constants:
+class _ConstantFinder:
     """Finds integers in a model's code. It reads bytecode, so that it shares no bug with the translation."""
 
     def __init__(self, model: Model) -> None:
@@ -83,22 +87,22 @@ def _lines(code: CodeType) -> Iterator[list[Any]]:
 class BranchSizes:
     """Finds the instance sizes that may enter a branch. ``max_nodes`` is the model's limit on n, if any."""
 
-    def __init__(self, rules: Rules, max_nodes: int | None) -> None:
+    def __init__(self, rules: TranslatedRules, max_nodes: int | None) -> None:
         self._rules, self._vocabulary = rules, rules.vocabulary
         self._numbers = z3.Int("numbers")
-        self._open = [
+        self._open_networks = [
             leaf for leaf in rules.leaves.values() if leaf.is_network and leaf.name not in self._vocabulary.capacities
         ]
-        self._facts = [kind.high == self._numbers for kind in rules.vocabulary.endless]
-        self._facts += [self._numbers >= Size.numbers, *(() if max_nodes is None else (max_nodes >= N,))]
+        self._facts = [kind.high == self._numbers for kind in rules.vocabulary.unbounded]
+        self._facts += [self._numbers >= InstanceSize.numbers, *(() if max_nodes is None else (max_nodes >= N,))]
 
-    def needed(self, branch: Branch, checked: Collection[Size]) -> Size | None:
+    def needed(self, branch: Branch, checked: Collection[InstanceSize]) -> InstanceSize | None:
         """Return the smallest size that may enter ``branch``, if none of the ``checked`` sizes can."""
         solver = self._solver(self._without_quantifiers(branch.condition), ())
         solver.add(z3.Or([z3.And(size.nodes == N, self._numbers == size.numbers) for size in checked]))
         return self.smallest(branch, checked) if check(solver) == z3.unsat else None
 
-    def smallest(self, branch: Branch, tried: Collection[Size]) -> Size | None:
+    def smallest(self, branch: Branch, tried: Collection[InstanceSize]) -> InstanceSize | None:
         """Return the smallest untried size that may enter ``branch``, ignoring quantified conditions."""
         solver, minima = self._solver(self._without_quantifiers(branch.condition), tried), []
         if check(solver) != z3.sat:
@@ -112,9 +116,9 @@ class BranchSizes:
             minima.append(high)
             if check(solver) != z3.sat:
                 return None
-        return Size(*minima)
+        return InstanceSize(*minima)
 
-    def is_dead(self, branch: Branch, checked: Collection[Size], lemmas: Sequence[Term]) -> bool:
+    def is_dead(self, branch: Branch, checked: Collection[InstanceSize], lemmas: Sequence[Term]) -> bool:
         """Return whether Z3 shows that, given the lemmas, no size besides the ``checked`` ones enters ``branch``."""
         without = self._without_quantifiers(branch.condition)
         if check(self._solver(without, checked)) == z3.unsat:
@@ -123,33 +127,33 @@ class BranchSizes:
         solver.add(branch.condition, *self._rules.axioms, *lemmas)
         return bool(check(solver) == z3.unsat)
 
-    def _solver(self, formula: Term, excluded: Collection[Size]) -> Any:
+    def _solver(self, formula: Term, excluded: Collection[InstanceSize]) -> Any:
         solver = z3.SimpleSolver()
-        solver.set("rlimit", EFFORT)
+        solver.set("rlimit", RLIMIT)
         solver.add(formula, *self._facts, *self._vocabulary.typing(formula))
-        if not self._vocabulary.endless and not self._open:
-            solver.add(self._numbers == Size.numbers)
+        if not self._vocabulary.unbounded and not self._open_networks:
+            solver.add(self._numbers == InstanceSize.numbers)
         solver.add(*(z3.Or(size.nodes != N, self._numbers > size.numbers) for size in excluded))
         return solver
 
     def _without_quantifiers(self, formula: Term) -> Term:
         """Weaken ``formula`` by abstracting its quantifiers, and add the facts known about its havoc values."""
-        quantifiers = filter(z3.is_quantifier, within(formula, is_deep=False))
+        quantifiers = filter(z3.is_quantifier, subterms(formula, is_deep=False))
         plain = z3.substitute(formula, *((term, z3.FreshBool()) for term in quantifiers))
-        facts = [fact for term in within(plain) for fact in self._known_of(term)]
+        facts = [fact for term in subterms(plain) for fact in self._facts_about(term)]
         return z3.And(plain, *facts)
 
-    def _known_of(self, term: Term) -> Iterator[Term]:
+    def _facts_about(self, term: Term) -> Iterator[Term]:
         vocabulary, name = self._vocabulary, term.decl().name()
         leaf = self._rules.leaves.get(name)
         if leaf is not None and leaf.value is COPIES:
             yield term <= vocabulary.capacities.get(name, self._numbers - 2)
-        witness = vocabulary.witnesses.get(name) if is_any(term) else None
+        witness = vocabulary.witnesses.get(name) if is_havoc(term) else None
         if witness is not None:
             pairs = list(zip(witness.parameters, term.children(), strict=True))
-            if isinstance(witness.meaning, Exactly):
+            if isinstance(witness.meaning, TermWitness):
                 definition = z3.substitute(witness.meaning.value, *pairs)
                 yield z3.If(term, self._without_quantifiers(definition), self._without_quantifiers(z3.Not(definition)))
-            elif isinstance(witness.meaning, Summed) and witness.meaning.most is not None:
-                bound = z3.substitute(witness.meaning.most, *pairs, (ROOM, self._numbers - 2))
+            elif isinstance(witness.meaning, SumWitness) and witness.meaning.upper_bound is not None:
+                bound = z3.substitute(witness.meaning.upper_bound, *pairs, (DEFAULT_CAPACITY, self._numbers - 2))
                 yield z3.And(term >= 0, term <= bound)

@@ -13,21 +13,21 @@ from itertools import count
 
 from conclave.base.errors import ConclaveError, ModelMistake
 from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.translation.evidence import Branch, Claim
-from conclave.every_n.translation.steps import Rules
-from conclave.every_n.validation.compiled_instance import CompiledInstance, Size, with_size
-from conclave.every_n.validation.findings import NoAnswer, Unchecked
+from conclave.every_n.translation.evidence import Branch, PredicateFormula
+from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.every_n.validation.compiled_instance import CompiledInstance, InstanceSize, with_size
+from conclave.every_n.validation.errors import Inconclusive, NotCovered
 from conclave.every_n.validation.formula_graph import FormulaGraph
-from conclave.every_n.validation.refinement import Ends, Refinement
+from conclave.every_n.validation.refinement import EndConditions, RefinementChecker
 from conclave.every_n.validation.sampled import SampledValidation
 from conclave.every_n.validation.sizes import BranchSizes, first_sizes
 from conclave.language.model import Model
-from conclave.runs.real_numbers import that_counts_on
+from conclave.runs.absolute_counters import absolute_model
 
-TRIES = (0, 6, 9)
+RETRY_MIN_NODES = (0, 6, 9)
 """Minimum number of nodes for each attempt to enter a branch, since Z3 may suggest too few."""
 
-WITHIN_LIMITS = 20
+SAFE_NODES = 20
 """With more nodes than this, the compiler may refuse a model because of its size alone."""
 
 Checks = list[tuple[str, Callable[[], None]]]
@@ -36,16 +36,16 @@ Checks = list[tuple[str, Callable[[], None]]]
 class Validator:
     """Validates the proofs about one model. Its rules are compared once for all proofs."""
 
-    def __init__(self, model: Model, rules: Rules) -> None:
+    def __init__(self, model: Model, rules: TranslatedRules) -> None:
         self._model, self._rules = model, rules
         self._graph = FormulaGraph(rules.vocabulary)
         self._branch_sizes = BranchSizes(rules, model.declared_parameters["n"].most)
-        self._instances: dict[Size, Refinement | None] = {}
-        self._unanswered: dict[Size, list[str]] = {}
-        self._of_rules = [branch for step in rules.steps for branch in step.branches]
-        self._of_rules += [replace(branch, is_code=False) for step in rules.impossible for branch in step.branches]
+        self._instances: dict[InstanceSize, RefinementChecker | None] = {}
+        self._inconclusive: dict[InstanceSize, list[str]] = {}
+        self._rule_branches = [branch for step in rules.steps for branch in step.branches]
+        self._rule_branches += [replace(branch, is_code=False) for step in rules.impossible for branch in step.branches]
         self._entered: set[object] = set()
-        self._looked_at: set[Branch] = set()
+        self._examined: set[Branch] = set()
 
     @cached_property
     def sampled(self) -> SampledValidation:
@@ -54,92 +54,102 @@ class Validator:
         validation.check_rules()
         return validation
 
-    def check(self, predicates: Sequence[Claim], lemmas: Sequence[Lemma], ends: Ends | None = None) -> str:
+    def check(
+        self, predicates: Sequence[PredicateFormula], lemmas: Sequence[Lemma], ends: EndConditions | None = None
+    ) -> str:
         """Validate a proof and describe the checks. Raises ``NotValidated``, or the compiler's ``ModelMistake``."""
-        branches = [*self._of_rules, *(branch for predicate in predicates for branch in predicate.branches)]
-        checked: dict[Size, list[str]] = {}
-        tried: set[Size] = set()
+        branches = [*self._rule_branches, *(branch for predicate in predicates for branch in predicate.branches)]
+        checked: dict[InstanceSize, list[str]] = {}
+        tried: set[InstanceSize] = set()
 
-        def validate(size: Size) -> None:
+        def validate(size: InstanceSize) -> None:
             if size not in tried and (checker := self._instance(size)) is not None:
                 uncovered = [branch for branch in branches if branch.is_code and branch.site not in self._entered]
                 checked[size] = self._check(checker, predicates, ends, uncovered)
             tried.add(size)
 
-        for size in sorted({*first_sizes(self._model, self._rules.vocabulary.least), *self._instances}):
+        for size in sorted({*first_sizes(self._model, self._rules.vocabulary.min_nodes), *self._instances}):
             validate(size)
         if not checked:
-            raise Unchecked("even the smallest instances are too large to compare the formulas with")
+            raise NotCovered("even the smallest instances are too large to compare the formulas with")
         for branch in (branch for branch in branches if not branch.is_code):
-            if branch not in self._looked_at and (wanted := self._branch_sizes.needed(branch, checked)) is not None:
+            if branch not in self._examined and (wanted := self._branch_sizes.needed(branch, checked)) is not None:
                 validate(wanted)
-        self._looked_at.update(branches)
-        assumed = [lemma.everywhere for lemma in lemmas]
+        self._examined.update(branches)
+        assumed = [lemma.closed for lemma in lemmas]
         for branch in (branch for branch in branches if branch.is_code):
             first = self._branch_sizes.needed(branch, checked) if branch.site not in self._entered else None
             for tries in count():
                 if branch.site in self._entered or self._branch_sizes.is_dead(branch, checked, assumed):
                     break
                 wanted = self._branch_sizes.smallest(branch, tried)
-                if wanted is None or tries == len(TRIES):
+                if wanted is None or tries == len(RETRY_MIN_NODES):
                     needs = "" if first is None else f" that needs n={first.nodes} or more"
-                    raise Unchecked(f"no instance that could be checked enters a branch{needs}", branch.position)
-                validate(replace(wanted, nodes=max(wanted.nodes, TRIES[tries])))
-        return _in_words(checked)
+                    raise NotCovered(f"no instance that could be checked enters a branch{needs}", branch.position)
+                validate(replace(wanted, nodes=max(wanted.nodes, RETRY_MIN_NODES[tries])))
+        return _describe_checks(checked)
 
-    def _instance(self, size: Size) -> Refinement | None:
+    def _instance(self, size: InstanceSize) -> RefinementChecker | None:
         """Return the checker for ``size`` with its rules checked, or None if the size is invalid or too large."""
         if size not in self._instances:
             checker = self._compiled(size)
             if checker is not None:
-                hard = {name for other_size, names in self._unanswered.items() if other_size < size for name in names}
+                hard = {name for other_size, names in self._inconclusive.items() if other_size < size for name in names}
                 rules = {f"step {rule.name}": rule for rule in checker.instance.model.rules}
                 checks = [(name, partial(checker.check_rule, rule, name in hard)) for name, rule in rules.items()]
-                self._unanswered[size] = _without_answer([("the initial states", checker.check_beginning), *checks])
+                self._inconclusive[size] = _run_checks([("the initial states", checker.check_initial_states), *checks])
             self._instances[size] = checker
         return self._instances[size]
 
-    def _compiled(self, size: Size) -> Refinement | None:
+    def _compiled(self, size: InstanceSize) -> RefinementChecker | None:
         try:
-            model = that_counts_on(with_size(self._model, size), size.numbers - 1)
+            model = absolute_model(with_size(self._model, size), size.numbers - 1)
         except ConclaveError:  # the model may reject some numbers of nodes
             return None
         try:
-            return Refinement(CompiledInstance(model, self._rules, size), self._graph)
-        except NoAnswer:
+            return RefinementChecker(CompiledInstance(model, self._rules, size), self._graph)
+        except Inconclusive:
             return None
         except ModelMistake as mistake:
-            if size.nodes > WITHIN_LIMITS:
+            if size.nodes > SAFE_NODES:
                 return None
             raise ModelMistake(f"with n={size.nodes}, {mistake.problem}", mistake.remedy, mistake.position) from None
 
-    def _check(self, checker: Refinement, preds: Sequence[Claim], ends: Ends | None, sites: list[Branch]) -> list[str]:
+    def _check(
+        self,
+        checker: RefinementChecker,
+        preds: Sequence[PredicateFormula],
+        ends: EndConditions | None,
+        sites: list[Branch],
+    ) -> list[str]:
         """Check a proof's predicates in one instance and record branch coverage. Return the inconclusive checks."""
         size = checker.instance.size
-        checks: Checks = [(predicate.function.__name__, partial(checker.check_claim, predicate)) for predicate in preds]
+        checks: Checks = [
+            (predicate.function.__name__, partial(checker.check_predicate, predicate)) for predicate in preds
+        ]
         if ends is not None:
             checks.append(("the ends of runs", partial(checker.check_ends, ends)))
-        inconclusive = [*self._unanswered[size], *_without_answer(checks)]
-        states = checker.entered(sites)
+        inconclusive = [*self._inconclusive[size], *_run_checks(checks)]
+        states = checker.covering_states(sites)
         if inconclusive:
             self.sampled.check_states(size, list(dict.fromkeys(states.values())), preds)
         self._entered.update(states)
         return inconclusive
 
 
-def _without_answer(checks: Checks) -> list[str]:
+def _run_checks(checks: Checks) -> list[str]:
     """Run the checks, and return the names of the inconclusive ones."""
     inconclusive = []
     for name, check in checks:
         try:
             check()
-        except NoAnswer:
+        except Inconclusive:
             inconclusive.append(name)
     return inconclusive
 
 
-def _in_words(checked: dict[Size, list[str]]) -> str:
-    def listed(sizes: Sequence[Size]) -> str:
+def _describe_checks(checked: dict[InstanceSize, list[str]]) -> str:
+    def listed(sizes: Sequence[InstanceSize]) -> str:
         return ", ".join(map(str, sorted({size.nodes for size in sizes})))
 
     summary = f"Z3 has compared the formulas with the compiled model in all states of n = {listed([*checked])}"

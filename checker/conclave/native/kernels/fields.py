@@ -14,11 +14,11 @@ if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-_LINE = 8
+_CACHE_LINE_WORDS = 8
 
 
 @dataclass(frozen=True)
-class Field:
+class StructField:
     """The descriptor of a struct field.
 
     offset: its position in words.
@@ -26,41 +26,41 @@ class Field:
     count: the length of an inline array, or 0.
     """
 
-    place: int
-    kind: str
+    offset: int
+    type_name: str
     count: int = 0
 
     def __get__(self, struct: Struct | None, owner: type[Struct]) -> Any:
         if struct is None:
             return self
         if self.count:
-            return struct.memory[self.place : self.place + self.count]
-        return int(struct.memory[self.place]) & (_WORD if self.kind == "Word" else -1)
+            return struct.memory[self.offset : self.offset + self.count]
+        return int(struct.memory[self.offset]) & (_WORD_MASK if self.type_name == "Word" else -1)
 
     def __set__(self, struct: Struct, value: Any) -> None:
-        struct.memory[self.place] = (as_number(value) + _SIGN & _WORD) - _SIGN
+        struct.memory[self.offset] = (as_number(value) + _SIGN_BIT & _WORD_MASK) - _SIGN_BIT
 
 
 @dataclass(frozen=True)
-class _Placed:
+class _FieldOptions:
     count: int = 0
-    has_line: bool = False
+    is_padded: bool = False
 
 
-def inside(count: int) -> Any:
+def inline_array(count: int) -> Any:
     """Declare an array of ``count`` words that is stored in the struct itself."""
-    return _Placed(count)
+    return _FieldOptions(count)
 
 
-def on_a_line() -> Any:
+def cache_padded() -> Any:
     """Declare a field with its own cache line, to avoid false sharing between threads."""
-    return _Placed(has_line=True)
+    return _FieldOptions(is_padded=True)
 
 
 class Struct:
     """A struct at an address. A subclass starts with the fields of its base and can be passed in its place."""
 
-    fields: ClassVar[dict[str, Field]] = {}
+    fields: ClassVar[dict[str, StructField]] = {}
     size: ClassVar[int] = 0
     """The size in words."""
     bytes: ClassVar[int] = 0
@@ -71,12 +71,12 @@ class Struct:
         """Lay out the fields. If ``lines`` is set, pad the struct to whole cache lines."""
         cls.fields, offset = dict(cls.fields), cls.size
         for name, type_name in cls.__annotations__.items():
-            options = cls.__dict__.get(name, _Placed())
-            offset = _next_line(offset) if options.has_line else offset
-            cls.fields[name] = Field(offset, type_name, options.count)
+            options = cls.__dict__.get(name, _FieldOptions())
+            offset = _align_to_cache_line(offset) if options.is_padded else offset
+            cls.fields[name] = StructField(offset, type_name, options.count)
             setattr(cls, name, cls.fields[name])
-            offset = _next_line(offset + 1) if options.has_line else offset + max(1, options.count)
-        cls.size = _next_line(offset) if lines else offset
+            offset = _align_to_cache_line(offset + 1) if options.is_padded else offset + max(1, options.count)
+        cls.size = _align_to_cache_line(offset) if lines else offset
         cls.bytes = 8 * cls.size
         if cls.__name__ in structs:
             raise TypeError(f"there are two structs {cls.__name__}, and kernels know them by their names")
@@ -112,8 +112,8 @@ class Struct:
             setattr(self, name, value)
 
 
-_SIGN = 1 << 63
-_WORD = (1 << 64) - 1
+_SIGN_BIT = 1 << 63
+_WORD_MASK = (1 << 64) - 1
 
 structs: dict[str, type[Struct]] = {}
 """The registry of all struct classes, by name."""
@@ -136,5 +136,5 @@ def as_number(value: Any) -> int:
     return int(value if array is None else array.data)
 
 
-def _next_line(offset: int) -> int:
-    return -(-offset // _LINE) * _LINE
+def _align_to_cache_line(offset: int) -> int:
+    return -(-offset // _CACHE_LINE_WORDS) * _CACHE_LINE_WORDS

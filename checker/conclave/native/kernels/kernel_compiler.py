@@ -18,7 +18,7 @@ from conclave.native.kernels.fields import structs
 from conclave.native.kernels.kernel_language import Kernel, arrays
 
 INT, WORD, BOOL, LITERAL = "int", "Word", "bool", "literal"
-_MANY = "Structs["
+_STRUCT_ARRAY_PREFIX = "Structs["
 _OPERATORS: dict[type, str] = {
     ast.Add: "add",
     ast.Sub: "sub",
@@ -36,7 +36,7 @@ _COMPARISONS: dict[type, str] = {
     ast.Gt: "gt",
     ast.GtE: "ge",
 }
-_PYTHON: dict[type, Callable[[int, int], int]] = {
+_CONSTANT_FOLDERS: dict[type, Callable[[int, int], int]] = {
     ast.Add: lambda a, b: a + b,
     ast.Sub: lambda a, b: a - b,
     ast.Mult: lambda a, b: a * b,
@@ -63,18 +63,18 @@ class KernelValue:
 
 
 @dataclass(frozen=True)
-class KernelPlace:
+class LValue:
     """A memory location that holds an integer of ``bits`` bits or, if ``is_aggregate``, an inline array or struct."""
 
     pointer: str
     type: str
     bits: int = 64
     is_signed: bool = False
-    is_whole: bool = False
+    is_aggregate: bool = False
 
 
 @dataclass(frozen=True)
-class Signature:
+class KernelSignature:
     """The argument and result types of a kernel or intrinsic."""
 
     arguments: tuple[str, ...]
@@ -90,7 +90,7 @@ class Signature:
         return "{ " + ", ".join(_llvm(result) for result in self.results) + " }"
 
 
-def _signature(function: Callable[..., Any]) -> Signature:
+def _signature(function: Callable[..., Any]) -> KernelSignature:
     hints = function.__annotations__
     names = function.__code__.co_varnames[: function.__code__.co_argcount]
     result = hints["return"]
@@ -100,16 +100,16 @@ def _signature(function: Callable[..., Any]) -> Signature:
         results = tuple(part.strip() for part in result[6:-1].split(","))
     else:
         results = (result,)
-    return Signature(tuple(hints[name] for name in names), results)
+    return KernelSignature(tuple(hints[name] for name in names), results)
 
 
-def assembly(kernels: Sequence[Kernel]) -> str:
+def compile_kernels(kernels: Sequence[Kernel]) -> str:
     """Translate kernels to one LLVM module, or raise ``KernelError``."""
     signatures = {kernel.name: _signature(kernel.function) for kernel in kernels}
     if len(signatures) != len(kernels):
         raise KernelError("two kernels have the same name")
     operations = {name: _signature(getattr(kernel_machine, name)) for name in kernel_machine.operations}
-    parts = [_Translator(kernel, signatures, operations).text() for kernel in kernels]
+    parts = [_KernelTranslator(kernel, signatures, operations).text() for kernel in kernels]
     return kernel_machine.DECLARATIONS + "\n".join(parts)
 
 
@@ -124,18 +124,20 @@ def _definitions(file: str) -> dict[int, ast.FunctionDef]:
     return definitions
 
 
-class _Translator:
+class _KernelTranslator:
     """Translates one kernel."""
 
-    def __init__(self, kernel: Kernel, signatures: dict[str, Signature], operations: dict[str, Signature]) -> None:
-        self.function, self.kernel, self.known, self.operations = kernel.function, kernel, signatures, operations
+    def __init__(
+        self, kernel: Kernel, signatures: dict[str, KernelSignature], operations: dict[str, KernelSignature]
+    ) -> None:
+        self.function, self.kernel, self.signatures, self.operations = kernel.function, kernel, signatures, operations
         self.signature = signatures[kernel.name]
         self.slots: dict[str, str] = {}
         self.allocations: list[str] = []
         self.lines: list[str] = []
-        self.fresh = 0
+        self.next_id = 0
         self.loops: list[tuple[str, str]] = []
-        self.ended = False
+        self.is_terminated = False
 
     def text(self) -> str:
         code = self.function.__code__
@@ -145,11 +147,11 @@ class _Translator:
             arguments.append(f"{_llvm(kind)} %{argument.arg}")
             self.assign(argument.arg, KernelValue(f"%{argument.arg}", kind), tree)
         self.block(tree.body)
-        if not self.ended:
+        if not self.is_terminated:
             if self.signature.results:
-                self.do("unreachable")
+                self.emit_void("unreachable")
             else:
-                self.do("ret void")
+                self.emit_void("ret void")
         linkage = "" if self.kernel.is_exported else "internal "
         header = f"define {linkage}{self.signature.llvm} @{self.kernel.name}({', '.join(arguments)}) nounwind"
         header += f" {self.kernel.hint}"
@@ -157,35 +159,35 @@ class _Translator:
 
     # Emitting instructions
 
-    def name(self) -> str:
-        self.fresh += 1
-        return f"%t{self.fresh}"
+    def new_register(self) -> str:
+        self.next_id += 1
+        return f"%t{self.next_id}"
 
-    def do(self, line: str) -> None:
-        if not self.ended:
+    def emit_void(self, line: str) -> None:
+        if not self.is_terminated:
             self.lines.append("  " + line)
 
-    def value(self, instruction: str, kind: str) -> KernelValue:
-        name = self.name()
-        self.do(f"{name} = {instruction}")
+    def emit(self, instruction: str, kind: str) -> KernelValue:
+        name = self.new_register()
+        self.emit_void(f"{name} = {instruction}")
         return KernelValue(name, kind)
 
-    def label(self) -> str:
-        self.fresh += 1
-        return f"b{self.fresh}"
+    def new_label(self) -> str:
+        self.next_id += 1
+        return f"b{self.next_id}"
 
     def jump(self, label: str) -> None:
-        self.do(f"br label %{label}")
-        self.ended = True
+        self.emit_void(f"br label %{label}")
+        self.is_terminated = True
 
     def branch(self, condition: KernelValue, if_true: str, if_false: str) -> None:
-        self.do(f"br i1 {condition.text}, label %{if_true}, label %{if_false}")
-        self.ended = True
+        self.emit_void(f"br i1 {condition.text}, label %{if_true}, label %{if_false}")
+        self.is_terminated = True
 
-    def start(self, label: str) -> None:
-        if not self.ended:
+    def start_block(self, label: str) -> None:
+        if not self.is_terminated:
             self.jump(label)
-        self.ended = False
+        self.is_terminated = False
         self.lines.append(f"{label}:")
 
     def assign(self, name: str, value: KernelValue, node: ast.AST) -> None:
@@ -193,24 +195,24 @@ class _Translator:
             kind = INT if value.type is LITERAL else value.type
             self.slots[name] = kind
             self.allocations.append(f"  %slot.{name} = alloca {_llvm(kind)}")
-        value = self.as_type(value, self.slots[name], node)
-        self.do(f"store {_llvm(value.type)} {value.text}, ptr %slot.{name}")
+        value = self.coerce(value, self.slots[name], node)
+        self.emit_void(f"store {_llvm(value.type)} {value.text}, ptr %slot.{name}")
 
-    def fail(self, node: ast.AST, message: str) -> KernelError:
+    def error(self, node: ast.AST, message: str) -> KernelError:
         line = getattr(node, "lineno", 0)
         return KernelError(f"{self.function.__module__}.{self.function.__name__}, line {line}: {message}")
 
-    def as_type(self, value: KernelValue, kind: str, node: ast.AST) -> KernelValue:
+    def coerce(self, value: KernelValue, kind: str, node: ast.AST) -> KernelValue:
         is_derived = value.type in structs and kind in structs and issubclass(structs[value.type], structs[kind])
         if value.type == kind or is_derived or (value.type is LITERAL and kind in (INT, WORD)):
             return KernelValue(value.text, kind)
-        raise self.fail(node, f"{value.type} where {kind} is needed")
+        raise self.error(node, f"{value.type} where {kind} is needed")
 
     # Statements
 
     def block(self, body: Sequence[ast.stmt]) -> None:
         for statement in body:
-            if self.ended:
+            if self.is_terminated:
                 return
             self.statement(statement)
 
@@ -218,177 +220,179 @@ class _Translator:
         if isinstance(node, ast.Assign) and len(node.targets) == 1:
             self.assignment(node.targets[0], node.value)
         elif isinstance(node, ast.AugAssign) and isinstance(node.target, ast.Name):
-            left = self.read_named(node.target)
+            left = self.load_name(node.target)
             self.assign(node.target.id, self.binary(node.op, left, self.expression(node.value), node), node)
         elif isinstance(node, ast.AugAssign):
-            place = self.place(node.target)
-            self.write(place, self.binary(node.op, self.content(place), self.expression(node.value), node), node)
+            place = self.lvalue(node.target)
+            self.store(place, self.binary(node.op, self.load(place), self.expression(node.value), node), node)
         elif isinstance(node, ast.If):
-            self.condition(node)
+            self.if_statement(node)
         elif isinstance(node, ast.While):
-            self.loop(node)
+            self.while_loop(node)
         elif isinstance(node, ast.For):
-            self.counting(node)
+            self.for_loop(node)
         elif isinstance(node, ast.Return):
-            self.leave(node)
+            self.return_statement(node)
         elif isinstance(node, ast.Break):
             self.jump(self.loops[-1][1])
         elif isinstance(node, ast.Continue):
             self.jump(self.loops[-1][0])
         elif isinstance(node, ast.Expr):
             if not (isinstance(node.value, ast.Constant) and isinstance(node.value.value, str)):
-                self.results(node.value)
+                self.call(node.value)
         else:
-            raise self.fail(node, f"no {type(node).__name__} in kernels")
+            raise self.error(node, f"no {type(node).__name__} in kernels")
 
     def assignment(self, target: ast.expr, value: ast.expr) -> None:
         if isinstance(target, ast.Name):
             self.assign(target.id, self.expression(value), target)
         elif isinstance(target, ast.Tuple):
-            results = self.results(value)
+            results = self.call(value)
             for part, result in zip(target.elts, results, strict=True):
                 assert isinstance(part, ast.Name)
                 self.assign(part.id, result, part)
         else:
             rhs = self.expression(value)
-            self.write(self.place(target), rhs, target)
+            self.store(self.lvalue(target), rhs, target)
 
     # Memory
 
-    def place(self, node: ast.expr) -> KernelPlace:
+    def lvalue(self, node: ast.expr) -> LValue:
         """Translate a struct field or array element to its memory location."""
         if isinstance(node, ast.Attribute):
             struct = self.expression(node.value)
             field = structs[struct.type].fields.get(node.attr) if struct.type in structs else None
             if field is None:
-                raise self.fail(node, f"{struct.type} has no field {node.attr}")
-            return KernelPlace(self.pointer(struct, "i64", str(field.place)), field.kind, is_whole=field.count > 0)
+                raise self.error(node, f"{struct.type} has no field {node.attr}")
+            return LValue(
+                self.element_pointer(struct, "i64", str(field.offset)), field.type_name, is_aggregate=field.count > 0
+            )
         if not isinstance(node, ast.Subscript):
-            raise self.fail(node, "only variables, elements of arrays and fields can be assigned")
-        array, index = self.expression(node.value), self.as_type(self.expression(node.slice), INT, node).text
-        if array.type.startswith(_MANY):
-            name = array.type[len(_MANY) : -1]
-            return KernelPlace(self.pointer(array, f"[{structs[name].bytes} x i8]", index), name, is_whole=True)
+            raise self.error(node, "only variables, elements of arrays and fields can be assigned")
+        array, index = self.expression(node.value), self.coerce(self.expression(node.slice), INT, node).text
+        if array.type.startswith(_STRUCT_ARRAY_PREFIX):
+            name = array.type[len(_STRUCT_ARRAY_PREFIX) : -1]
+            return LValue(self.element_pointer(array, f"[{structs[name].bytes} x i8]", index), name, is_aggregate=True)
         if array.type not in arrays:
-            raise self.fail(node, f"{array.type} has no elements")
+            raise self.error(node, f"{array.type} has no elements")
         kind = arrays[array.type]
-        return KernelPlace(self.pointer(array, f"i{kind.bits}", index), kind.element, kind.bits, kind.is_signed)
+        return LValue(self.element_pointer(array, f"i{kind.bits}", index), kind.element, kind.bits, kind.is_signed)
 
-    def pointer(self, base: KernelValue, kind: str, index: str) -> str:
-        base_pointer = self.value(f"inttoptr i64 {base.text} to ptr", INT)
-        return self.value(f"getelementptr {kind}, ptr {base_pointer.text}, i64 {index}", INT).text
+    def element_pointer(self, base: KernelValue, kind: str, index: str) -> str:
+        base_pointer = self.emit(f"inttoptr i64 {base.text} to ptr", INT)
+        return self.emit(f"getelementptr {kind}, ptr {base_pointer.text}, i64 {index}", INT).text
 
-    def content(self, place: KernelPlace) -> KernelValue:
+    def load(self, place: LValue) -> KernelValue:
         """Load a value. An aggregate evaluates to its address."""
-        if place.is_whole:
-            return self.value(f"ptrtoint ptr {place.pointer} to i64", place.type)
-        loaded = self.value(f"load i{place.bits}, ptr {place.pointer}, align {place.bits // 8}", place.type)
+        if place.is_aggregate:
+            return self.emit(f"ptrtoint ptr {place.pointer} to i64", place.type)
+        loaded = self.emit(f"load i{place.bits}, ptr {place.pointer}, align {place.bits // 8}", place.type)
         if place.bits == 64:
             return loaded
-        return self.value(f"{'sext' if place.is_signed else 'zext'} i{place.bits} {loaded.text} to i64", place.type)
+        return self.emit(f"{'sext' if place.is_signed else 'zext'} i{place.bits} {loaded.text} to i64", place.type)
 
-    def write(self, place: KernelPlace, value: KernelValue, node: ast.AST) -> None:
+    def store(self, place: LValue, value: KernelValue, node: ast.AST) -> None:
         """Store a value, truncated to the width of the location."""
-        if place.is_whole:
-            raise self.fail(node, "arrays and structs are written part by part")
-        value = self.as_type(value, place.type, node)
+        if place.is_aggregate:
+            raise self.error(node, "arrays and structs are written part by part")
+        value = self.coerce(value, place.type, node)
         if place.bits < 64:
-            value = self.value(f"trunc i64 {value.text} to i{place.bits}", INT)
-        self.do(f"store i{place.bits} {value.text}, ptr {place.pointer}, align {place.bits // 8}")
+            value = self.emit(f"trunc i64 {value.text} to i{place.bits}", INT)
+        self.emit_void(f"store i{place.bits} {value.text}, ptr {place.pointer}, align {place.bits // 8}")
 
-    def condition(self, node: ast.If) -> None:
-        then_label, else_label, after = self.label(), self.label(), self.label()
-        self.branch(self.truth(node.test), then_label, else_label)
-        self.start(then_label)
+    def if_statement(self, node: ast.If) -> None:
+        then_label, else_label, after = self.new_label(), self.new_label(), self.new_label()
+        self.branch(self.condition(node.test), then_label, else_label)
+        self.start_block(then_label)
         self.block(node.body)
-        then_terminated = self.ended
-        if not self.ended:
+        then_terminated = self.is_terminated
+        if not self.is_terminated:
             self.jump(after)
-        self.start(else_label)
+        self.start_block(else_label)
         self.block(node.orelse)
-        if not (then_terminated and self.ended):
-            self.start(after)
+        if not (then_terminated and self.is_terminated):
+            self.start_block(after)
 
-    def loop(self, node: ast.While) -> None:
-        header, body, after = self.label(), self.label(), self.label()
-        self.start(header)
+    def while_loop(self, node: ast.While) -> None:
+        header, body, after = self.new_label(), self.new_label(), self.new_label()
+        self.start_block(header)
         is_infinite = isinstance(node.test, ast.Constant) and node.test.value is True
         if is_infinite:
             self.jump(body)
         else:
-            self.branch(self.truth(node.test), body, after)
-        self.start(body)
+            self.branch(self.condition(node.test), body, after)
+        self.start_block(body)
         self.loops.append((header, after))
         self.block(node.body)
         self.loops.pop()
-        if not self.ended:
+        if not self.is_terminated:
             self.jump(header)
-        self.start(after)
+        self.start_block(after)
         if is_infinite and not any(isinstance(child, ast.Break) for part in node.body for child in ast.walk(part)):
-            self.do("unreachable")
-            self.ended = True
+            self.emit_void("unreachable")
+            self.is_terminated = True
 
-    def counting(self, node: ast.For) -> None:
+    def for_loop(self, node: ast.For) -> None:
         call = node.iter
         if not (isinstance(call, ast.Call) and isinstance(call.func, ast.Name) and call.func.id == "range"):
-            raise self.fail(node, "for needs a range")
+            raise self.error(node, "for needs a range")
         assert isinstance(node.target, ast.Name)
-        bounds = [self.as_type(self.expression(argument), INT, node) for argument in call.args]
+        bounds = [self.coerce(self.expression(argument), INT, node) for argument in call.args]
         begin = bounds[0] if len(bounds) > 1 else KernelValue("0", INT)
         end = bounds[1] if len(bounds) > 1 else bounds[0]
         step = bounds[2] if len(bounds) > 2 else KernelValue("1", INT)
-        self.fresh += 1
-        counter_slot = f"count{self.fresh}"
+        self.next_id += 1
+        counter_slot = f"count{self.next_id}"
         self.assign(counter_slot, begin, node)
-        header, body, latch, after = self.label(), self.label(), self.label(), self.label()
-        self.start(header)
-        count = self.read(counter_slot)
-        self.branch(self.value(f"icmp slt i64 {count.text}, {end.text}", BOOL), body, after)
-        self.start(body)
+        header, body, latch, after = self.new_label(), self.new_label(), self.new_label(), self.new_label()
+        self.start_block(header)
+        count = self.load_local(counter_slot)
+        self.branch(self.emit(f"icmp slt i64 {count.text}, {end.text}", BOOL), body, after)
+        self.start_block(body)
         self.assign(node.target.id, count, node)
         self.loops.append((latch, after))
         self.block(node.body)
         self.loops.pop()
-        self.start(latch)
-        self.assign(counter_slot, self.value(f"add i64 {self.read(counter_slot).text}, {step.text}", INT), node)
+        self.start_block(latch)
+        self.assign(counter_slot, self.emit(f"add i64 {self.load_local(counter_slot).text}, {step.text}", INT), node)
         self.jump(header)
-        self.start(after)
+        self.start_block(after)
 
-    def leave(self, node: ast.Return) -> None:
+    def return_statement(self, node: ast.Return) -> None:
         results = self.signature.results
         if node.value is None:
-            self.do("ret void")
+            self.emit_void("ret void")
         elif len(results) == 1:
-            value = self.as_type(self.expression(node.value), results[0], node)
-            self.do(f"ret {_llvm(value.type)} {value.text}")
+            value = self.coerce(self.expression(node.value), results[0], node)
+            self.emit_void(f"ret {_llvm(value.type)} {value.text}")
         else:
             assert isinstance(node.value, ast.Tuple)
             packed = "poison"
             for k, (part, kind) in enumerate(zip(node.value.elts, results, strict=True)):
-                value = self.as_type(self.expression(part), kind, node)
-                packed = self.value(
+                value = self.coerce(self.expression(part), kind, node)
+                packed = self.emit(
                     f"insertvalue {self.signature.llvm} {packed}, {_llvm(kind)} {value.text}, {k}", kind
                 ).text
-            self.do(f"ret {self.signature.llvm} {packed}")
-        self.ended = True
+            self.emit_void(f"ret {self.signature.llvm} {packed}")
+        self.is_terminated = True
 
     # Expressions
 
-    def read(self, name: str) -> KernelValue:
+    def load_local(self, name: str) -> KernelValue:
         kind = self.slots[name]
-        return self.value(f"load {_llvm(kind)}, ptr %slot.{name}", kind)
+        return self.emit(f"load {_llvm(kind)}, ptr %slot.{name}", kind)
 
-    def read_named(self, node: ast.Name) -> KernelValue:
+    def load_name(self, node: ast.Name) -> KernelValue:
         """Load a local variable or a global integer constant."""
         if node.id in self.slots:
-            return self.read(node.id)
+            return self.load_local(node.id)
         constant = self.function.__globals__.get(node.id)
         if isinstance(constant, int):
             return _literal(constant)
-        raise self.fail(node, f"{node.id} is unknown")
+        raise self.error(node, f"{node.id} is unknown")
 
-    def truth(self, node: ast.expr) -> KernelValue:
-        return self.as_type(self.expression(node), BOOL, node)
+    def condition(self, node: ast.expr) -> KernelValue:
+        return self.coerce(self.expression(node), BOOL, node)
 
     def expression(self, node: ast.expr) -> KernelValue:
         if isinstance(node, ast.Constant):
@@ -397,133 +401,133 @@ class _Translator:
             if isinstance(node.value, int):
                 return _literal(node.value)
         elif isinstance(node, ast.Name):
-            return self.read_named(node)
+            return self.load_name(node)
         elif isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name) and node.value.id in structs:
             return _literal(getattr(structs[node.value.id], node.attr))
         elif isinstance(node, ast.Subscript | ast.Attribute):
-            return self.content(self.place(node))
+            return self.load(self.lvalue(node))
         elif isinstance(node, ast.BinOp):
             return self.binary(node.op, self.expression(node.left), self.expression(node.right), node)
         elif isinstance(node, ast.Compare) and len(node.ops) == 1:
             return self.comparison(node)
         elif isinstance(node, ast.BoolOp):
-            return self.logic(node)
+            return self.short_circuit(node)
         elif isinstance(node, ast.UnaryOp):
             return self.unary(node)
         elif isinstance(node, ast.IfExp):
-            return self.choice(node)
+            return self.if_expression(node)
         elif isinstance(node, ast.Call):
-            (result,) = self.results(node)
+            (result,) = self.call(node)
             return result
-        raise self.fail(node, f"no {type(node).__name__} in kernels")
+        raise self.error(node, f"no {type(node).__name__} in kernels")
 
-    def alike(self, left: KernelValue, right: KernelValue, node: ast.AST) -> tuple[KernelValue, KernelValue]:
+    def unify(self, left: KernelValue, right: KernelValue, node: ast.AST) -> tuple[KernelValue, KernelValue]:
         if left.type is LITERAL:
-            return self.as_type(left, INT if right.type is LITERAL else right.type, node), self.as_type(
+            return self.coerce(left, INT if right.type is LITERAL else right.type, node), self.coerce(
                 right, INT if right.type is LITERAL else right.type, node
             )
-        return left, self.as_type(right, left.type, node)
+        return left, self.coerce(right, left.type, node)
 
     def binary(self, operator: ast.operator, left: KernelValue, right: KernelValue, node: ast.AST) -> KernelValue:
-        if left.type is LITERAL and right.type is LITERAL and type(operator) in _PYTHON:
-            return _literal(_PYTHON[type(operator)](int(left.text), int(right.text)))
-        left, right = self.alike(left, right, node)
+        if left.type is LITERAL and right.type is LITERAL and type(operator) in _CONSTANT_FOLDERS:
+            return _literal(_CONSTANT_FOLDERS[type(operator)](int(left.text), int(right.text)))
+        left, right = self.unify(left, right, node)
         if left.type == BOOL and not isinstance(operator, ast.BitAnd | ast.BitOr | ast.BitXor):
-            raise self.fail(node, "arithmetic with truth values")
+            raise self.error(node, "arithmetic with truth values")
         if isinstance(operator, ast.RShift):
             name = "ashr" if left.type == INT else "lshr"
         elif type(operator) in _OPERATORS:
             name = _OPERATORS[type(operator)]
         else:
-            raise self.fail(node, f"no {type(operator).__name__} in kernels")
-        return self.value(f"{name} {_llvm(left.type)} {left.text}, {right.text}", left.type)
+            raise self.error(node, f"no {type(operator).__name__} in kernels")
+        return self.emit(f"{name} {_llvm(left.type)} {left.text}, {right.text}", left.type)
 
     def comparison(self, node: ast.Compare) -> KernelValue:
-        left, right = self.alike(self.expression(node.left), self.expression(node.comparators[0]), node)
+        left, right = self.unify(self.expression(node.left), self.expression(node.comparators[0]), node)
         name = _COMPARISONS[type(node.ops[0])]
         if name not in ("eq", "ne"):
             name = ("u" if left.type == WORD else "s") + name
-        return self.value(f"icmp {name} {_llvm(left.type)} {left.text}, {right.text}", BOOL)
+        return self.emit(f"icmp {name} {_llvm(left.type)} {left.text}, {right.text}", BOOL)
 
-    def logic(self, node: ast.BoolOp) -> KernelValue:
-        self.fresh += 1
-        slot = f"truth{self.fresh}"
-        after = self.label()
-        self.assign(slot, self.truth(node.values[0]), node)
+    def short_circuit(self, node: ast.BoolOp) -> KernelValue:
+        self.next_id += 1
+        slot = f"truth{self.next_id}"
+        after = self.new_label()
+        self.assign(slot, self.condition(node.values[0]), node)
         for part in node.values[1:]:
-            next_label = self.label()
-            so_far = self.read(slot)
+            next_label = self.new_label()
+            so_far = self.load_local(slot)
             if isinstance(node.op, ast.And):
                 self.branch(so_far, next_label, after)
             else:
                 self.branch(so_far, after, next_label)
-            self.start(next_label)
-            self.assign(slot, self.truth(part), node)
-        self.start(after)
-        return self.read(slot)
+            self.start_block(next_label)
+            self.assign(slot, self.condition(part), node)
+        self.start_block(after)
+        return self.load_local(slot)
 
     def unary(self, node: ast.UnaryOp) -> KernelValue:
         value = self.expression(node.operand)
         if isinstance(node.op, ast.Not):
-            return self.value(f"xor i1 {self.as_type(value, BOOL, node).text}, true", BOOL)
+            return self.emit(f"xor i1 {self.coerce(value, BOOL, node).text}, true", BOOL)
         if isinstance(node.op, ast.USub):
             if value.type is LITERAL:
                 return _literal(-int(value.text))
-            return self.value(f"sub i64 0, {value.text}", value.type)
+            return self.emit(f"sub i64 0, {value.text}", value.type)
         if isinstance(node.op, ast.Invert):
-            return self.value(f"xor i64 {value.text}, -1", INT if value.type is LITERAL else value.type)
-        raise self.fail(node, f"no {type(node.op).__name__} in kernels")
+            return self.emit(f"xor i64 {value.text}, -1", INT if value.type is LITERAL else value.type)
+        raise self.error(node, f"no {type(node.op).__name__} in kernels")
 
-    def choice(self, node: ast.IfExp) -> KernelValue:
+    def if_expression(self, node: ast.IfExp) -> KernelValue:
         unsafe = (ast.Call, ast.Subscript)
         if any(isinstance(part, unsafe) for value in (node.body, node.orelse) for part in ast.walk(value)):
-            raise self.fail(node, "both values of a choice are computed, so that nothing can be called or read there")
-        condition = self.truth(node.test)
-        if_true, if_false = self.alike(self.expression(node.body), self.expression(node.orelse), node)
+            raise self.error(node, "both values of a choice are computed, so that nothing can be called or read there")
+        condition = self.condition(node.test)
+        if_true, if_false = self.unify(self.expression(node.body), self.expression(node.orelse), node)
         kind = _llvm(if_true.type)
-        return self.value(f"select i1 {condition.text}, {kind} {if_true.text}, {kind} {if_false.text}", if_true.type)
+        return self.emit(f"select i1 {condition.text}, {kind} {if_true.text}, {kind} {if_false.text}", if_true.type)
 
-    def results(self, node: ast.expr) -> list[KernelValue]:
+    def call(self, node: ast.expr) -> list[KernelValue]:
         if not (isinstance(node, ast.Call) and isinstance(node.func, ast.Name)):
-            raise self.fail(node, "only kernels and operations can be called")
+            raise self.error(node, "only kernels and operations can be called")
         name = node.func.id
         if name == "address_of":
             if not isinstance(node.args[0], ast.Attribute):
-                raise self.fail(node, "only fields have addresses")
-            return [self.value(f"ptrtoint ptr {self.place(node.args[0]).pointer} to i64", INT)]
+                raise self.error(node, "only fields have addresses")
+            return [self.emit(f"ptrtoint ptr {self.lvalue(node.args[0]).pointer} to i64", INT)]
         args = [self.expression(argument) for argument in node.args]
         if name in ("min", "max"):
-            left, right = self.alike(args[0], args[1], node)
+            left, right = self.unify(args[0], args[1], node)
             sign = "u" if left.type == WORD else "s"
-            return [self.value(f"call i64 @llvm.{sign}{name}.i64(i64 {left.text}, i64 {right.text})", left.type)]
+            return [self.emit(f"call i64 @llvm.{sign}{name}.i64(i64 {left.text}, i64 {right.text})", left.type)]
         if name in arrays or name in structs:
-            return [KernelValue(self.as_type(args[0], INT, node).text, name)]
+            return [KernelValue(self.coerce(args[0], INT, node).text, name)]
         if name in ("int", "Word"):
             kind = INT if name == "int" else WORD
             if args[0].type == BOOL:
-                return [self.value(f"zext i1 {args[0].text} to i64", kind)]
+                return [self.emit(f"zext i1 {args[0].text} to i64", kind)]
             return [KernelValue(args[0].text, kind)]
-        signature = self.known.get(name) or self.operations.get(name)
+        signature = self.signatures.get(name) or self.operations.get(name)
         if signature is None:
-            raise self.fail(node, f"{name} is neither a kernel nor an operation")
+            raise self.error(node, f"{name} is neither a kernel nor an operation")
         if len(args) != len(signature.arguments):
-            raise self.fail(node, f"{name} takes {len(signature.arguments)} arguments")
-        values = [self.as_type(arg, kind, node) for arg, kind in zip(args, signature.arguments, strict=True)]
+            raise self.error(node, f"{name} takes {len(signature.arguments)} arguments")
+        values = [self.coerce(arg, kind, node) for arg, kind in zip(args, signature.arguments, strict=True)]
         if name in self.operations:
-            result = self.name()
+            result = self.new_register()
             instructions = kernel_machine.operations[name].format(*(value.text for value in values), r=result)
             for line in instructions.split("\n"):
-                self.do(line)
+                self.emit_void(line)
             return [KernelValue(result, kind) for kind in signature.results]
         arguments = ", ".join(f"{_llvm(value.type)} {value.text}" for value in values)
         if not signature.results:
-            self.do(f"call void @{name}({arguments})")
+            self.emit_void(f"call void @{name}({arguments})")
             return []
-        returned = self.value(f"call {signature.llvm} @{name}({arguments})", signature.results[0])
+        returned = self.emit(f"call {signature.llvm} @{name}({arguments})", signature.results[0])
         if len(signature.results) == 1:
             return [returned]
         return [
-            self.value(f"extractvalue {signature.llvm} {returned.text}, {k}", kind)
+            self.emit(f"extractvalue {signature.llvm} {returned.text}, {k}", kind)
             for k, kind in enumerate(signature.results)
         ]
 

@@ -27,20 +27,20 @@ declare i64 @llvm.vector.reduce.add.v8i64(<8 x i64>)
 declare void @llvm.masked.store.v8i64.p0(<8 x i64>, ptr, i32, <8 x i1>)
 """
 
-_HINTS = {"x86-64": ("llvm.x86.sse2.pause", ""), "aarch64": ("llvm.aarch64.hint", "i32 1")}
+_SPIN_HINTS = {"x86-64": ("llvm.x86.sse2.pause", ""), "aarch64": ("llvm.aarch64.hint", "i32 1")}
 """The spin-wait intrinsic and its argument, by architecture."""
 
 
-def pause(target: str) -> str:
+def pause_definition(target: str) -> str:
     """Return the IR of the function that ``spin_hint`` calls on an architecture."""
-    name, argument = _HINTS.get(target, ("llvm.donothing", ""))
+    name, argument = _SPIN_HINTS.get(target, ("llvm.donothing", ""))
     return (
         f"declare void @{name}({argument.split(' ')[0]})\n"
         f"define internal void @pause() alwaysinline {{\n  call void @{name}({argument})\n  ret void\n}}\n"
     )
 
 
-def _operation(instructions: str) -> Callable[[Operation], Operation]:
+def _intrinsic(instructions: str) -> Callable[[Operation], Operation]:
     def declare(function: Operation) -> Operation:
         operations[function.__name__] = instructions
         return function
@@ -48,74 +48,74 @@ def _operation(instructions: str) -> Callable[[Operation], Operation]:
     return declare
 
 
-def _at(address: str) -> str:
+def _to_pointer(address: str) -> str:
     return f"{{r}}.p = inttoptr i64 {address} to ptr\n"
 
 
-_P = _at("{0}")
+_P = _to_pointer("{0}")
 
 
-@_operation(_P + "{r} = load i64, ptr {r}.p, align 8")
+@_intrinsic(_P + "{r} = load i64, ptr {r}.p, align 8")
 def load(address: int) -> Word:  # type: ignore[empty-body]
     """Load an aligned word."""
 
 
-@_operation(_P + "store i64 {1}, ptr {r}.p, align 8")
+@_intrinsic(_P + "store i64 {1}, ptr {r}.p, align 8")
 def store(address: int, value: Word) -> None:
     """Store an aligned word."""
 
 
-@_operation(_P + "{r} = load i64, ptr {r}.p, align 1")
-def load_packed(address: int) -> Word:  # type: ignore[empty-body]
+@_intrinsic(_P + "{r} = load i64, ptr {r}.p, align 1")
+def load_unaligned(address: int) -> Word:  # type: ignore[empty-body]
     """Load a word from any address."""
 
 
-@_operation(_P + "store i64 {1}, ptr {r}.p, align 1")
-def store_packed(address: int, value: Word) -> None:
+@_intrinsic(_P + "store i64 {1}, ptr {r}.p, align 1")
+def store_unaligned(address: int, value: Word) -> None:
     """Store a word at any address."""
 
 
-@_operation(_P + "{r}.v = load i32, ptr {r}.p, align 4\n{r} = zext i32 {r}.v to i64")
+@_intrinsic(_P + "{r}.v = load i32, ptr {r}.p, align 4\n{r} = zext i32 {r}.v to i64")
 def load_half(address: int) -> int:  # type: ignore[empty-body]
     """Load 32 bits, zero-extended."""
 
 
-@_operation("{r}.v = trunc i64 {1} to i32\n" + _P + "store i32 {r}.v, ptr {r}.p, align 4")
+@_intrinsic("{r}.v = trunc i64 {1} to i32\n" + _P + "store i32 {r}.v, ptr {r}.p, align 4")
 def store_half(address: int, value: int) -> None:
     """Store the low 32 bits of a value."""
 
 
-@_operation(_P + "{r}.v = load i8, ptr {r}.p, align 1\n{r} = zext i8 {r}.v to i64")
+@_intrinsic(_P + "{r}.v = load i8, ptr {r}.p, align 1\n{r} = zext i8 {r}.v to i64")
 def load_byte(address: int) -> int:  # type: ignore[empty-body]
     """Load a byte, zero-extended."""
 
 
-@_operation("{r}.v = trunc i64 {1} to i8\n" + _P + "store i8 {r}.v, ptr {r}.p, align 1")
+@_intrinsic("{r}.v = trunc i64 {1} to i8\n" + _P + "store i8 {r}.v, ptr {r}.p, align 1")
 def store_byte(address: int, value: int) -> None:
     """Store the low 8 bits of a value."""
 
 
-@_operation(_P + "{r} = load atomic i64, ptr {r}.p acquire, align 8")
-def load_shared(address: int) -> Word:  # type: ignore[empty-body]
+@_intrinsic(_P + "{r} = load atomic i64, ptr {r}.p acquire, align 8")
+def load_acquire(address: int) -> Word:  # type: ignore[empty-body]
     """Load a word atomically, with acquire ordering."""
 
 
-@_operation(_P + "{r}.v = load atomic i32, ptr {r}.p acquire, align 4\n{r} = zext i32 {r}.v to i64")
-def load_shared_half(address: int) -> int:  # type: ignore[empty-body]
+@_intrinsic(_P + "{r}.v = load atomic i32, ptr {r}.p acquire, align 4\n{r} = zext i32 {r}.v to i64")
+def load_acquire_half(address: int) -> int:  # type: ignore[empty-body]
     """Load 32 bits atomically, with acquire ordering, zero-extended."""
 
 
-@_operation(_P + "store atomic i64 {1}, ptr {r}.p release, align 8")
-def store_shared(address: int, value: Word) -> None:
+@_intrinsic(_P + "store atomic i64 {1}, ptr {r}.p release, align 8")
+def store_release(address: int, value: Word) -> None:
     """Store a word atomically, with release ordering."""
 
 
-@_operation(_P + "{r} = atomicrmw add ptr {r}.p, i64 {1} acq_rel, align 8")
-def add_shared(address: int, value: int) -> int:  # type: ignore[empty-body]
+@_intrinsic(_P + "{r} = atomicrmw add ptr {r}.p, i64 {1} acq_rel, align 8")
+def fetch_add(address: int, value: int) -> int:  # type: ignore[empty-body]
     """Add to a word atomically and return its previous value."""
 
 
-@_operation(
+@_intrinsic(
     _P + "{r}.t = trunc i64 {1} to i32\n{r}.f = cmpxchg ptr {r}.p, i32 0, i32 {r}.t acq_rel acquire, align 4\n"
     "{r}.v = extractvalue {{ i32, i1 }} {r}.f, 0\n{r} = zext i32 {r}.v to i64"
 )
@@ -123,58 +123,58 @@ def claim_half(address: int, value: int) -> int:  # type: ignore[empty-body]
     """Compare-and-swap 32 bits from 0 to ``value`` and return the previous value."""
 
 
-@_operation(
-    _P + _at("{1}").replace(".p", ".q") + "{r}.a = load <8 x i64>, ptr {r}.p, align 8\n"
+@_intrinsic(
+    _P + _to_pointer("{1}").replace(".p", ".q") + "{r}.a = load <8 x i64>, ptr {r}.p, align 8\n"
     "{r}.b = load <8 x i64>, ptr {r}.q, align 8\n{r}.c = icmp ne <8 x i64> {r}.a, {r}.b\n"
     "{r}.m = bitcast <8 x i1> {r}.c to i8\n{r} = zext i8 {r}.m to i64"
 )
-def differ(a: int, b: int) -> Word:  # type: ignore[empty-body]
+def compare_eight(a: int, b: int) -> Word:  # type: ignore[empty-body]
     """Compare eight words at ``a`` and ``b``, all of which must be readable. Bit k is set if the k-th words differ."""
 
 
-@_operation(
+@_intrinsic(
     _P
-    + _at("{1}").replace(".p", ".q")
-    + _at("{2}").replace(".p", ".s")
+    + _to_pointer("{1}").replace(".p", ".q")
+    + _to_pointer("{2}").replace(".p", ".s")
     + "{r}.a = load <8 x i64>, ptr {r}.p, align 8\n"
     "{r}.b = load <8 x i64>, ptr {r}.q, align 8\n{r}.c = load <8 x i64>, ptr {r}.s, align 8\n"
     "{r}.x = xor <8 x i64> {r}.a, {r}.b\n{r}.y = and <8 x i64> {r}.x, {r}.c\n"
     "{r}.n = icmp ne <8 x i64> {r}.y, zeroinitializer\n{r}.m = bitcast <8 x i1> {r}.n to i8\n"
     "{r} = zext i8 {r}.m to i64"
 )
-def differ_within(a: int, b: int, masks: int) -> Word:  # type: ignore[empty-body]
+def compare_eight_masked(a: int, b: int, masks: int) -> Word:  # type: ignore[empty-body]
     """Like ``compare_eight``, but compare only the bits in the eight words at ``masks``."""
 
 
-@_operation(
-    _P + _at("{1}").replace(".p", ".q") + "{r}.a = load <8 x i64>, ptr {r}.q, align 8\n"
+@_intrinsic(
+    _P + _to_pointer("{1}").replace(".p", ".q") + "{r}.a = load <8 x i64>, ptr {r}.q, align 8\n"
     "store <8 x i64> {r}.a, ptr {r}.p, align 8"
 )
 def copy_eight(target: int, source: int) -> None:
     """Copy eight words."""
 
 
-@_operation(
-    _P + _at("{1}").replace(".p", ".q") + "{r}.a = load <8 x i64>, ptr {r}.q, align 8\n"
+@_intrinsic(
+    _P + _to_pointer("{1}").replace(".p", ".q") + "{r}.a = load <8 x i64>, ptr {r}.q, align 8\n"
     "{r}.m8 = trunc i64 {2} to i8\n{r}.m = bitcast i8 {r}.m8 to <8 x i1>\n"
     "call void @llvm.masked.store.v8i64.p0(<8 x i64> {r}.a, ptr {r}.p, i32 8, <8 x i1> {r}.m)"
 )
-def copy_some(target: int, source: int, mask: Word) -> None:
+def copy_masked(target: int, source: int, mask: Word) -> None:
     """Copy the words, out of eight, that ``mask`` selects. All eight must be readable."""
 
 
-@_operation(
+@_intrinsic(
     _P + "{r}.v = load <16 x i8>, ptr {r}.p, align 16\n{r}.t = trunc i64 {1} to i8\n"
     "{r}.o = insertelement <16 x i8> poison, i8 {r}.t, i32 0\n"
     "{r}.a = shufflevector <16 x i8> {r}.o, <16 x i8> poison, <16 x i32> zeroinitializer\n"
     "{r}.c = icmp eq <16 x i8> {r}.v, {r}.a\n{r}.m = bitcast <16 x i1> {r}.c to i16\n{r} = zext i16 {r}.m to i64"
 )
-def match(address: int, byte: Word) -> Word:  # type: ignore[empty-body]
+def match_bytes(address: int, byte: Word) -> Word:  # type: ignore[empty-body]
     """Return the mask of the 16 bytes at an aligned address that equal ``byte``."""
 
 
-@_operation(
-    _P + _at("{2}").replace(".p", ".q") + "{r}.q2 = getelementptr i8, ptr {r}.q, i64 64\n"
+@_intrinsic(
+    _P + _to_pointer("{2}").replace(".p", ".q") + "{r}.q2 = getelementptr i8, ptr {r}.q, i64 64\n"
     "{r}.w = load <8 x i64>, ptr {r}.p, align 8\n"
     "{r}.c = load <8 x i64>, ptr {r}.q, align 8\n"
     "{r}.d = load <8 x i64>, ptr {r}.q2, align 8\n"
@@ -197,41 +197,41 @@ def hash_eight(words: int, mask: Word, constants: int) -> Word:  # type: ignore[
     """
 
 
-@_operation("{r} = udiv i64 {0}, {1}")
-def divided(dividend: int, divisor: int) -> int:  # type: ignore[empty-body]
+@_intrinsic("{r} = udiv i64 {0}, {1}")
+def udiv(dividend: int, divisor: int) -> int:  # type: ignore[empty-body]
     """Divide a non-negative integer by a positive one, rounding down."""
 
 
-@_operation("{r} = call i64 @llvm.cttz.i64(i64 {0}, i1 true)")
+@_intrinsic("{r} = call i64 @llvm.cttz.i64(i64 {0}, i1 true)")
 def trailing_zeros(word: Word) -> int:  # type: ignore[empty-body]
     """Count the trailing zero bits of a nonzero word."""
 
 
-@_operation(_P + "call void @llvm.prefetch.p0(ptr {r}.p, i32 0, i32 3, i32 1)")
+@_intrinsic(_P + "call void @llvm.prefetch.p0(ptr {r}.p, i32 0, i32 3, i32 1)")
 def prefetch(address: int) -> None:
     """Prefetch a cache line. The address need not be valid."""
 
 
-@_operation("call void @pause()")
-def relax() -> None:
+@_intrinsic("call void @pause()")
+def spin_hint() -> None:
     """Signal to the processor that the thread is in a spin-wait loop."""
 
 
-@_operation(
+@_intrinsic(
     "{r}.a = zext i64 {0} to i128\n{r}.b = zext i64 {1} to i128\n{r}.m = mul i128 {r}.a, {r}.b\n"
     "{r}.l = trunc i128 {r}.m to i64\n{r}.s = lshr i128 {r}.m, 64\n{r}.h = trunc i128 {r}.s to i64\n"
     "{r} = xor i64 {r}.h, {r}.l"
 )
-def fold(a: Word, b: Word) -> Word:  # type: ignore[empty-body]
+def folded_multiply(a: Word, b: Word) -> Word:  # type: ignore[empty-body]
     """Return the XOR of the two halves of the 128-bit product, the mixing step of the hash functions."""
 
 
-@_operation(
+@_intrinsic(
     _P
-    + _at("{1}").replace(".p", ".x")
-    + _at("{2}").replace(".p", ".y")
-    + _at("{3}").replace(".p", ".z")
-    + _at("{5}").replace(".p", ".k")
+    + _to_pointer("{1}").replace(".p", ".x")
+    + _to_pointer("{2}").replace(".p", ".y")
+    + _to_pointer("{3}").replace(".p", ".z")
+    + _to_pointer("{5}").replace(".p", ".k")
     + "{r} = call i64 {r}.p(ptr {r}.x, ptr {r}.y, ptr {r}.z, i64 {4}, ptr {r}.k)"
 )
 def call_step(  # type: ignore[empty-body]
@@ -240,11 +240,11 @@ def call_step(  # type: ignore[empty-body]
     """Call ``int64 step(const uint64*, uint64*, uint32*, uint64, const uint32*)`` at an address."""
 
 
-@_operation(_P + _at("{1}").replace(".p", ".x") + "{r} = call i64 {r}.p(ptr {r}.x, i64 {2})")
+@_intrinsic(_P + _to_pointer("{1}").replace(".p", ".x") + "{r} = call i64 {r}.p(ptr {r}.x, i64 {2})")
 def call_check(address: int, state: int, part: int) -> Word:  # type: ignore[empty-body]
     """Call ``uint64 check(const uint64*, uint64)`` at an address."""
 
 
-@_operation(_P + "{r}.v = call i32 {r}.p()")
+@_intrinsic(_P + "{r}.v = call i32 {r}.p()")
 def call_plain(address: int) -> None:
     """Call ``int f()`` at an address."""

@@ -14,7 +14,7 @@ from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.cache import cache_directory, cache_places, keep, read_kept
+from conclave.base.cache import cache_directory, cache_locations, read_cached, write_cached
 from conclave.native.kernels.fields import as_number
 
 if TYPE_CHECKING:
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 _PACKAGE = Path(__file__).parents[2]
 
 
-WORTH_OPTIMIZING = 0.1
+OPTIMIZE_AFTER_SECONDS = 0.1
 """Time in unoptimized kernels before optimization starts, and between polls for its result."""
 
 
@@ -35,9 +35,9 @@ class Kernels:
     """
 
     def __init__(self, code: bytes, poll_optimized: Callable[[], bytes | None] | None = None) -> None:
-        self._engines = [_engine_of(code)]  # A thread may still be running old code.
-        self._better = poll_optimized
-        self._worked = 0.0
+        self._engines = [_load_object(code)]  # A thread may still be running old code.
+        self._poll_optimized = poll_optimized
+        self._seconds_since_poll = 0.0
         self._slots: dict[str, ctypes.c_int64] = {}
 
     def address(self, name: str) -> int:
@@ -61,34 +61,34 @@ class Kernels:
             native = functions.get(key)
             if native is None:
                 native = functions[key] = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_int64] * key[1])(key[0])
-            if self._better is None:
+            if self._poll_optimized is None:
                 return int(native(*map(as_number, arguments)))
-            if self._worked >= WORTH_OPTIMIZING:
-                self._look_for_better()
+            if self._seconds_since_poll >= OPTIMIZE_AFTER_SECONDS:
+                self._try_upgrade()
             started = time.thread_time()
             result = int(native(*map(as_number, arguments)))
-            self._worked += time.thread_time() - started
+            self._seconds_since_poll += time.thread_time() - started
             return result
 
         setattr(self, name, call)
         return call
 
-    def _look_for_better(self) -> None:
-        self._worked, poll = 0.0, self._better
+    def _try_upgrade(self) -> None:
+        self._seconds_since_poll, poll = 0.0, self._poll_optimized
         code = None if poll is None else poll()
         if code is not None:
-            self._better = None
-            self._engines.append(_engine_of(code))
+            self._poll_optimized = None
+            self._engines.append(_load_object(code))
             for name, slot in list(self._slots.items()):
                 slot.value = self.address(name)
 
 
-def _engine_of(code: bytes) -> Any:
+def _load_object(code: bytes) -> Any:
     from llvmlite import binding
 
-    from conclave.native.kernels.processor import this_processor
+    from conclave.native.kernels.processor import host_processor
 
-    machine = this_processor().compiler(3)  # The engine takes ownership.
+    machine = host_processor().target_machine(3)  # The engine takes ownership.
     module = binding.parse_assembly("")
     module.triple = machine.triple
     engine = binding.create_mcjit_compiler(module, machine)
@@ -103,40 +103,40 @@ _loaded: list[Kernels] = []
 def load_kernels(report: Callable[[str], None] | None = None) -> Kernels:
     """Load the kernels once per process, compiling them on a cache miss. ``report`` is warned if caching fails."""
     if not _loaded:
-        path = cached()
-        code = read_kept(path)
-        _loaded.append(_unoptimized(path, report) if code is None else Kernels(code))
+        path = kernel_cache_path()
+        code = read_cached(path)
+        _loaded.append(_load_unoptimized(path, report) if code is None else Kernels(code))
     return _loaded[0]
 
 
-def _unoptimized(path: Path, report: Callable[[str], None] | None) -> Kernels:
-    from conclave.native.kernels.optimizer import Optimizer
+def _load_unoptimized(path: Path, report: Callable[[str], None] | None) -> Kernels:
+    from conclave.native.kernels.optimizer import BackgroundOptimizer
 
     unoptimized_path = path.with_name(f"{path.name}-unoptimized")
-    code = read_kept(unoptimized_path)
+    code = read_cached(unoptimized_path)
     if code is None:
         code = compile_kernels(optimized=False)
-        if not keep(unoptimized_path, code) and report is not None:
+        if not write_cached(unoptimized_path, code) and report is not None:
             report(f"{path.parent} cannot be written, so long searches take seconds more: set CONCLAVE_CACHE_DIR")
-    return Kernels(code, Optimizer(path, _keep_optimized, compile_kernels).code)
+    return Kernels(code, BackgroundOptimizer(path, _cache_optimized, compile_kernels).poll)
 
 
-def _keep_optimized() -> None:
+def _cache_optimized() -> None:
     """Compile and cache optimized kernels in the background process, unless the cache directory has been removed."""
-    path = cached()
+    path = kernel_cache_path()
     code = compile_kernels()
-    if any(location.parent.exists() for location in cache_places(path)):
-        keep(path, code)
+    if any(location.parent.exists() for location in cache_locations(path)):
+        write_cached(path, code)
 
 
 def compile_kernels(processor: Processor | None = None, optimized: bool = True) -> bytes:
     """Compile all kernels to an object file, by default for the host."""
-    from conclave.native.kernels.kernel_compiler import assembly
+    from conclave.native.kernels.kernel_compiler import compile_kernels
     from conclave.native.kernels.kernel_language import kernels as all_kernels
 
     for path in _kernel_files():
         import_module(".".join(["conclave", *path.relative_to(_PACKAGE).with_suffix("").parts]))
-    return machine_code(assembly(all_kernels), processor, optimized)
+    return compile_object(compile_kernels(all_kernels), processor, optimized)
 
 
 def _kernel_files() -> list[Path]:
@@ -144,16 +144,16 @@ def _kernel_files() -> list[Path]:
     return sorted(path for folder in folders for path in (_PACKAGE / folder).rglob("kernels_*.py"))
 
 
-def machine_code(assembly: str, processor: Processor | None = None, optimized: bool = True) -> bytes:
+def compile_object(assembly: str, processor: Processor | None = None, optimized: bool = True) -> bytes:
     """Compile LLVM IR to an object file, by default for the host."""
     from llvmlite import binding
 
-    from conclave.native.kernels.kernel_machine import pause
-    from conclave.native.kernels.processor import this_processor
+    from conclave.native.kernels.kernel_machine import pause_definition
+    from conclave.native.kernels.processor import host_processor
 
-    processor = processor or this_processor()
-    machine = processor.compiler(3 if optimized else 0)
-    module = binding.parse_assembly(assembly + pause(processor.kind))
+    processor = processor or host_processor()
+    machine = processor.target_machine(3 if optimized else 0)
+    module = binding.parse_assembly(assembly + pause_definition(processor.architecture))
     module.verify()
     module.triple = machine.triple
     module.data_layout = str(machine.target_data)
@@ -165,14 +165,14 @@ def machine_code(assembly: str, processor: Processor | None = None, optimized: b
     return bytes(machine.emit_object(module))
 
 
-def cached() -> Path:
+def kernel_cache_path() -> Path:
     """Return the cache file for the current sources, LLVM binding and processor."""
     import llvmlite
 
-    from conclave.native.kernels.processor import this_processor
+    from conclave.native.kernels.processor import host_processor
 
     digest = hashlib.sha256()
     for path in [*sorted(Path(__file__).parent.glob("*.py")), *_kernel_files()]:
         digest.update(path.read_bytes())
-    digest.update(f"{llvmlite.__version__} {this_processor()}".encode())
+    digest.update(f"{llvmlite.__version__} {host_processor()}".encode())
     return cache_directory() / f"kernels-{digest.hexdigest()[:32]}"

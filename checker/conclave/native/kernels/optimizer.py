@@ -9,11 +9,11 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
-from conclave.base.apart import command_for
-from conclave.base.cache import cache_places, read_kept
+from conclave.base.cache import cache_locations, read_cached
+from conclave.base.subprocess_worker import command_for
 
 
-class Optimizer:
+class BackgroundOptimizer:
     """Starts and polls the optimizing process.
 
     The process takes a few seconds and may outlive its parent; otherwise short searches would never fill the cache.
@@ -23,27 +23,27 @@ class Optimizer:
     fallback: compiles the code in this process instead.
     """
 
-    def __init__(self, path: Path, work: Callable[[], None], here: Callable[[], bytes]) -> None:
-        self._path, self._work, self._here = path, work, here
+    def __init__(self, path: Path, work: Callable[[], None], fallback: Callable[[], bytes]) -> None:
+        self._path, self._work, self._fallback = path, work, fallback
         self._process: subprocess.Popen[bytes] | None = None
-        self._asking = threading.Lock()
+        self._lock = threading.Lock()
 
-    def code(self) -> bytes | None:
+    def poll(self) -> bytes | None:
         """Return the optimized code if it is ready. Otherwise make sure that it is being compiled, and return None."""
-        if not self._asking.acquire(blocking=False):
+        if not self._lock.acquire(blocking=False):
             return None
         try:
             has_ended = self._process is not None and self._process.poll() is not None
-            code = read_kept(self._path)
+            code = read_cached(self._path)
             if code is None and (has_ended or (self._process is None and not self._start())):
-                return self._here()
+                return self._fallback()
             return code
         finally:
-            self._asking.release()
+            self._lock.release()
 
     def _start(self) -> bool:
         """Start the process unless another one holds the lock. Return False if no cache location is writable."""
-        for location in cache_places(self._path):
+        for location in cache_locations(self._path):
             with suppress(OSError), location.with_name(f"{location.name}-lock").open("wb") as lock:
                 with suppress(BlockingIOError):
                     fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)

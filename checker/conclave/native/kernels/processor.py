@@ -18,11 +18,11 @@ class Processor:
     features: str
 
     @property
-    def kind(self) -> str:
+    def architecture(self) -> str:
         """LLVM's name of the instruction set, such as x86-64 or aarch64."""
         return str(binding.Target.from_triple(self.triple).name)
 
-    def compiler(self, level: int) -> Any:
+    def target_machine(self, level: int) -> Any:
         """Create a target machine with optimization level 0 to 3. The caller owns it."""
         return binding.Target.from_triple(self.triple).create_target_machine(
             cpu=self.name, features=self.features, opt=level, jit=True
@@ -30,7 +30,7 @@ class Processor:
 
 
 @cache
-def this_processor() -> Processor:
+def host_processor() -> Processor:
     binding.initialize_native_target()
     binding.initialize_native_asmprinter()
     try:

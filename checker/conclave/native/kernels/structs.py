@@ -2,32 +2,32 @@
 
 from __future__ import annotations
 
-from conclave.native.kernels.fields import Struct, Structs, inside, on_a_line
+from conclave.native.kernels.fields import Struct, Structs, cache_padded, inline_array
 from conclave.native.kernels.kernel_language import Bytes, Halves, Longs, Word, Words
 
-MOST_SHARDS = 8
+MAX_SHARDS = 8
 
 # The kind of a label holds its rule in the upper bits and its sleep-set group in the lowest bits.
 GROUP_BITS = 5
-MOST_GROUPS = 1 << GROUP_BITS
+MAX_GROUPS = 1 << GROUP_BITS
 KIND_BITS = 24  # low bits of a queue entry; the hash key is stored above them during a lookup
-TO_CHECK = KIND_BITS - 1  # set if the step may have changed the value of an invariant
+NEEDS_CHECK_BIT = KIND_BITS - 1  # set if the step may have changed the value of an invariant
 
-EIGHT = 8  # words compared at once; this many words must be readable past the end of a state
+LANES = 8  # words compared at once; this many words must be readable past the end of a state
 BATCH = 48  # maximum number of states expanded together
-LOOK_UPS = 96  # approximate number of successors per batch
-STOCK = 64  # row IDs that a shard reserves at once, so that their hash bytes fill a cache line
+LOOKUPS = 96  # approximate number of successors per batch
+ID_BLOCK = 64  # row IDs that a shard reserves at once, so that their hash bytes fill a cache line
 
-LINE = 64  # bytes per cache line, and per bucket
-MANY_SLOTS = 16  # slots per bucket with 24-bit state IDs
-FEW_SLOTS = 14  # slots per bucket with 28-bit state IDs
+CACHE_LINE = 64  # bytes per cache line, and per bucket
+SLOTS_24 = 16  # slots per bucket with 24-bit state IDs
+SLOTS_28 = 14  # slots per bucket with 28-bit state IDs
 
 PER_CHECK = 62  # properties per part; one call of the check function evaluates one part
 
 # The situation of a state determines which properties are checked in it.
 EVERY_STATE = 0
-AT_REST = 1  # only faults are enabled
-STUCK = 2  # no step is enabled, except deliveries that may never happen
+QUIESCENT = 1  # only faults are enabled
+TERMINAL = 2  # no step is enabled, except deliveries that may never happen
 TO_DECIDE = 3  # not a situation: the search may stop once all properties in this mask are violated
 
 # Phases of a round.
@@ -44,35 +44,35 @@ RUNNING = 0
 PAUSED = 1
 FINISHED = 2
 FAILED = 3
-CROWDED = 4
-ALL_FOUND = 5
+NEEDS_CAPACITY = 4
+ALL_VIOLATED = 5
 ABORTED = 6
 TO_EXCHANGE = 7
 
 
-class Questions(Struct):
+class Checks(Struct):
     """The compiled properties, and the situations in which each is checked."""
 
     check: int  # address of the check function
-    parts: int
+    partitions: int
     masks: Words  # by situation and part: the properties to check
 
 
 class Violations(Struct):
     """The violations found so far among the properties of one part."""
 
-    found: Word  # mask of the violated properties
-    first: Longs = inside(PER_CHECK)  # by property: the first violating state
+    violated: Word  # mask of the violated properties
+    first: Longs = inline_array(PER_CHECK)  # by property: the first violating state
 
 
-class Stock(Struct):
+class IdRange(Struct):
     """Row IDs that a shard has reserved in one dictionary."""
 
     next: int
     end: int
 
 
-class Node(Struct, lines=True):
+class TreeNode(Struct, lines=True):
     """A dictionary of the compression tree. A leaf's rows hold state words; a pair's rows hold two row IDs."""
 
     number: int  # index in the tree
@@ -91,17 +91,17 @@ class Node(Struct, lines=True):
     scattered: Longs  # leaf: byte offset of each word in a state; null if they are contiguous
     stride: int  # bytes per row
     reach: int  # byte offset of the last word that is read from a row
-    shares: Bytes  # leaf: the low byte of each row's hash
+    hash_bytes: Bytes  # leaf: the low byte of each row's hash
     tags: int  # mask of the tag in a table entry
     split: Word  # pair: width of the right child's ID, which occupies the low bits of a row
-    count: int = on_a_line()  # rows stored
+    count: int = cache_padded()  # rows stored
 
 
 class Tree(Struct):
     """The compression tree: see ``search/memory/kernels_tree.py``."""
 
     leaves: int  # 0 if a state is a single word, which is its own root
-    nodes: Structs[Node]  # the leaves, then the pairs; children precede their parent
+    nodes: Structs[TreeNode]  # the leaves, then the pairs; children precede their parent
     node_count: int
     tops: Longs  # the nodes whose row IDs make up a root
     top_count: int
@@ -109,7 +109,7 @@ class Tree(Struct):
     root_nibbles: int  # size of a stored root
 
 
-class Move(Struct):
+class BitMove(Struct):
     """Moves a row ID from one bit position of a root to another."""
 
     begin: Word
@@ -117,26 +117,26 @@ class Move(Struct):
     target: Word
 
 
-class Record(Struct):
+class SuccessorRecord(Struct):
     """A successor being compressed. The row IDs of its tree nodes follow it in memory."""
 
     kind: int
     root: Word
-    share: int  # sum of the hashes of its words, which selects the shard
+    hash_sum: int  # sum of the hashes of its words, which selects the shard
     changed: Word  # mask of the leaves that differ from the parent's
 
 
-class Job(Struct):
+class Lookup(Struct):
     """A pending dictionary lookup for one tree node of a successor."""
 
-    number: Longs  # where to write the row ID
-    node: Node
+    result: Longs  # where to write the row ID
+    node: TreeNode
     content: Word  # leaf: address of its words; pair: the IDs of its children
     hashed: Word
     entry: int  # address of the table entry being probed; initially, of the successor
 
 
-class Queued(Struct):
+class QueueEntry(Struct):
     """A successor in the queue to the shard that owns it."""
 
     root: Word
@@ -154,10 +154,10 @@ class Scratch(Struct, lines=True):
     parents: Longs  # by state of the batch: the end of its range of successors
     jobs: int  # the Lookup structs
     gathered: int  # copies of the leaves whose words are not contiguous
-    usual: int  # size of the previous batch
-    stocks: Structs[Stock]  # by tree node
-    lengths: Longs = inside(MOST_SHARDS)  # length of the queue to each shard
-    queues: Longs = inside(MOST_SHARDS)  # address of the queue to each shard
+    last_batch: int  # size of the previous batch
+    stocks: Structs[IdRange]  # by tree node
+    lengths: Longs = inline_array(MAX_SHARDS)  # length of the queue to each shard
+    queues: Longs = inline_array(MAX_SHARDS)  # address of the queue to each shard
 
 
 class Shard(Scratch, lines=True):
@@ -167,7 +167,7 @@ class Shard(Scratch, lines=True):
     expanded: int  # states with lower IDs have been expanded
     level_end: int  # end of the level being expanded
     begin: int  # the first state that this round expands
-    done: int  # progress in this round
+    stage: int  # progress in this round
     error: int  # the state whose expansion failed, or -1
     violations: Structs[Violations]  # by part
     transitions: int
@@ -175,22 +175,22 @@ class Shard(Scratch, lines=True):
     quiescent: int
     roots: int  # address of the packed roots, by state ID
     buckets: int  # address of the buckets
-    total: int
+    bucket_count: int
     slots: int  # slots per bucket
     capacity: int  # maximum number of states before the buckets must grow
-    soiled: int  # address up to which buckets may hold stale data
+    dirty_end: int  # address up to which buckets may hold stale data
     taken: Longs  # this and the next two: a count for each rule
     enabled: Longs
     fresh: Longs
-    mark: Longs  # snapshot of the counters at the start of the level
-    is_crowded: int  # whether a dictionary must grow before the next batch
-    now: Longs = inside(2)  # buffer for the clock: seconds and nanoseconds
+    snapshot: Longs  # snapshot of the counters at the start of the level
+    needs_capacity: int  # whether a dictionary must grow before the next batch
+    now: Longs = inline_array(2)  # buffer for the clock: seconds and nanoseconds
     skips: int  # address of the sleep sets: for each state, a mask of the groups whose edges are skipped
     rows: int  # address of the states to send to other partitions, each with its kind
     row_count: int
     log: Words  # the outgoing transitions of its states
     log_ends: Halves  # by state: the end of its transitions in the log
-    log_room: int  # in transitions and in states; 0 if there is no log
+    log_capacity: int  # in transitions and in states; 0 if there is no log
     logged: int  # transitions whose targets are known
 
 
@@ -199,7 +199,7 @@ class Control(Struct, lines=True):
 
     # The model.
     step: int  # address of the step function
-    questions: Questions
+    checks: Checks
     words: int  # words per state
     fanout: int  # maximum number of successors of a state
     rules: int
@@ -207,7 +207,7 @@ class Control(Struct, lines=True):
     situation_of: Bytes  # by rule: the situation of a state in which only this rule is enabled
     relevant: int  # address of a mask per word: the bits that invariants depend on
     checked_words: int  # words up to the last one with such bits
-    below: Words  # by group: the groups whose edges can be skipped after one of its steps
+    sleep_sets: Words  # by group: the groups whose edges can be skipped after one of its steps
     skip_bytes: int  # bytes per stored sleep set; 0 if all are empty
 
     # The memory.
@@ -217,18 +217,18 @@ class Control(Struct, lines=True):
     levels: Longs  # by level and shard: the first state
     records: Longs  # by round: where its states came from (see ``absorb_into``)
     queue: int  # approximate number of successors that a shard generates per round
-    least_queue: int
-    most_queue: int
-    room: int  # states that fit in memory
-    most_rounds: int  # rounds that fit in memory
+    min_queue: int
+    max_queue: int
+    capacity: int  # states that fit in memory
+    max_rounds: int  # rounds that fit in memory
 
     # Distributed search.
-    parts: int  # number of partitions, or 0
-    part: int  # index of this partition
+    partitions: int  # number of partitions, or 0
+    partition: int  # index of this partition
     exchange_after: int  # transition count at which to return for an exchange
-    most_rows: int  # outgoing rows per shard at which to return
+    max_rows: int  # outgoing rows per shard at which to return
     sent: int  # address of the cache of recently sent states, each followed by a nonzero word
-    most_sent: int  # size of that cache, a power of two
+    sent_capacity: int  # size of that cache, a power of two
 
     # Progress.
     threads: int  # number of active threads
@@ -238,14 +238,14 @@ class Control(Struct, lines=True):
     decided_after: int  # transition count from which the search may stop once all properties are violated
     depth: int  # the level being expanded
     rounds: int  # rounds completed
-    give_way: int  # address of ``sched_yield``
+    sched_yield: int  # address of ``sched_yield``
     clock: int  # address of ``clock_gettime``
     clock_id: int
-    until: int  # time in nanoseconds at which to pause even mid-round, since steps may be slow; or 0
+    pause_at: int  # time in nanoseconds at which to pause even mid-round, since steps may be slow; or 0
     abort: int  # if nonzero, threads at the barrier return
-    arrived: int = on_a_line()  # threads that have arrived at the barrier
-    generation: Word = on_a_line()  # barriers passed
-    next_shard: int = on_a_line()  # the next shard for a thread to claim
+    arrived: int = cache_padded()  # threads that have arrived at the barrier
+    generation: Word = cache_padded()  # barriers passed
+    next_shard: int = cache_padded()  # the next shard for a thread to claim
 
 
 class Graph(Struct):
@@ -256,4 +256,4 @@ class Graph(Struct):
     offsets: Longs  # by state
     targets: Halves
     labels: Halves
-    room: int  # transitions that still fit
+    capacity: int  # transitions that still fit

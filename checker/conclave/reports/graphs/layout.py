@@ -7,47 +7,47 @@ import re
 import shutil
 import subprocess
 
-from conclave.reports.graphs.levels import Layout, Place, Route, Sizes, by_levels
 from conclave.reports.graphs.small_graph import SmallGraph
+from conclave.reports.graphs.sugiyama import BoxSizes, EdgeRoute, GraphLayout, Point, layered_layout
 
-_PATIENCE = 10.0
+_DOT_TIMEOUT_SECONDS = 10.0
 
 
-def layout_of(graph: SmallGraph, sizes: Sizes) -> Layout:
+def layout_graph(graph: SmallGraph, sizes: BoxSizes) -> GraphLayout:
     """Return a top-to-bottom layout in which no vertices or labels overlap."""
-    return _by_dot(graph, sizes) or by_levels(graph, sizes)
+    return _graphviz_layout(graph, sizes) or layered_layout(graph, sizes)
 
 
-def _by_dot(graph: SmallGraph, sizes: Sizes) -> Layout | None:
+def _graphviz_layout(graph: SmallGraph, sizes: BoxSizes) -> GraphLayout | None:
     """Return the layout from ``dot``, or None if it is missing, fails or times out."""
     program = shutil.which("dot")
-    if program is None or not graph.nodes:
+    if program is None or not graph.vertices:
         return None
     try:
         process = subprocess.run(
             [program, "-Tjson0"],
-            input=_asked(graph, sizes),
+            input=_dot_input(graph, sizes),
             capture_output=True,
             text=True,
-            timeout=_PATIENCE,
+            timeout=_DOT_TIMEOUT_SECONDS,
             check=True,
         )
-        return _read(json.loads(process.stdout), graph)
+        return _parse_layout(json.loads(process.stdout), graph)
     except (OSError, subprocess.SubprocessError, ValueError, KeyError):
         return None
 
 
-def _asked(graph: SmallGraph, sizes: Sizes) -> str:
+def _dot_input(graph: SmallGraph, sizes: BoxSizes) -> str:
     """Return DOT source in which labels are empty boxes of the right size. One point equals one pixel."""
-    w, h = (points / 72 for points in sizes.node)
+    w, h = (points / 72 for points in sizes.vertex)
     lines = [
         "digraph {",
         f'nodesep=0.3; ranksep=0.35; node [shape=box, fixedsize=true, label="", width={w:.3f}, height={h:.3f}];',
         "edge [arrowsize=0.6];",
-        *(f"{k};" for k in range(len(graph.nodes))),
-        f"{{rank=min; {' '.join(f'{k};' for k, vertex in enumerate(graph.nodes) if vertex.is_initial)}}}",
+        *(f"{k};" for k in range(len(graph.vertices))),
+        f"{{rank=min; {' '.join(f'{k};' for k, vertex in enumerate(graph.vertices) if vertex.is_initial)}}}",
     ]
-    for k, (edge, (width, height)) in enumerate(zip(graph.edges, sizes.words, strict=True)):
+    for k, (edge, (width, height)) in enumerate(zip(graph.edges, sizes.labels, strict=True)):
         placeholder = (
             f'<TABLE BORDER="0" FIXEDSIZE="TRUE" WIDTH="{width:.0f}" HEIGHT="{height:.0f}"><TR><TD></TD></TR></TABLE>'
         )
@@ -56,10 +56,10 @@ def _asked(graph: SmallGraph, sizes: Sizes) -> str:
     return "\n".join([*lines, "}"])
 
 
-def _read(output: dict[str, object], graph: SmallGraph) -> Layout:
+def _parse_layout(output: dict[str, object], graph: SmallGraph) -> GraphLayout:
     *_, width, height = (float(bound) for bound in str(output["bb"]).split(","))
 
-    def point(text: str) -> Place:
+    def point(text: str) -> Point:
         x, y = text.split(",")
         return float(x), height - float(y)
 
@@ -70,6 +70,6 @@ def _read(output: dict[str, object], graph: SmallGraph) -> Layout:
     for edge in edges:
         tip, *points = edge["pos"].split()
         label = point(edge["lp"]) if "lp" in edge else None
-        routes[int(edge["id"])] = Route(tuple(map(point, points)), point(tip.removeprefix("e,")), label)
+        routes[int(edge["id"])] = EdgeRoute(tuple(map(point, points)), point(tip.removeprefix("e,")), label)
     ordered = tuple(routes[k] for k in range(len(graph.edges)))
-    return Layout(tuple(centers[k] for k in range(len(graph.nodes))), ordered, width, height)
+    return GraphLayout(tuple(centers[k] for k in range(len(graph.vertices))), ordered, width, height)

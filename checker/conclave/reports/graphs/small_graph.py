@@ -11,19 +11,19 @@ from conclave.base.numerals import plural
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.reports.flow import ask
+from conclave.reports.flow import query_view
 from conclave.runs.interpreter import Interpreter, Message
 from conclave.runs.parties import node_type
 from conclave.runs.trace import Trace
-from conclave.runs.words import content_words, links_in_use, printable, short_node_name, variable_words
+from conclave.runs.trace_text import format_content, format_variable, links_in_use, printable, short_node_name
 
-MOST_DRAWN = 60
+MAX_DRAWN_STATES = 60
 """Larger graphs are folded before drawing."""
-_MOST_RULES_NAMED = 4
+_MAX_RULES_IN_LABEL = 4
 
 
 @dataclass(frozen=True)
-class GraphNode:
+class GraphVertex:
     """One state, or ``count`` states folded together.
 
     tooltip: the full description.
@@ -32,13 +32,13 @@ class GraphNode:
     in_transit: the number of messages in transit.
     """
 
-    words: str
+    tooltip: str
     group: str
-    mark: str
+    label: str
     count: int = 1
     is_initial: bool = False
     is_terminal: bool = False
-    under_way: int = 0
+    in_transit: int = 0
 
 
 @dataclass(frozen=True)
@@ -47,7 +47,7 @@ class GraphEdge:
 
     source: int
     target: int
-    words: str
+    text: str
     rule: str
     is_fault: bool
     count: int = 1
@@ -60,7 +60,7 @@ class SmallGraph:
     """A state graph ready for drawing or export. Edges refer to vertices by index."""
 
     title: str
-    nodes: tuple[GraphNode, ...]
+    vertices: tuple[GraphVertex, ...]
     edges: tuple[GraphEdge, ...]
     states: tuple[State, ...] = ()
     """The state of each vertex; empty if the graph is folded."""
@@ -68,11 +68,11 @@ class SmallGraph:
     @property
     def depths(self) -> list[int]:
         """The distance of each vertex from the initial states, or -1 if it is unreachable."""
-        depths = [-1] * len(self.nodes)
-        queue = deque(k for k, vertex in enumerate(self.nodes) if vertex.is_initial)
+        depths = [-1] * len(self.vertices)
+        queue = deque(k for k, vertex in enumerate(self.vertices) if vertex.is_initial)
         for k in queue:
             depths[k] = 0
-        successors: list[list[int]] = [[] for _ in self.nodes]
+        successors: list[list[int]] = [[] for _ in self.vertices]
         for edge in self.edges:
             successors[edge.source].append(edge.target)
         while queue:
@@ -84,7 +84,7 @@ class SmallGraph:
         return depths
 
 
-def who_leads(model: Model, state: State) -> tuple[str, str]:
+def describe_leaders(model: Model, state: State) -> tuple[str, str]:
     """Return a long and a short description of the live leaders in a state."""
     nodes = node_type(model)
     if nodes is None or not hasattr(type(model), "is_leader"):
@@ -93,7 +93,7 @@ def who_leads(model: Model, state: State) -> tuple[str, str]:
     leaders = [
         node
         for node in nodes.values()
-        if ask(view, state, "is_leader", node) is True and ask(view, state, "is_alive", node) is not False
+        if query_view(view, state, "is_leader", node) is True and query_view(view, state, "is_alive", node) is not False
     ]
     names = [short_node_name(model, node) for node in leaders]
     if not names:
@@ -101,7 +101,7 @@ def who_leads(model: Model, state: State) -> tuple[str, str]:
     return f"{' and '.join(names)} {'leads' if len(names) == 1 else 'lead'}", ",".join(names)
 
 
-def graph_of(
+def build_graph(
     model: Model,
     title: str,
     states: Sequence[State],
@@ -111,23 +111,23 @@ def graph_of(
     """Build a graph from states and (source, target, step) triples."""
     faults = {rule.name for rule in model.rules if rule.kind is RuleKind.FAULT}
     edges = tuple(
-        GraphEdge(s, t, printable(str(step)), step.rule, step.rule in faults, label=_label(model, step))
+        GraphEdge(s, t, printable(str(step)), step.rule, step.rule in faults, label=_edge_label(model, step))
         for s, t, step in transitions
     )
     non_terminal = {edge.source for edge in edges}
     initial_set = set(initial)
     vertices = []
     for k, state in enumerate(states):
-        group, label = who_leads(model, state)
-        text = f"state {k}\n{_state_words(model, state)}"
+        group, label = describe_leaders(model, state)
+        text = f"state {k}\n{_describe_state(model, state)}"
         queued = sum(link.count(";") + 1 for *_, link in links_in_use(model, state))
         vertices.append(
-            GraphNode(text, printable(group), printable(label), 1, k in initial_set, k not in non_terminal, queued)
+            GraphVertex(text, printable(group), printable(label), 1, k in initial_set, k not in non_terminal, queued)
         )
     return SmallGraph(title, tuple(vertices), edges, tuple(states))
 
 
-def reachable_graph(model: Model, title: str = "", most: int = 2000) -> SmallGraph:
+def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> SmallGraph:
     """Explore a small model with the reference interpreter, omitting steps that end in a model error.
 
     Raises ``UsageError`` if there are more than ``max_states`` states.
@@ -145,29 +145,29 @@ def reachable_graph(model: Model, title: str = "", most: int = 2000) -> SmallGra
             if outcome.state is None:
                 continue
             if outcome.state not in numbers:
-                if len(numbers) >= most:
-                    raise UsageError(f"there are more than {most} states; choose smaller parameters")
+                if len(numbers) >= max_states:
+                    raise UsageError(f"there are more than {max_states} states; choose smaller parameters")
                 numbers[outcome.state] = len(numbers)
                 queue.append(outcome.state)
             transitions.append((numbers[state], numbers[outcome.state], outcome.step))
-    return graph_of(model, title or type(model).__name__, list(numbers), transitions, initial)
+    return build_graph(model, title or type(model).__name__, list(numbers), transitions, initial)
 
 
-def fold(graph: SmallGraph, key: Callable[[int, GraphNode], str] | None = None) -> SmallGraph:
+def fold_graph(graph: SmallGraph, key: Callable[[int, GraphVertex], str] | None = None) -> SmallGraph:
     """Merge the vertices that have the same key, by default their group.
 
     Edges within a class are dropped, and parallel edges between classes are merged.
     """
     key_of = key if key is not None else lambda number, vertex: vertex.group
-    keys = [key_of(k, vertex) for k, vertex in enumerate(graph.nodes)]
+    keys = [key_of(k, vertex) for k, vertex in enumerate(graph.vertices)]
     numbers = {name: k for k, name in enumerate(dict.fromkeys(keys))}
     vertices = []
     for name in numbers:
-        members = [vertex for k, vertex in enumerate(graph.nodes) if keys[k] == name]
+        members = [vertex for k, vertex in enumerate(graph.vertices) if keys[k] == name]
         count = sum(vertex.count for vertex in members)
         tooltip = f"{name or 'all states'}\n{plural(count, 'state')}"
         vertices.append(
-            GraphNode(
+            GraphVertex(
                 tooltip,
                 members[0].group if len({m.group for m in members}) == 1 else "",
                 name or "all",
@@ -181,31 +181,31 @@ def fold(graph: SmallGraph, key: Callable[[int, GraphNode], str] | None = None) 
         ends = numbers[keys[edge.source]], numbers[keys[edge.target]]
         if ends[0] != ends[1]:
             merged.setdefault(ends, []).append(edge)
-    edges = [_merged(source, target, parallel) for (source, target), parallel in merged.items()]
+    edges = [_merge_edges(source, target, parallel) for (source, target), parallel in merged.items()]
     return SmallGraph(graph.title, tuple(vertices), tuple(edges))
 
 
-def _label(model: Model, step: Step) -> str:
+def _edge_label(model: Model, step: Step) -> str:
     """Return a short label: ``0 → 1: ELECTION`` for a delivery, ``notice 1`` for other steps."""
     rule = next(rule for rule in model.rules if rule.name == step.rule)
     if rule.network is None:
         return printable(" ".join([step.rule, *(a.type.show(a.value) for a in step.arguments)]))
     target, source, content = (argument.value for argument in step.arguments[:3])
-    text = content_words(model, Message(rule.network, source, target, content))
+    text = format_content(model, Message(rule.network, source, target, content))
     return f"{short_node_name(model, source)} → {short_node_name(model, target)}: {text}"
 
 
-def _merged(source: int, target: int, edges: Sequence[GraphEdge]) -> GraphEdge:
+def _merge_edges(source: int, target: int, edges: Sequence[GraphEdge]) -> GraphEdge:
     rules = sorted({edge.rule for edge in edges})
-    suffix = f" and {len(rules) - _MOST_RULES_NAMED} more" if len(rules) > _MOST_RULES_NAMED else ""
+    suffix = f" and {len(rules) - _MAX_RULES_IN_LABEL} more" if len(rules) > _MAX_RULES_IN_LABEL else ""
     count = sum(edge.count for edge in edges)
-    text = ", ".join(rules[:_MOST_RULES_NAMED]) + suffix
+    text = ", ".join(rules[:_MAX_RULES_IN_LABEL]) + suffix
     return GraphEdge(source, target, text, text, all(edge.is_fault for edge in edges), count, text)
 
 
-def _state_words(model: Model, state: State) -> str:
+def _describe_state(model: Model, state: State) -> str:
     lines = [
-        f"{name}: {variable_words(value_type, value)}"
+        f"{name}: {format_variable(value_type, value)}"
         for (name, value_type), value in zip(model.variables.items(), state, strict=True)
         if name not in model.networks
     ]

@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-from conclave.reports.graphs.layout import layout_of
-from conclave.reports.graphs.levels import Route, Sizes
-from conclave.reports.graphs.small_graph import MOST_DRAWN, GraphEdge, GraphNode, SmallGraph, fold
+from conclave.reports.graphs.layout import layout_graph
+from conclave.reports.graphs.small_graph import MAX_DRAWN_STATES, GraphEdge, GraphVertex, SmallGraph, fold_graph
+from conclave.reports.graphs.sugiyama import BoxSizes, EdgeRoute
 from conclave.reports.markup import Markup, element, join
 from conclave.reports.resources import resource
-from conclave.reports.sequence.labels import cut
+from conclave.reports.sequence.labels import truncate
 
 _MARGIN = 28.0
 _COLORS = 8
-_LETTER = 6.1
-_MOST_WORDS = 30
-_MOST_LABELLED = 40
-_MOST_FOLDED = 16
+_LABEL_CHAR_WIDTH = 6.1
+_MAX_EDGE_CHARS = 30
+_MAX_LABELED_VERTICES = 40
+_MAX_GROUPS = 16
 """A folded graph with more vertices is too tangled to read."""
-_MOST_LETTERS = 32
+_MAX_VERTEX_CHARS = 32
 _STYLES = ("colors.css", "dark.css", "graphs/small_graph.css")
 
 
@@ -25,27 +25,29 @@ def small_graph_svg(graph: SmallGraph) -> str:
 
     A large graph is folded by leader and number of messages in transit, or by leader alone if it is still too large.
     """
-    shown = graph if len(graph.nodes) <= MOST_DRAWN else fold(graph, lambda _, vertex: _summary(vertex))
-    if shown is not graph and len(shown.nodes) > _MOST_FOLDED:
-        shown = fold(graph)
-    names = list(dict.fromkeys(vertex.group for vertex in shown.nodes))
-    colors = {name: f"g{k % _COLORS}" for k, name in enumerate(sorted(names, key=_nobody_first))}
-    size, labels = _node_size(shown), [_words(edge) if _is_labelled(shown) else "" for edge in shown.edges]
-    layout = layout_of(shown, Sizes(size, [(len(text) * _LETTER + 6, 13.0) if text else (0.0, 0.0) for text in labels]))
+    shown = graph if len(graph.vertices) <= MAX_DRAWN_STATES else fold_graph(graph, lambda _, vertex: _fold_key(vertex))
+    if shown is not graph and len(shown.vertices) > _MAX_GROUPS:
+        shown = fold_graph(graph)
+    names = list(dict.fromkeys(vertex.group for vertex in shown.vertices))
+    colors = {name: f"g{k % _COLORS}" for k, name in enumerate(sorted(names, key=_legend_order))}
+    size, labels = _vertex_size(shown), [_edge_label(edge) if _has_edge_labels(shown) else "" for edge in shown.edges]
+    layout = layout_graph(
+        shown, BoxSizes(size, [(len(text) * _LABEL_CHAR_WIDTH + 6, 13.0) if text else (0.0, 0.0) for text in labels])
+    )
     width = max(layout.width + 2 * _MARGIN, 300.0)
     bottom = layout.height + 2 * _MARGIN
     height = bottom + 22 * len(colors) + 10
     drawing = element(
         "g",
-        join(_edge(edge, route) for edge, route in zip(shown.edges, layout.routes, strict=True)),
+        join(_draw_edge(edge, route) for edge, route in zip(shown.edges, layout.routes, strict=True)),
         join(
-            _node(vertex, center, size, colors[vertex.group])
-            for vertex, center in zip(shown.nodes, layout.places, strict=True)
+            _draw_vertex(vertex, center, size, colors[vertex.group])
+            for vertex, center in zip(shown.vertices, layout.centers, strict=True)
         ),
         join(
-            element("text", text, class_="edge-words", x=route.words[0], y=route.words[1] + 3)
+            element("text", text, class_="edge-words", x=route.label_center[0], y=route.label_center[1] + 3)
             for text, route in zip(labels, layout.routes, strict=True)
-            if text and route.words is not None
+            if text and route.label_center is not None
         ),
         transform=f"translate({_MARGIN:g} {_MARGIN:g})",
     )
@@ -63,32 +65,32 @@ def small_graph_svg(graph: SmallGraph) -> str:
     )
 
 
-def _summary(vertex: GraphNode) -> str:
-    in_transit = f"{vertex.under_way} on the way" if vertex.under_way else ""
+def _fold_key(vertex: GraphVertex) -> str:
+    in_transit = f"{vertex.in_transit} on the way" if vertex.in_transit else ""
     return ", ".join(filter(None, [vertex.group, in_transit]))
 
 
-def _nobody_first(name: str) -> tuple[bool, int, str]:
+def _legend_order(name: str) -> tuple[bool, int, str]:
     return (name != "nobody leads", len(name), name)
 
 
-def _node_size(graph: SmallGraph) -> tuple[float, float]:
-    chars = max((len(_mark(vertex)) for vertex in graph.nodes), default=1)
-    if len(graph.nodes) > 120:
+def _vertex_size(graph: SmallGraph) -> tuple[float, float]:
+    chars = max((len(_vertex_label(vertex)) for vertex in graph.vertices), default=1)
+    if len(graph.vertices) > 120:
         return max(16.0, min(chars, 4) * 6.0 + 6), 16.0
-    return max(24.0, min(chars, _MOST_LETTERS) * 7.0 + 12), 24.0
+    return max(24.0, min(chars, _MAX_VERTEX_CHARS) * 7.0 + 12), 24.0
 
 
-def _mark(vertex: GraphNode) -> str:
-    return f"{vertex.mark} ({vertex.count})" if vertex.count > 1 else vertex.mark
+def _vertex_label(vertex: GraphVertex) -> str:
+    return f"{vertex.label} ({vertex.count})" if vertex.count > 1 else vertex.label
 
 
-def _edge(edge: GraphEdge, route: Route) -> Markup:
+def _draw_edge(edge: GraphEdge, route: EdgeRoute) -> Markup:
     start, *rest = (f"{x:g},{y:g}" for x, y in route.points)
     (x1, y1), (x2, y2) = route.points[-1], route.tip
     across, along = (y2 - y1) / 2, (x2 - x1) / 2
     parts = [
-        element("title", f"{edge.words}\n{edge.count} steps" if edge.count > 1 else edge.words),
+        element("title", f"{edge.text}\n{edge.count} steps" if edge.count > 1 else edge.text),
         element("path", class_="shaft", d=f"M{start} C{' '.join(rest)}"),
         element(
             "path", class_="tip", d=f"M{x2:g},{y2:g} L{x1 + across:g},{y1 - along:g} {x1 - across:g},{y1 + along:g} Z"
@@ -97,21 +99,21 @@ def _edge(edge: GraphEdge, route: Route) -> Markup:
     return element("g", *parts, class_="edge fault" if edge.is_fault else "edge")
 
 
-def _words(edge: GraphEdge) -> str:
-    return cut(edge.label, _MOST_WORDS)
+def _edge_label(edge: GraphEdge) -> str:
+    return truncate(edge.label, _MAX_EDGE_CHARS)
 
 
-def _is_labelled(graph: SmallGraph) -> bool:
-    return len(graph.nodes) <= _MOST_LABELLED
+def _has_edge_labels(graph: SmallGraph) -> bool:
+    return len(graph.vertices) <= _MAX_LABELED_VERTICES
 
 
-def _node(vertex: GraphNode, center: tuple[float, float], size: tuple[float, float], color: str) -> Markup:
+def _draw_vertex(vertex: GraphVertex, center: tuple[float, float], size: tuple[float, float], color: str) -> Markup:
     x, y = center
     width, height = size
-    label = _mark(vertex)
-    shown = cut(label, 4 if height < 20 else _MOST_LETTERS)
+    label = _vertex_label(vertex)
+    shown = truncate(label, 4 if height < 20 else _MAX_VERTEX_CHARS)
     parts = [
-        element("title", vertex.words),
+        element("title", vertex.tooltip),
         element("rect", x=x - width / 2, y=y - height / 2, width=width, height=height, rx=height / 2),
         element("text", shown, x=x, y=y + (3 if height < 20 else 4)),
     ]
@@ -129,7 +131,7 @@ def _legend(graph: SmallGraph, colors: dict[str, str], top: float) -> Markup:
     lines = []
     for k, (name, color) in enumerate(colors.items()):
         y = top + 22 * k
-        count = sum(vertex.count for vertex in graph.nodes if vertex.group == name)
+        count = sum(vertex.count for vertex in graph.vertices if vertex.group == name)
         swatch = element("g", element("rect", x=_MARGIN, y=y, width=22, height=14, rx=7), class_=f"node {color}")
         label = element("text", f"{name or 'states'}: {count}", class_="legend", x=_MARGIN + 30, y=y + 11)
         lines.append(join([swatch, label]))

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from conclave.language.warnings import ModelWarning
 from conclave.reports.markup import element
-from conclave.reports.page import page, paragraph, warning_boxes
+from conclave.reports.page import html_page, paragraph, warning_boxes
 from conclave.reports.resources import resource
 
 
@@ -37,10 +37,10 @@ def live_page(title: str, summary: str, model: str = "", warnings: Sequence[Mode
     )
     style = resource("live.css", "conclave.reports.live")
     if model:
-        return page(f"{title}: Conclave", body, client(), style=style, before=model)
-    script = resource("server.js", "conclave.reports.live") + client()
-    return page(f"{title}: Conclave", body, script, style=style, connect="'self'")
+        return html_page(f"{title}: Conclave", body, client_script(), style=style, prelude=model)
+    script = resource("server.js", "conclave.reports.live") + client_script()
+    return html_page(f"{title}: Conclave", body, script, style=style, connect="'self'")
 
 
-def client() -> str:
+def client_script() -> str:
     return resource("player.js") + resource("live.js", "conclave.reports.live")

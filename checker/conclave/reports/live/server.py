@@ -16,10 +16,10 @@ from typing import Any
 
 from conclave.language.warnings import warnings_of
 from conclave.reports.live.live_page import live_page
-from conclave.reports.live.session import Session
+from conclave.reports.live.session import ExplorerSession
 
 HOST = "127.0.0.1"
-_MOST_BYTES = 1 << 20
+_MAX_REQUEST_BYTES = 1 << 20
 
 
 class LiveServer(ThreadingHTTPServer):
@@ -27,7 +27,7 @@ class LiveServer(ThreadingHTTPServer):
 
     daemon_threads = True
 
-    def __init__(self, session: Session, title: str, summary: str, port: int = 0) -> None:
+    def __init__(self, session: ExplorerSession, title: str, summary: str, port: int = 0) -> None:
         super().__init__((HOST, port), _Handler)
         self.session = session
         self.token = secrets.token_urlsafe(24)
@@ -50,44 +50,44 @@ class _Handler(BaseHTTPRequestHandler):
     """Seconds to wait for an idle client."""
 
     def do_GET(self) -> None:
-        if self._place() == "":
+        if self._endpoint() == "":
             self._send(HTTPStatus.OK, "text/html; charset=utf-8", self.server.page)
         else:
             self._refuse(HTTPStatus.NOT_FOUND)
 
     def do_POST(self) -> None:
-        length = self._length()
+        length = self._content_length()
         if isinstance(length, HTTPStatus):
             self.close_connection = True  # The start of the next request is unknown.
             self._refuse(length)
             return
-        body, endpoint = self.rfile.read(length), self._place()
-        if endpoint is None or endpoint not in self.server.session.questions:
+        body, endpoint = self.rfile.read(length), self._endpoint()
+        if endpoint is None or endpoint not in self.server.session.endpoints:
             self._refuse(HTTPStatus.NOT_FOUND)
             return
-        request = _object(body)
+        request = _parse_json_object(body)
         if request is None:
             self._refuse(HTTPStatus.BAD_REQUEST)
             return
         try:
-            response = json.dumps(self.server.session.answer(endpoint, request)).encode()
+            response = json.dumps(self.server.session.handle(endpoint, request)).encode()
         except Exception as error:  # Report the error on the page, not in the terminal.
             self._refuse(HTTPStatus.INTERNAL_SERVER_ERROR, f"{type(error).__name__}: {error}")
             return
         self._send(HTTPStatus.OK, "application/json", response)
 
-    def _length(self) -> int | HTTPStatus:
+    def _content_length(self) -> int | HTTPStatus:
         """Return the length of the body, or the status with which to reject the request."""
         header = self.headers.get("Content-Length", "0")
         if "Transfer-Encoding" in self.headers:
             return HTTPStatus.LENGTH_REQUIRED
         if not (header.isascii() and header.isdigit()):
             return HTTPStatus.BAD_REQUEST
-        if len(header) > len(str(_MOST_BYTES)) or int(header) > _MOST_BYTES:
+        if len(header) > len(str(_MAX_REQUEST_BYTES)) or int(header) > _MAX_REQUEST_BYTES:
             return HTTPStatus.REQUEST_ENTITY_TOO_LARGE
         return int(header)
 
-    def _place(self) -> str | None:
+    def _endpoint(self) -> str | None:
         """Return the path after the token, or None if the host, origin or token is wrong."""
         ours = {f"{HOST}:{self.server.server_port}", f"localhost:{self.server.server_port}"}
         origin = self.headers.get("Origin")
@@ -122,7 +122,7 @@ class _Handler(BaseHTTPRequestHandler):
         """Keep the request log out of the user's terminal."""
 
 
-def _object(text: bytes) -> dict[str, Any] | None:
+def _parse_json_object(text: bytes) -> dict[str, Any] | None:
     try:
         parsed = json.loads(text or b"{}")
     except (ValueError, RecursionError):
@@ -131,7 +131,7 @@ def _object(text: bytes) -> dict[str, Any] | None:
 
 
 def serve(
-    session: Session, title: str, summary: str = "", port: int = 0, ready: Callable[[str], None] | None = None
+    session: ExplorerSession, title: str, summary: str = "", port: int = 0, ready: Callable[[str], None] | None = None
 ) -> None:
     """Serve the page until interrupted, after passing its URL to ``ready``. Raises ``OSError`` if the port is taken."""
     with LiveServer(session, title, summary, port) as server:

@@ -8,13 +8,13 @@ from itertools import zip_longest
 from pathlib import Path
 
 from conclave.base.errors import Position
-from conclave.language.source_places import place_of_class
-from conclave.reports.output import Output
-from conclave.reports.suite_rows import SuiteRow, position_of, warnings_in
-from conclave.runs.words import printable
+from conclave.language.source_positions import class_position
+from conclave.reports.output import OutputFormat
+from conclave.reports.suite_rows import SuiteRow, blame_position, suite_warnings
+from conclave.runs.trace_text import printable
 
 _WORKSPACE = "GITHUB_WORKSPACE"
-_MOST = 10
+_MAX_ERRORS = 10
 """GitHub drops further errors of a workflow step."""
 
 
@@ -23,58 +23,64 @@ def annotation_lines(rows: Sequence[SuiteRow]) -> list[str]:
 
     If there are too many errors, they are taken from the configurations round-robin.
     """
-    by_row = [list(_of_row(row)) for row in rows]
+    by_row = [list(_row_errors(row)) for row in rows]
     errors = [error for batch in by_row for error in batch]
-    if len(errors) > _MOST:
+    if len(errors) > _MAX_ERRORS:
         errors = [error for batch in zip_longest(*by_row) for error in batch if error is not None]
-        errors[_MOST - 1 :] = [_error(None, "more", f"{len(errors) - _MOST + 1} further differences")]
-    return [*errors, *(_error(w.position, w.kind, w.words, "warning") for w in warnings_in(rows))]
+        errors[_MAX_ERRORS - 1 :] = [_annotation(None, "more", f"{len(errors) - _MAX_ERRORS + 1} further differences")]
+    return [*errors, *(_annotation(w.position, w.kind, w.words, "warning") for w in suite_warnings(rows))]
 
 
-def _of_row(row: SuiteRow) -> Iterator[str]:
+def _row_errors(row: SuiteRow) -> Iterator[str]:
     if row.mistake:
-        yield _error(_shown(row.mistake_at, row), row.title, row.mistake)
+        yield _annotation(_visible_position(row.mistake_at, row), row.title, row.mistake)
     if row.run is None:
         return
     for verdict in row.verdicts:
         for difference in row.differences_of(verdict.property):
             reason = f". {verdict.reason}" if verdict.reason else ""
             title = f"{row.title}: {verdict.property}"
-            yield _error(_shown(position_of(verdict, row.run), row), title, f"{difference}{reason} ({row.run.title})")
+            yield _annotation(
+                _visible_position(blame_position(verdict, row.run), row),
+                title,
+                f"{difference}{reason} ({row.run.title})",
+            )
     for difference in row.other_differences():
-        yield _error(_shown(place_of_class(type(row.run.model)), row), row.title, f"{difference} ({row.run.title})")
+        yield _annotation(
+            _visible_position(class_position(type(row.run.model)), row), row.title, f"{difference} ({row.run.title})"
+        )
 
 
-def _shown(position: Position | None, row: SuiteRow) -> Position | None:
+def _visible_position(position: Position | None, row: SuiteRow) -> Position | None:
     """Return ``position``, or the configuration's position if that is missing or outside the workspace."""
-    is_outside = position is None or (bool(os.environ.get(_WORKSPACE)) and not _in_workspace(position))
+    is_outside = position is None or (bool(os.environ.get(_WORKSPACE)) and not _workspace_path(position))
     return (row.position or position) if is_outside else position
 
 
-def _in_workspace(position: Position) -> str:
+def _workspace_path(position: Position) -> str:
     """Return the file's path relative to the workflow's workspace, or "" if it is not in one."""
     file, workspace = Path(position.file).resolve(), os.environ.get(_WORKSPACE)
     root = Path(workspace).resolve() if workspace else None
     return file.relative_to(root).as_posix() if root is not None and file.is_relative_to(root) else ""
 
 
-def _error(position: Position | None, title: str, message: str, level: str = "error") -> str:
-    parts = [f"title={_escaped(printable(title), True)}"]
+def _annotation(position: Position | None, title: str, message: str, level: str = "error") -> str:
+    parts = [f"title={_escape(printable(title), True)}"]
     if position is not None:
         parts = [
-            f"file={_escaped(_in_workspace(position) or position.short_file, True)}",
+            f"file={_escape(_workspace_path(position) or position.short_file, True)}",
             f"line={position.line}",
             *parts,
         ]
-    return f"::{level} {','.join(parts)}::{_escaped(printable(message))}"
+    return f"::{level} {','.join(parts)}::{_escape(printable(message))}"
 
 
-def _escaped(text: str, in_property: bool = False) -> str:
+def _escape(text: str, in_property: bool = False) -> str:
     text = text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A")
     return text.replace(":", "%3A").replace(",", "%2C") if in_property else text
 
 
-OUTPUT = Output(
+OUTPUT = OutputFormat(
     "annotations",
     "print annotations that point at the lines of the rules",
     of_suites=lambda rows: "\n".join(annotation_lines(rows)),

@@ -14,7 +14,7 @@ import json
 from typing import Any
 
 from conclave.language.data_types import ClassType, LiteralType, UnionType
-from conclave.language.ever_sent import SaidType
+from conclave.language.ever_sent import SentSetType
 from conclave.language.model import State
 from conclave.language.sizes import SIZES
 from conclave.language.types import (
@@ -31,12 +31,12 @@ from conclave.language.types import (
     SetType,
     Type,
 )
-from conclave.reports.output import Output
+from conclave.reports.output import OutputFormat
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Run
 
-_FORMAT = "https://apalache-mc.org/docs/adr/015adr-trace.html"
-_ACTION = "mbt::actionTaken"
+_FORMAT_URL = "https://apalache-mc.org/docs/adr/015adr-trace.html"
+_ACTION_KEY = "mbt::actionTaken"
 
 
 def trace_itf(trace: Trace) -> str:
@@ -52,7 +52,7 @@ def trace_itf(trace: Trace) -> str:
         del states[-1], actions[-1]
     meta: dict[str, Any] = {
         "format": "ITF",
-        "format-description": _FORMAT,
+        "format-description": _FORMAT_URL,
         "source": type(trace.model).__name__,
         "description": " ".join(
             [type(trace.model).__name__, *(f"{k}={v}" for k, v in trace.model.parameters.items() if k != SIZES)]
@@ -62,10 +62,10 @@ def trace_itf(trace: Trace) -> str:
         meta["status"] = "violation"
         meta["error"] = f"{trace.steps[-1].step}: {trace.fault}"
     rows = [
-        {"#meta": {"index": k}, _ACTION: action, **_variables(trace, state)}
+        {"#meta": {"index": k}, _ACTION_KEY: action, **_variables(trace, state)}
         for k, (state, action) in enumerate(zip(states, actions, strict=True))
     ]
-    doc: dict[str, Any] = {"#meta": meta, "params": [], "vars": [_ACTION, *trace.model.variables], "states": rows}
+    doc: dict[str, Any] = {"#meta": meta, "params": [], "vars": [_ACTION_KEY, *trace.model.variables], "states": rows}
     if loop is not None:
         doc["loop"] = loop
     return json.dumps(doc, indent=1)
@@ -88,7 +88,7 @@ def itf_value(typ: Type, value: Plain) -> Any:
         case OptionalType():
             if value is None:
                 return {"tag": "None", "value": {"#tup": []}, "is_some": False}
-            return {"tag": "Some", "value": itf_value(typ.of, value), "is_some": True}
+            return {"tag": "Some", "value": itf_value(typ.element_type, value), "is_some": True}
         case UnionType():
             variant, payload = typ.variant(value)
             return {"tag": str(variant), "value": itf_value(variant, payload)}
@@ -97,21 +97,25 @@ def itf_value(typ: Type, value: Plain) -> Any:
         case RecordType():
             fields = {name: itf_value(t, v) for (name, t), v in zip(typ.fields, value, strict=True)}
             return fields | ({"is_record": True} if fields.keys() == {"tag", "value"} else {})
-        case SaidType():
+        case SentSetType():
             return {"#set": [itf_value(typ.domain, message) for message in value]}
         case MapType():
             pairs = zip(typ.keys, value, strict=True)
-            return {"#map": [[itf_value(typ.domain, key), itf_value(typ.of, v)] for key, v in pairs]}
+            return {"#map": [[itf_value(typ.domain, key), itf_value(typ.element_type, v)] for key, v in pairs]}
         case SetType():
-            return {"#set": [itf_value(typ.of, element) for element in sorted(value, key=typ.of.index)]}
+            return {
+                "#set": [itf_value(typ.element_type, element) for element in sorted(value, key=typ.element_type.index)]
+            }
         case BagType() | FifoType():
-            return [itf_value(typ.of, element) for element in value]
+            return [itf_value(typ.element_type, element) for element in value]
     raise TypeError(f"no form for {typ}")
 
 
-def _first(run: Run) -> str | None:
+def _render_first_trace(run: Run) -> str | None:
     trace = next((verdict.trace for verdict in run.with_traces), None)
     return None if trace is None else trace_itf(trace)
 
 
-OUTPUT = Output("itf", "write the first counterexample in the Informal Trace Format", "FILE.itf.json", _first)
+OUTPUT = OutputFormat(
+    "itf", "write the first counterexample in the Informal Trace Format", "FILE.itf.json", _render_first_trace
+)

@@ -8,19 +8,19 @@ from __future__ import annotations
 from collections.abc import Sequence
 from xml.etree import ElementTree
 
-from conclave.reports.output import Output
-from conclave.reports.suite_rows import SuiteRow, by_model, position_of
+from conclave.reports.output import OutputFormat
+from conclave.reports.suite_rows import SuiteRow, blame_position, group_by_model
 from conclave.reports.text import trace_text
+from conclave.runs.trace_text import printable
 from conclave.runs.verdict import Verdict
-from conclave.runs.words import printable
 
 
 def junit_xml(rows: Sequence[SuiteRow]) -> str:
     root = ElementTree.Element("testsuites", name="conclave")
-    for model, model_rows in by_model(rows):
+    for model, model_rows in group_by_model(rows):
         suite = ElementTree.SubElement(root, "testsuite", name=printable(model))
         for row in model_rows:
-            _cases(suite, row)
+            _add_cases(suite, row)
         cases = list(suite)
         suite.set("tests", str(len(cases)))
         suite.set("failures", str(sum(case.find("failure") is not None for case in cases)))
@@ -32,20 +32,20 @@ def junit_xml(rows: Sequence[SuiteRow]) -> str:
     return '<?xml version="1.0" encoding="UTF-8"?>\n' + ElementTree.tostring(root, encoding="unicode") + "\n"
 
 
-def _cases(suite: ElementTree.Element, row: SuiteRow) -> None:
+def _add_cases(suite: ElementTree.Element, row: SuiteRow) -> None:
     statistics = None if row.run is None else row.run.figures
     if row.run is None:
-        case = _case(suite, row, "model")
+        case = _add_case(suite, row, "model")
         error = ElementTree.SubElement(case, "error", message=printable(row.mistake.split("\n")[0]))
         error.text = printable(row.mistake)
         return
     for verdict in row.verdicts:
-        case = _case(suite, row, verdict.property, verdict.seconds)
+        case = _add_case(suite, row, verdict.property, verdict.seconds)
         differences = row.differences_of(verdict.property)
         if differences:
             failure = ElementTree.SubElement(case, "failure", message=printable("; ".join(differences)))
-            failure.text = printable(_details(row, verdict))
-    case = _case(suite, row, "sizes and rules", statistics.total if statistics is not None else 0.0)
+            failure.text = printable(_failure_details(row, verdict))
+    case = _add_case(suite, row, "sizes and rules", statistics.total if statistics is not None else 0.0)
     other_differences = row.other_differences()
     if other_differences:
         failure = ElementTree.SubElement(case, "failure", message=printable("; ".join(other_differences)))
@@ -55,14 +55,14 @@ def _cases(suite: ElementTree.Element, row: SuiteRow) -> None:
         ElementTree.SubElement(case, "system-err").text = printable(warnings)
 
 
-def _case(suite: ElementTree.Element, row: SuiteRow, name: str, seconds: float = 0.0) -> ElementTree.Element:
+def _add_case(suite: ElementTree.Element, row: SuiteRow, name: str, seconds: float = 0.0) -> ElementTree.Element:
     title = printable(f"{row.model}.{row.name}")
     return ElementTree.SubElement(suite, "testcase", classname=title, name=printable(name), time=f"{seconds:.3f}")
 
 
-def _details(row: SuiteRow, verdict: Verdict) -> str:
+def _failure_details(row: SuiteRow, verdict: Verdict) -> str:
     assert row.run is not None
-    position = position_of(verdict, row.run)
+    position = blame_position(verdict, row.run)
     lines = [
         *row.differences_of(verdict.property),
         row.run.title,
@@ -74,4 +74,4 @@ def _details(row: SuiteRow, verdict: Verdict) -> str:
     return "\n".join(line for line in lines if line)
 
 
-OUTPUT = Output("junit", "write the results as JUnit XML", "FILE.xml", of_suites=junit_xml)
+OUTPUT = OutputFormat("junit", "write the results as JUnit XML", "FILE.xml", of_suites=junit_xml)

@@ -5,22 +5,24 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from conclave.reports.output import Output
+from conclave.reports.output import OutputFormat
 from conclave.reports.suite_rows import SuiteRow
 from conclave.runs.verdict import Run
 
 
-def _of_run(run: Run) -> str:
+def _render_run(run: Run) -> str:
     from conclave.reports.run_page import run_report
 
     return run_report(run)
 
 
-def _of_suites(rows: Sequence[SuiteRow]) -> str:
-    from conclave.checking.simplify_counterexample import retold
+def _render_suites(rows: Sequence[SuiteRow]) -> str:
+    from conclave.checking.verdicts.simplification import simplify_traces
     from conclave.reports.suite_page import suite_report
 
-    return suite_report([replace(row, run=retold(row.run)) if row.run is not None else row for row in rows])
+    return suite_report([replace(row, run=simplify_traces(row.run)) if row.run is not None else row for row in rows])
 
 
-OUTPUT = Output("report", "write a page with verdicts and diagrams, for any browser", "FILE.html", _of_run, _of_suites)
+OUTPUT = OutputFormat(
+    "report", "write a page with verdicts and diagrams, for any browser", "FILE.html", _render_run, _render_suites
+)

@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
-from conclave.reports.output import Output
+from conclave.reports.output import OutputFormat
 from conclave.runs.verdict import Run
 
 
-def _of_run(run: Run) -> str | None:
-    from conclave.reports.evidence import ending
+def _render_run(run: Run) -> str | None:
+    from conclave.reports.evidence import trace_caption
     from conclave.reports.sequence.svg import sequence_svg
 
     first = next((verdict for verdict in run.with_traces), None)
-    return None if first is None or first.trace is None else f"{sequence_svg(first.trace, ending(first))}\n"
+    return None if first is None or first.trace is None else f"{sequence_svg(first.trace, trace_caption(first))}\n"
 
 
-OUTPUT = Output(
-    "picture", "write the diagram of the first counterexample alone", "FILE.svg|png", of_run=_of_run, is_picture=True
+OUTPUT = OutputFormat(
+    "picture",
+    "write the diagram of the first counterexample alone",
+    "FILE.svg|png",
+    of_run=_render_run,
+    is_picture=True,
 )

@@ -6,21 +6,28 @@ import html
 import re
 from collections.abc import Sequence
 
-from conclave.reports.output import Output
-from conclave.reports.suite_rows import SuiteRow, by_model, position_of, properties_of, warnings_in, words_of
+from conclave.reports.output import OutputFormat
+from conclave.reports.suite_rows import (
+    SuiteRow,
+    blame_position,
+    group_by_model,
+    property_names,
+    suite_summary,
+    suite_warnings,
+)
 from conclave.reports.text import trace_text
+from conclave.runs.trace_text import printable
 from conclave.runs.verdict import Outcome, Verdict
-from conclave.runs.words import printable
 
-_MOST_RUNS = 20
-_MOST_LINES = 400
+_MAX_TRACES = 20
+_MAX_TRACE_LINES = 400
 
 
 def summary_markdown(rows: Sequence[SuiteRow]) -> str:
     """Return the summary: first the differences, each with a collapsed trace, then a table per model."""
     icon = "✅" if all(row.as_expected for row in rows) else "❌"
-    warnings = [f"⚠️ **Warning:** {_text(str(warning))}" for warning in warnings_in(rows)]
-    parts = [f"## {icon} {words_of(rows)}", *warnings, *_differences(rows), *_matrices(rows)]
+    warnings = [f"⚠️ **Warning:** {_escape(str(warning))}" for warning in suite_warnings(rows)]
+    parts = [f"## {icon} {suite_summary(rows)}", *warnings, *_differences(rows), *_verdict_tables(rows)]
     return "\n\n".join(parts) + "\n"
 
 
@@ -30,51 +37,51 @@ def _differences(rows: Sequence[SuiteRow]) -> list[str]:
     for row in rows:
         if row.as_expected:
             continue
-        lines = [f"### {_text(row.title)}"]
+        lines = [f"### {_escape(row.title)}"]
         if row.mistake:
-            lines.append(fenced(row.mistake))
-        lines.extend(f"- {_text(difference)}" for difference in row.other_differences())
+            lines.append(code_block(row.mistake))
+        lines.extend(f"- {_escape(difference)}" for difference in row.other_differences())
         parts.append("\n\n".join(lines))
         for verdict in row.verdicts:
             for difference in row.differences_of(verdict.property):
-                parts.append(f"**{_text(difference)}**{_reason(row, verdict)}")
-            if row.differences_of(verdict.property) and verdict.trace is not None and trace_count < _MOST_RUNS:
+                parts.append(f"**{_escape(difference)}**{_reason(row, verdict)}")
+            if row.differences_of(verdict.property) and verdict.trace is not None and trace_count < _MAX_TRACES:
                 trace_count += 1
-                parts.append(_folded(verdict))
+                parts.append(_collapsed_trace(verdict))
     return parts
 
 
 def _reason(row: SuiteRow, verdict: Verdict) -> str:
     assert row.run is not None
-    position = position_of(verdict, row.run)
+    position = blame_position(verdict, row.run)
     location = f" (`{str(position).replace('`', '')}`)" if position is not None else ""
-    return (f": {_text(verdict.reason)}" if verdict.reason else "") + location
+    return (f": {_escape(verdict.reason)}" if verdict.reason else "") + location
 
 
-def _folded(verdict: Verdict) -> str:
+def _collapsed_trace(verdict: Verdict) -> str:
     assert verdict.trace is not None
     lines = trace_text(verdict.trace, None).splitlines()
-    if len(lines) > _MOST_LINES:
-        lines[_MOST_LINES:] = ["…"]
-    fence = fenced("\n".join(lines))
+    if len(lines) > _MAX_TRACE_LINES:
+        lines[_MAX_TRACE_LINES:] = ["…"]
+    fence = code_block("\n".join(lines))
     return f"<details><summary>The run, {len(verdict.trace)} steps</summary>\n\n{fence}\n\n</details>"
 
 
-def _matrices(rows: Sequence[SuiteRow]) -> list[str]:
+def _verdict_tables(rows: Sequence[SuiteRow]) -> list[str]:
     parts = []
-    for model, model_rows in by_model(rows):
-        properties = properties_of(model_rows)
-        lines = [_line(["configuration", *map(_text, properties)]), _line(["---"] * (len(properties) + 1))]
+    for model, model_rows in group_by_model(rows):
+        properties = property_names(model_rows)
+        lines = [_table_row(["configuration", *map(_escape, properties)]), _table_row(["---"] * (len(properties) + 1))]
         for row in model_rows:
             by_property = {verdict.property: verdict for verdict in row.verdicts}
             cells = [_cell(row, by_property.get(name)) for name in properties]
-            environment = f" ({_text(row.environment)})" if row.environment else ""
-            lines.append(_line([_text(row.name) + environment, *cells]))
-        parts.append(f"### {_text(model)}\n\n" + "\n".join(lines))
+            environment = f" ({_escape(row.environment)})" if row.environment else ""
+            lines.append(_table_row([_escape(row.name) + environment, *cells]))
+        parts.append(f"### {_escape(model)}\n\n" + "\n".join(lines))
     return parts
 
 
-def _line(cells: Sequence[str]) -> str:
+def _table_row(cells: Sequence[str]) -> str:
     return f"| {' | '.join(cells)} |"
 
 
@@ -88,17 +95,17 @@ def _cell(row: SuiteRow, verdict: Verdict | None) -> str:
     return f"**≠ {text}**" if differs else text
 
 
-def _text(text: str) -> str:
+def _escape(text: str) -> str:
     """Escape text for Markdown and collapse it to one line."""
     safe = html.escape(" ".join(printable(text).split()), quote=False)
     return re.sub(r"([\\`*_\[\]|~#!])", r"\\\1", safe)
 
 
-def fenced(text: str) -> str:
+def code_block(text: str) -> str:
     """Wrap text in a fence longer than any sequence of backticks that it contains."""
     longest = max((len(ticks) for ticks in re.findall("`+", text)), default=0)
     fence = "`" * max(3, longest + 1)
     return f"{fence}text\n{printable(text)}\n{fence}"
 
 
-OUTPUT = Output("summary", "write a summary in Markdown", "FILE.md", of_suites=summary_markdown)
+OUTPUT = OutputFormat("summary", "write a summary in Markdown", "FILE.md", of_suites=summary_markdown)

@@ -9,34 +9,34 @@ from __future__ import annotations
 import textwrap
 from dataclasses import dataclass, field
 
-from conclave.reports.cuts import Cut
-from conclave.reports.flow import Flow
-from conclave.reports.sequence.labels import LETTER, Area, Label, Line, Point, cut
+from conclave.reports.flow import MessageFlow
+from conclave.reports.partitions import PartitionSpan
+from conclave.reports.sequence.labels import CHAR_WIDTH, ArrowLine, Label, Point, Rect, truncate
 from conclave.runs.trace import TraceStep
-from conclave.runs.words import content_words, printable
+from conclave.runs.trace_text import format_content, printable
 
-ROW = 44.0
-FOLDED_ROW = 15.0
-BOX = 26.0
-DOT = 13.0
-TOP = 30.0
+ROW_HEIGHT = 44.0
+FOLDED_ROW_HEIGHT = 15.0
+BOX_HEIGHT = 26.0
+DOT_SIZE = 13.0
+INITIAL_ROW_HEIGHT = 30.0
 GUTTER = 58.0
 """Width of the column for step numbers and the loop bracket."""
-TAIL = 30.0
+TAIL_HEIGHT = 30.0
 """Space after the last step, which shows the final state."""
-FOOT = 34.0
-BAND = 14.0
+FOOTER_HEIGHT = 34.0
+BAND_WIDTH = 14.0
 """Width of the band that marks a leader."""
-MOST_CUT = 24
-BOX_LINE = 11.0
+MAX_PARTITION_CHARS = 24
+BOX_LINE_HEIGHT = 11.0
 """Extra height of a box with a second line."""
-BOX_LETTER = 7.3
+BOX_CHAR_WIDTH = 7.3
 """Character width in the 12-pixel font of boxes."""
-_SIGN = 16.0
+_ICON_WIDTH = 16.0
 
 
 @dataclass(frozen=True)
-class Box:
+class StepBox:
     """The box of a step, drawn as a dot if it has no text."""
 
     step: TraceStep
@@ -46,12 +46,12 @@ class Box:
 
     @property
     def height(self) -> float:
-        return BOX + BOX_LINE * self.text.count("\n") if self.text or self.width > DOT else DOT
+        return BOX_HEIGHT + BOX_LINE_HEIGHT * self.text.count("\n") if self.text or self.width > DOT_SIZE else DOT_SIZE
 
     @property
-    def area(self) -> Area:
+    def area(self) -> Rect:
         x, y, width, height = self.center.x, self.center.y, self.width / 2, self.height / 2
-        return Area(x - width, y - height, x + width, y + height)
+        return Rect(x - width, y - height, x + width, y + height)
 
 
 @dataclass
@@ -68,19 +68,19 @@ class SequenceLayout:
     duplications: the point and label of each message duplication, by step number.
     """
 
-    flow: Flow
+    flow: MessageFlow
     spacing: float
     width: float
     height: float
-    boxes: dict[int, Box] = field(default_factory=dict)
-    lines: list[Line] = field(default_factory=list)
+    boxes: dict[int, StepBox] = field(default_factory=dict)
+    lines: list[ArrowLine] = field(default_factory=list)
     folded: frozenset[int] = frozenset()
-    cuts: dict[Cut, list[str]] = field(default_factory=dict)
-    view: float = 0.0
-    cut_x: float = 0.0
+    partitions: dict[PartitionSpan, list[str]] = field(default_factory=dict)
+    visible_width: float = 0.0
+    partition_x: float = 0.0
     tops: tuple[float, ...] = ()
-    across: dict[int, Label] = field(default_factory=dict)
-    doublings: dict[int, tuple[Point, Label | None]] = field(default_factory=dict)
+    global_labels: dict[int, Label] = field(default_factory=dict)
+    duplications: dict[int, tuple[Point, Label | None]] = field(default_factory=dict)
 
     def lane_x(self, lane: int) -> float:
         return GUTTER + self.spacing / 2 + lane * self.spacing
@@ -101,30 +101,30 @@ class SequenceLayout:
     @property
     def bottom(self) -> float:
         """The y coordinate at which the lanes end."""
-        return self.rows_end + TAIL
+        return self.rows_end + TAIL_HEIGHT
 
 
 def row_height(number: int, folded: frozenset[int]) -> float:
     """Return the height of a row before it grows to fit labels."""
-    return FOLDED_ROW if number in folded else ROW if number else TOP
+    return FOLDED_ROW_HEIGHT if number in folded else ROW_HEIGHT if number else INITIAL_ROW_HEIGHT
 
 
-def box_of(layout: SequenceLayout, step: TraceStep, center: Point) -> Box:
+def step_box(layout: SequenceLayout, step: TraceStep, center: Point) -> StepBox:
     """Return the box of a step, without text if the label of an incoming message needs the space."""
     flow = layout.flow
-    icon_width = _SIGN if sign_of(flow, step) else 0.0
-    text = _in_box(step, int(min((layout.spacing - 8 - icon_width) / BOX_LETTER, 19)))
+    icon_width = _ICON_WIDTH if step_icon(flow, step) else 0.0
+    text = _wrapped_box_text(step, int(min((layout.spacing - 8 - icon_width) / BOX_CHAR_WIDTH, 19)))
     chars = max(map(len, text.split("\n")))
-    width = min(max(chars * BOX_LETTER + 18 + icon_width, min(78.0, layout.spacing - 12)), layout.spacing - 2)
+    width = min(max(chars * BOX_CHAR_WIDTH + 18 + icon_width, min(78.0, layout.spacing - 12)), layout.spacing - 2)
     if step.received is not None and step.fault is None:
         distance = abs(flow.lane(step.received.target) - flow.lane(step.received.source)) * layout.spacing
-        label_width = len(content_words(flow.trace.model, step.received)) * LETTER
+        label_width = len(format_content(flow.trace.model, step.received)) * CHAR_WIDTH
         if distance and min(distance, layout.spacing) - width / 2 - 12 < label_width:
-            return Box(step, center, "", BOX if icon_width else DOT)
-    return Box(step, center, text, width)
+            return StepBox(step, center, "", BOX_HEIGHT if icon_width else DOT_SIZE)
+    return StepBox(step, center, text, width)
 
 
-def _in_box(step: TraceStep, max_chars: int) -> str:
+def _wrapped_box_text(step: TraceStep, max_chars: int) -> str:
     """Return the step's text on one or two lines, truncating it only if it cannot be wrapped."""
     text = box_text(step, 2 * max_chars)
     lines = textwrap.wrap(text.replace("_", "_ "), max_chars, break_long_words=False)
@@ -133,7 +133,7 @@ def _in_box(step: TraceStep, max_chars: int) -> str:
     return "\n".join(lines).replace("_ ", "_")
 
 
-def sign_of(flow: Flow, step: TraceStep) -> str:
+def step_icon(flow: MessageFlow, step: TraceStep) -> str:
     """Return the icon for a step that makes its node leader, crashes it or is a model error; otherwise ""."""
     lane = flow.lane_of(step)
     if any(span.lane == lane and span.first == step.number for span in flow.leading):
@@ -148,8 +148,10 @@ def box_text(step: TraceStep, max_chars: int) -> str:
 
     The rule name is truncated first.
     """
-    implied = (0, 1, 2) if step.received is not None else (step.rule.about,)
-    args = ", ".join(a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k not in implied and a.is_told)
+    implied = (0, 1, 2) if step.received is not None else (step.rule.subject,)
+    args = ", ".join(a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k not in implied and a.is_shown)
     if not args:
-        return cut(printable(step.step.rule), max_chars)
-    return cut(f"{cut(printable(step.step.rule), max(max_chars - len(args) - 1, 6))} {printable(args)}", max_chars)
+        return truncate(printable(step.step.rule), max_chars)
+    return truncate(
+        f"{truncate(printable(step.step.rule), max(max_chars - len(args) - 1, 6))} {printable(args)}", max_chars
+    )

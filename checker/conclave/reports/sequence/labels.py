@@ -8,13 +8,13 @@ from itertools import pairwise
 
 from conclave.runs.arrows import Arrow
 
-LETTER = 6.7
+CHAR_WIDTH = 6.7
 """Character width in the 11-pixel monospaced font of labels."""
-LABEL_LINE = 13.0
-_HIGH, _DEEP = 9.0, 2.0
+LINE_HEIGHT = 13.0
+_ASCENT, _DESCENT = 9.0, 2.0
 
 
-def cut(text: str, max_chars: int) -> str:
+def truncate(text: str, max_chars: int) -> str:
     return text if len(text) <= max_chars else f"{text[: max(max_chars - 1, 1)]}…"
 
 
@@ -27,7 +27,7 @@ class Point:
 
 
 @dataclass(frozen=True)
-class Area:
+class Rect:
     """An axis-aligned rectangle."""
 
     left: float
@@ -35,10 +35,10 @@ class Area:
     right: float
     bottom: float
 
-    def grown(self, margin: float) -> Area:
-        return Area(self.left - margin, self.top - margin, self.right + margin, self.bottom + margin)
+    def padded(self, margin: float) -> Rect:
+        return Rect(self.left - margin, self.top - margin, self.right + margin, self.bottom + margin)
 
-    def is_in(self, other: Area) -> bool:
+    def is_inside(self, other: Rect) -> bool:
         return (
             other.left <= self.left
             and self.right <= other.right
@@ -46,7 +46,7 @@ class Area:
             and self.bottom <= other.bottom
         )
 
-    def overlaps(self, other: Area) -> bool:
+    def overlaps(self, other: Rect) -> bool:
         is_apart = self.right <= other.left or other.right <= self.left
         return not is_apart and self.top < other.bottom and other.top < self.bottom
 
@@ -75,23 +75,23 @@ class Label:
     text: str
     at: Point
     anchor: str
-    hides: bool = False
+    is_opaque: bool = False
 
     @property
     def lines(self) -> list[str]:
         return self.text.split("\n")
 
     @property
-    def area(self) -> Area:
+    def area(self) -> Rect:
         lines = self.lines
-        width = max(map(len, lines)) * LETTER
+        width = max(map(len, lines)) * CHAR_WIDTH
         left = self.at.x - {"start": 0.0, "middle": width / 2, "end": width}[self.anchor]
-        bottom = self.at.y + (len(lines) - 1) * LABEL_LINE + _DEEP
-        return Area(left, self.at.y - _HIGH, left + width, bottom)
+        bottom = self.at.y + (len(lines) - 1) * LINE_HEIGHT + _DESCENT
+        return Rect(left, self.at.y - _ASCENT, left + width, bottom)
 
 
 @dataclass(frozen=True)
-class Line:
+class ArrowLine:
     """A polyline that represents one arrow, or several that share a stub."""
 
     arrows: tuple[Arrow, ...]
@@ -107,35 +107,35 @@ class Line:
         return self.path[-1]
 
 
-class Ground:
+class OccupancyMap:
     """The occupied rectangles and drawn lines of a diagram, indexed by horizontal strip."""
 
-    _STRIP = 32.0
+    _STRIP_HEIGHT = 32.0
 
     def __init__(self) -> None:
-        self._areas: dict[int, list[Area]] = defaultdict(list)
+        self._areas: dict[int, list[Rect]] = defaultdict(list)
         self._lines: dict[int, list[tuple[Point, Point]]] = defaultdict(list)
 
-    def take(self, area: Area) -> None:
+    def occupy(self, area: Rect) -> None:
         for strip in self._strips(area.top, area.bottom):
             self._areas[strip].append(area)
 
-    def draw(self, path: tuple[Point, ...]) -> None:
+    def add_line(self, path: tuple[Point, ...]) -> None:
         for a, b in pairwise(path):
             for strip in self._strips(min(a.y, b.y), max(a.y, b.y)):
                 self._lines[strip].append((a, b))
 
-    def is_free(self, area: Area) -> bool:
+    def is_free(self, area: Rect) -> bool:
         """Return whether the area touches neither an occupied rectangle nor a line."""
         strips = self._strips(area.top, area.bottom)
         return self.has_only_lines(area) and not any(
             area.is_crossed(a, b) for strip in strips for a, b in self._lines[strip]
         )
 
-    def has_only_lines(self, area: Area) -> bool:
+    def has_only_lines(self, area: Rect) -> bool:
         """Return whether the area is free except for lines."""
         strips = self._strips(area.top, area.bottom)
         return not any(area.overlaps(occupied) for strip in strips for occupied in self._areas[strip])
 
     def _strips(self, top: float, bottom: float) -> range:
-        return range(int(top // self._STRIP), int(bottom // self._STRIP) + 1)
+        return range(int(top // self._STRIP_HEIGHT), int(bottom // self._STRIP_HEIGHT) + 1)

@@ -6,212 +6,252 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import accumulate
 
-from conclave.reports.cuts import cuts_of, in_lines
-from conclave.reports.flow import Flow, without_idle
-from conclave.reports.sequence.arrows import doubled_at, ended_lines, towards
+from conclave.reports.flow import MessageFlow, drop_idle_lanes
+from conclave.reports.partitions import partition_spans, wrap_partition_labels
+from conclave.reports.sequence.arrows import arrow_direction, completed_lines, duplication_point
 from conclave.reports.sequence.frame import (
-    BAND,
-    BOX_LETTER,
-    DOT,
-    FOOT,
+    BAND_WIDTH,
+    BOX_CHAR_WIDTH,
+    DOT_SIZE,
+    FOOTER_HEIGHT,
     GUTTER,
-    MOST_CUT,
-    TAIL,
+    MAX_PARTITION_CHARS,
+    TAIL_HEIGHT,
     SequenceLayout,
-    box_of,
     box_text,
     row_height,
+    step_box,
 )
-from conclave.reports.sequence.labels import LABEL_LINE, LETTER, Area, Ground, Label, Line, Point, cut
-from conclave.reports.sequence.places import Places, along, beside
-from conclave.runs.arrows import Arrow, Fate
-from conclave.runs.words import content_words, short_node_name
+from conclave.reports.sequence.label_placement import LabelPlacer, labels_along, labels_beside
+from conclave.reports.sequence.labels import (
+    CHAR_WIDTH,
+    LINE_HEIGHT,
+    ArrowLine,
+    Label,
+    OccupancyMap,
+    Point,
+    Rect,
+    truncate,
+)
+from conclave.runs.arrows import Arrow, MessageOutcome
+from conclave.runs.trace_text import format_content, short_node_name
 
-WIDE = 860.0
+DESKTOP_WIDTH = 860.0
 """Pixels available for a diagram next to the state panel."""
-NARROW = 368.0
-_NARROWEST, _WIDEST = 76.0, 320.0
-_MOST_GROWTH = 3
-_FEWEST = 12
+PHONE_WIDTH = 368.0
+_MIN_SPACING, _MAX_SPACING = 76.0, 320.0
+_MAX_ROW_GROWTHS = 3
+_TRUNCATED_CHARS = 12
 """Length to which a label is truncated if it fits nowhere."""
-_STUB = 14.0
+_STUB_LENGTH = 14.0
 """Length of the arrow of a message that is still in transit."""
 
 
-def layout_of(flow: Flow, folded: frozenset[int] = frozenset(), room: float = WIDE) -> SequenceLayout:
+def layout_sequence(
+    flow: MessageFlow, folded: frozenset[int] = frozenset(), max_width: float = DESKTOP_WIDTH
+) -> SequenceLayout:
     """Position all elements, collapsing the steps in ``folded``. Idle lanes are dropped if the lanes do not fit."""
-    if GUTTER + _NARROWEST * len(flow.lanes) > room:
-        flow = without_idle(flow)
-    spans = in_lines(cuts_of(flow.trace), MOST_CUT, most=3)
-    margin = max((max(len(line), 7) * LETTER + 20 for lines in spans.values() for line in lines), default=0.0)
-    label_lengths = [len(content_words(flow.trace.model, arrow.message)) for arrow in flow.arrows]
+    if GUTTER + _MIN_SPACING * len(flow.lanes) > max_width:
+        flow = drop_idle_lanes(flow)
+    spans = wrap_partition_labels(partition_spans(flow.trace), MAX_PARTITION_CHARS, lines_per_state=3)
+    margin = max((max(len(line), 7) * CHAR_WIDTH + 20 for lines in spans.values() for line in lines), default=0.0)
+    label_lengths = [len(format_content(flow.trace.model, arrow.message)) for arrow in flow.arrows]
     name_lengths = [len(box_text(step, 19)) for step in flow.trace]
-    preferred = max(name_lengths, default=6) * BOX_LETTER / 2 + (max(label_lengths, default=0) + 6) * LETTER + 40
-    available = (room - GUTTER - margin) / len(flow.lanes)
-    spacing = max(min(preferred, available, _WIDEST), _NARROWEST)
+    preferred = (
+        max(name_lengths, default=6) * BOX_CHAR_WIDTH / 2 + (max(label_lengths, default=0) + 6) * CHAR_WIDTH + 40
+    )
+    available = (max_width - GUTTER - margin) / len(flow.lanes)
+    spacing = max(min(preferred, available, _MAX_SPACING), _MIN_SPACING)
     right = GUTTER + spacing * len(flow.lanes)
     heights = [row_height(number, folded) for number in range(len(flow.trace) + 1)]
-    for retries in range(_MOST_GROWTH, -1, -1):
+    for retries in range(_MAX_ROW_GROWTHS, -1, -1):
         tops = tuple(accumulate(heights, initial=0.0))
-        layout = SequenceLayout(flow, spacing, right + margin, tops[-1] + TAIL + FOOT, folded=folded, tops=tops)
-        layout.cuts, layout.cut_x, layout.view = spans, right, min(layout.width, max(room, GUTTER + 2 * _NARROWEST))
-        crowded = set(_fill(layout, may_hide=retries == 0))
+        layout = SequenceLayout(
+            flow, spacing, right + margin, tops[-1] + TAIL_HEIGHT + FOOTER_HEIGHT, folded=folded, tops=tops
+        )
+        layout.partitions, layout.partition_x, layout.visible_width = (
+            spans,
+            right,
+            min(layout.width, max(max_width, GUTTER + 2 * _MIN_SPACING)),
+        )
+        crowded = set(_place_all(layout, may_hide=retries == 0))
         if not crowded:
             break
         for number in crowded:
-            heights[number] += LABEL_LINE
+            heights[number] += LINE_HEIGHT
     return layout
 
 
-def _fill(layout: SequenceLayout, may_hide: bool) -> Iterator[int]:
+def _place_all(layout: SequenceLayout, may_hide: bool) -> Iterator[int]:
     """Place boxes, arrows and labels. Yield the numbers of the steps whose rows are too low for their labels."""
     flow = layout.flow
     for step in flow.trace:
         lane = flow.lane_of(step)
         if lane is not None and step.number not in layout.folded:
-            layout.boxes[step.number] = box_of(layout, step, Point(layout.lane_x(lane), layout.row_y(step.number)))
-    lines = ended_lines(layout)
+            layout.boxes[step.number] = step_box(layout, step, Point(layout.lane_x(lane), layout.row_y(step.number)))
+    lines = completed_lines(layout)
     lanes = [layout.lane_x(k) for k in range(len(flow.lanes))]
-    placer = Places(_ground(layout, lines), Area(GUTTER, 0, layout.cut_x, layout.bottom), lanes, may_hide)
-    yield from _say_across(layout, placer)
-    yield from _say_doubled(layout, lines, placer)
-    unlabeled = _told_by_others(layout, lines)
+    placer = LabelPlacer(
+        _initial_occupancy(layout, lines), Rect(GUTTER, 0, layout.partition_x, layout.bottom), lanes, may_hide
+    )
+    yield from _label_global_steps(layout, placer)
+    yield from _label_duplications(layout, lines, placer)
+    unlabeled = _redundant_labels(layout, lines)
     for line in lines:
         arrow = line.arrows[0]
-        text = "" if arrow in unlabeled else _words(layout, arrow)
-        label = placer.take_first(_beside_arrow(layout, line, text)) if text else None
+        text = "" if arrow in unlabeled else _arrow_text(layout, arrow)
+        label = placer.place_first(_label_candidates(layout, line, text)) if text else None
         if text and label is None and may_hide:
-            label = placer.take_first(_beside_arrow(layout, line, cut(text, _FEWEST)))
+            label = placer.place_first(_label_candidates(layout, line, truncate(text, _TRUNCATED_CHARS)))
         layout.lines.append(replace(line, label=label))
         if text and label is None and arrow.end is not None:
             yield arrow.end
-    yield from _say_underway(layout, lines, placer)
+    yield from _label_in_transit(layout, lines, placer)
 
 
-def _ground(layout: SequenceLayout, lines: list[Line]) -> Ground:
-    occupancy = Ground()
+def _initial_occupancy(layout: SequenceLayout, lines: list[ArrowLine]) -> OccupancyMap:
+    occupancy = OccupancyMap()
     for box in layout.boxes.values():
-        occupancy.take(box.area)
+        occupancy.occupy(box.area)
     for span in layout.flow.leading:
         x, (top, bottom) = layout.lane_x(span.lane), layout.extent(span.first, span.last)
-        occupancy.take(Area(x - BAND / 2, top, x + BAND / 2, bottom))
+        occupancy.occupy(Rect(x - BAND_WIDTH / 2, top, x + BAND_WIDTH / 2, bottom))
     for line in lines:
-        occupancy.draw(line.path)
-        occupancy.take(_around(line.end, 1.4 if line.arrows[0].fate is Fate.RECEIVED else 5))
+        occupancy.add_line(line.path)
+        occupancy.occupy(_square(line.end, 1.4 if line.arrows[0].outcome is MessageOutcome.RECEIVED else 5))
     return occupancy
 
 
-def _frame(a: Point, b: Point) -> Area:
-    return Area(min(a.x, b.x), min(a.y, b.y), max(a.x, b.x), max(a.y, b.y))
+def _bounding_box(a: Point, b: Point) -> Rect:
+    return Rect(min(a.x, b.x), min(a.y, b.y), max(a.x, b.x), max(a.y, b.y))
 
 
-def _around(point: Point, radius: float) -> Area:
-    return _frame(point, point).grown(radius)
+def _square(point: Point, radius: float) -> Rect:
+    return _bounding_box(point, point).padded(radius)
 
 
-def _words(layout: SequenceLayout, arrow: Arrow) -> str:
+def _arrow_text(layout: SequenceLayout, arrow: Arrow) -> str:
     """Return the label of a completed message, or "" if its receiving step is folded."""
-    if arrow.fate is Fate.RECEIVED and arrow.end in layout.folded:
+    if arrow.outcome is MessageOutcome.RECEIVED and arrow.end in layout.folded:
         return ""
-    text = content_words(layout.flow.trace.model, arrow.message)
-    return f"lost: {text}" if arrow.fate is Fate.LOST else text
+    text = format_content(layout.flow.trace.model, arrow.message)
+    return f"lost: {text}" if arrow.outcome is MessageOutcome.LOST else text
 
 
-def _beside_arrow(layout: SequenceLayout, line: Line, text: str) -> Iterator[Label]:
+def _label_candidates(layout: SequenceLayout, line: ArrowLine, text: str) -> Iterator[Label]:
     """Yield positions for a message label: along its arrow, then next to the receiving box."""
     arrow, width = line.arrows[0], layout.spacing - 10
-    yield from along(line.path, text, width)
-    if arrow.fate is Fate.RECEIVED and arrow.end in layout.boxes:
-        yield from beside(layout.boxes[arrow.end].area, text, width, towards(layout, arrow))
+    yield from labels_along(line.path, text, width)
+    if arrow.outcome is MessageOutcome.RECEIVED and arrow.end in layout.boxes:
+        yield from labels_beside(layout.boxes[arrow.end].area, text, width, arrow_direction(layout, arrow))
 
 
-def _told_by_others(layout: SequenceLayout, lines: list[Line]) -> set[Arrow]:
+def _redundant_labels(layout: SequenceLayout, lines: list[ArrowLine]) -> set[Arrow]:
     """Return the vanished messages that overlap a longer arrow with the same label."""
-    furthest: dict[tuple[int, float, str], Line] = {}
-    vanished = [line for line in lines if line.arrows[0].fate is Fate.VANISHED]
+    furthest: dict[tuple[int, float, str], ArrowLine] = {}
+    vanished = [line for line in lines if line.arrows[0].outcome is MessageOutcome.VANISHED]
     for line in vanished:
-        key = line.arrows[0].sent, towards(layout, line.arrows[0]), _words(layout, line.arrows[0])
+        key = line.arrows[0].sent, arrow_direction(layout, line.arrows[0]), _arrow_text(layout, line.arrows[0])
         furthest[key] = max(furthest.get(key, line), line, key=lambda rival: abs(rival.end.x - rival.start.x))
     return {line.arrows[0] for line in vanished} - {line.arrows[0] for line in furthest.values()}
 
 
-def _say_across(layout: SequenceLayout, placer: Places) -> Iterator[int]:
+def _label_global_steps(layout: SequenceLayout, placer: LabelPlacer) -> Iterator[int]:
     right = layout.lane_x(len(layout.flow.lanes) - 1) + layout.spacing / 2
     for step in layout.flow.trace:
-        if layout.flow.is_across(step):
+        if layout.flow.is_global(step):
             y, text = layout.row_y(step.number), box_text(step, 19)
             between = [layout.lane_x(k) + layout.spacing / 2 for k in range(len(layout.flow.lanes) - 1)]
             anywhere = [GUTTER + k * 20 for k in range(int((right - GUTTER) / 20))]
-            label = placer.take_first(Label(text, Point(x, y + 4), "middle") for x in [*between, *anywhere])
-            placer.ground.draw((Point(GUTTER, y), Point(right, y)))
+            label = placer.place_first(Label(text, Point(x, y + 4), "middle") for x in [*between, *anywhere])
+            placer.occupancy.add_line((Point(GUTTER, y), Point(right, y)))
             if label is None:
                 yield step.number
-            layout.across[step.number] = label or Label(text, Point([*between, *anywhere][0], y + 4), "middle")
+            layout.global_labels[step.number] = label or Label(text, Point([*between, *anywhere][0], y + 4), "middle")
 
 
-def _say_doubled(layout: SequenceLayout, lines: list[Line], placer: Places) -> Iterator[int]:
+def _label_duplications(layout: SequenceLayout, lines: list[ArrowLine], placer: LabelPlacer) -> Iterator[int]:
     for arrow in layout.flow.arrows:
-        if arrow.doubled is not None:
-            point = doubled_at(layout, arrow, lines)
-            label = placer.take_first(
+        if arrow.duplicated_at is not None:
+            point = duplication_point(layout, arrow, lines)
+            label = placer.place_first(
                 label
                 for radius in (4, 12, 20)
                 for side in (1, -1)
-                for label in beside(_around(point, radius), "doubled", 60, side)
+                for label in labels_beside(_square(point, radius), "doubled", 60, side)
             )
-            layout.doublings[arrow.doubled] = point, label
+            layout.duplications[arrow.duplicated_at] = point, label
             if label is None:
-                yield arrow.doubled
+                yield arrow.duplicated_at
 
 
-def _say_underway(layout: SequenceLayout, lines: list[Line], placer: Places) -> Iterator[int]:
+def _label_in_transit(layout: SequenceLayout, lines: list[ArrowLine], placer: LabelPlacer) -> Iterator[int]:
     """Place a labeled stub at the sender of the messages that are still in transit at the end."""
     groups: dict[tuple[int, int | None, int], list[Arrow]] = {}
     for arrow in layout.flow.arrows:
-        if arrow.fate is Fate.UNDERWAY:
-            groups.setdefault((arrow.sent, arrow.doubled, layout.flow.lane(arrow.message.source)), []).append(arrow)
+        if arrow.outcome is MessageOutcome.UNDERWAY:
+            groups.setdefault((arrow.sent, arrow.duplicated_at, layout.flow.lane(arrow.message.source)), []).append(
+                arrow
+            )
     for group in groups.values():
-        stubs = list(_stubs(_sender(layout, group[0], lines), towards(layout, group[0])))
+        stubs = list(_stubs(_sender_area(layout, group[0], lines), arrow_direction(layout, group[0])))
         candidates = {
             label: stub
-            for text in _underway_words(layout, group)
+            for text in _in_transit_texts(layout, group)
             for stub in stubs
-            if placer.ground.has_only_lines(_frame(*stub))
-            for label in beside(_around(stub[1], 2), text, layout.spacing - 10, stub[1].x - stub[0].x)
+            if placer.occupancy.has_only_lines(_bounding_box(*stub))
+            for label in labels_beside(_square(stub[1], 2), text, layout.spacing - 10, stub[1].x - stub[0].x)
         }
-        label = placer.take_first(candidates)
-        free = [stub for stub in stubs if placer.ground.is_free(_frame(*stub))] or stubs
-        layout.lines.append(Line(tuple(group), candidates[replace(label, hides=False)] if label else free[0], label))
+        label = placer.place_first(candidates)
+        free = [stub for stub in stubs if placer.occupancy.is_free(_bounding_box(*stub))] or stubs
+        layout.lines.append(
+            ArrowLine(tuple(group), candidates[replace(label, is_opaque=False)] if label else free[0], label)
+        )
         if label is None:
-            yield group[0].doubled or group[0].sent
+            yield group[0].duplicated_at or group[0].sent
 
 
-def _stubs(sender: Area, direction: float) -> Iterator[tuple[Point, Point]]:
+def _stubs(sender: Rect, direction: float) -> Iterator[tuple[Point, Point]]:
     """Yield candidate stubs: horizontal ones first, preferring ``direction``, then ones that reach further down."""
-    middle, inset = (sender.top + sender.bottom) / 2, sorted((0, (sender.right - sender.left - BAND) / 2 - 1, 10))[1]
-    for dy, dx in ((0, _STUB), (12, _STUB), (12, 4), (24, _STUB), (24, 4), (36, _STUB), (36, 4)):
+    middle, inset = (
+        (sender.top + sender.bottom) / 2,
+        sorted((0, (sender.right - sender.left - BAND_WIDTH) / 2 - 1, 10))[1],
+    )
+    for dy, dx in (
+        (0, _STUB_LENGTH),
+        (12, _STUB_LENGTH),
+        (12, 4),
+        (24, _STUB_LENGTH),
+        (24, 4),
+        (36, _STUB_LENGTH),
+        (36, 4),
+    ):
         for side in (direction, -direction):
             x = sender.right if side > 0 else sender.left
             start = Point(x - side * inset, sender.bottom) if dy else Point(x, middle)
             yield start, Point(x + side * dx, start.y + dy)
 
 
-def _sender(layout: SequenceLayout, arrow: Arrow, lines: list[Line]) -> Area:
+def _sender_area(layout: SequenceLayout, arrow: Arrow, lines: list[ArrowLine]) -> Rect:
     x = layout.lane_x(layout.flow.lane(arrow.message.source))
-    if arrow.doubled is not None:
-        return _around(doubled_at(layout, arrow, lines), 4)
+    if arrow.duplicated_at is not None:
+        return _square(duplication_point(layout, arrow, lines), 4)
     box = layout.boxes.get(arrow.sent)
-    return _around(Point(x, layout.row_y(arrow.sent)), DOT / 2) if box is None or box.center.x != x else box.area
+    return _square(Point(x, layout.row_y(arrow.sent)), DOT_SIZE / 2) if box is None or box.center.x != x else box.area
 
 
-def _underway_words(layout: SequenceLayout, group: list[Arrow]) -> Iterator[str]:
+def _in_transit_texts(layout: SequenceLayout, group: list[Arrow]) -> Iterator[str]:
     """Yield ``to 0, 2: VOTE, term=1; to 1: ...`` unless other arrows show these contents, then only the targets."""
     flow = layout.flow
     targets: dict[str, list[str]] = {}
     for arrow in group:
         name = short_node_name(flow.trace.model, arrow.message.target)
-        targets.setdefault(content_words(flow.trace.model, arrow.message), []).append(name)
-    received = [sibling for sibling in flow.arrows if sibling.sent == group[0].sent and sibling.fate is Fate.RECEIVED]
-    if not targets.keys() <= {_words(layout, sibling) for sibling in received}:
+        targets.setdefault(format_content(flow.trace.model, arrow.message), []).append(name)
+    received = [
+        sibling
+        for sibling in flow.arrows
+        if sibling.sent == group[0].sent and sibling.outcome is MessageOutcome.RECEIVED
+    ]
+    if not targets.keys() <= {_arrow_text(layout, sibling) for sibling in received}:
         yield "; ".join(f"to {', '.join(names)}: {text}" for text, names in targets.items())
     yield f"to {', '.join(dict.fromkeys(name for names in targets.values() for name in names))}"

@@ -4,31 +4,31 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from conclave.reports.flow import Flow, flow_of
-from conclave.reports.markup import NOTHING, Markup, element, join
+from conclave.reports.flow import MessageFlow, message_flow
+from conclave.reports.markup import EMPTY, Markup, element, join
 from conclave.reports.resources import resource
-from conclave.reports.sequence.arrows import arrow_title
-from conclave.reports.sequence.frame import BOX_LETTER, BOX_LINE, GUTTER, Box, SequenceLayout, sign_of
-from conclave.reports.sequence.labels import Line, Point, cut
+from conclave.reports.sequence.arrows import arrow_tooltip
+from conclave.reports.sequence.frame import BOX_CHAR_WIDTH, BOX_LINE_HEIGHT, GUTTER, SequenceLayout, StepBox, step_icon
+from conclave.reports.sequence.labels import ArrowLine, Point, truncate
 from conclave.reports.sequence.lanes import (
-    ENDING_LINE,
+    CAPTION_LINE_HEIGHT,
     STAR,
-    across,
-    bands,
-    cuts,
-    end_of_run,
-    ending_lines,
-    lanes,
-    loop,
-    words,
+    caption_lines,
+    draw_bands,
+    draw_footer,
+    draw_global_steps,
+    draw_label,
+    draw_lanes,
+    draw_loop,
+    draw_partitions,
 )
-from conclave.reports.sequence.layout import WIDE, layout_of
-from conclave.runs.arrows import Arrow, Fate
+from conclave.reports.sequence.layout import DESKTOP_WIDTH, layout_sequence
+from conclave.runs.arrows import Arrow, MessageOutcome
 from conclave.runs.trace import Trace
-from conclave.runs.words import node_name, step_words
+from conclave.runs.trace_text import format_step, node_name
 
-_HEAD = 34.0
-_ROUND = 9.0
+_HEADER_HEIGHT = 34.0
+_CORNER_RADIUS = 9.0
 
 
 @dataclass(frozen=True)
@@ -41,8 +41,12 @@ class Drawing:
     height: float
 
 
-def draw(
-    flow: Flow, caption: str = "", is_violation: bool = False, folded: frozenset[int] = frozenset(), room: float = WIDE
+def draw_sequence(
+    flow: MessageFlow,
+    caption: str = "",
+    is_violation: bool = False,
+    folded: frozenset[int] = frozenset(),
+    max_width: float = DESKTOP_WIDTH,
 ) -> Drawing:
     """Draw the diagram of a trace.
 
@@ -50,33 +54,33 @@ def draw(
     folded: the steps to collapse.
     max_width: the width to fit, as long as the lanes stay legible.
     """
-    layout = layout_of(flow, folded, room)
-    height = layout.height + ENDING_LINE * len(ending_lines(layout, caption)) + 4
-    shade, *bracket = loop(layout) or [NOTHING]
-    head = element("svg", _names(layout), **_frame(layout.width, _HEAD, "names"))
+    layout = layout_sequence(flow, folded, max_width)
+    height = layout.height + CAPTION_LINE_HEIGHT * len(caption_lines(layout, caption)) + 4
+    shade, *bracket = draw_loop(layout) or [EMPTY]
+    head = element("svg", _lane_names(layout), **_svg_attributes(layout.width, _HEADER_HEIGHT, "names"))
     body = element(
         "svg",
-        join([*_rows(layout), *lanes(layout), *bands(layout), shade]),
-        join(_line(layout, line) for line in layout.lines),
-        join(_box(layout, box) for box in layout.boxes.values()),
-        join(_label(layout, line) for line in layout.lines),
-        join(_dots(layout)),
-        join(_link_steps(layout)),
-        join(across(layout)),
-        join(cuts(layout)),
-        end_of_run(layout, caption, is_violation),
-        _numbers(layout, bracket),
+        join([*_row_backgrounds(layout), *draw_lanes(layout), *draw_bands(layout), shade]),
+        join(_draw_arrow(layout, line) for line in layout.lines),
+        join(_draw_box(layout, box) for box in layout.boxes.values()),
+        join(_draw_arrow_label(layout, line) for line in layout.lines),
+        join(_draw_folded_steps(layout)),
+        join(_draw_duplications(layout)),
+        join(draw_global_steps(layout)),
+        join(draw_partitions(layout)),
+        draw_footer(layout, caption, is_violation),
+        _gutter(layout, bracket),
         role="img",
         aria_label=f"Sequence diagram of {len(flow.trace)} steps",
-        **_frame(layout.width, height, "lanes"),
+        **_svg_attributes(layout.width, height, "lanes"),
     )
     return Drawing(head, body, layout.width, height)
 
 
 def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False) -> str:
     """Return a standalone SVG that follows the viewer's dark mode setting, unless ``is_light``."""
-    drawing = draw(flow_of(trace), caption, is_violation=bool(caption) and not caption.startswith("✓"))
-    width, height = drawing.width, _HEAD + drawing.height
+    drawing = draw_sequence(message_flow(trace), caption, is_violation=bool(caption) and not caption.startswith("✓"))
+    width, height = drawing.width, _HEADER_HEIGHT + drawing.height
     colors = ("colors.css",) if is_light else ("colors.css", "dark.css")
     style = Markup("".join(map(resource, (*colors, "sequence/sequence.css"))))
     return element(
@@ -84,7 +88,7 @@ def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False) -> str
         element("style", style),
         element("rect", class_="paper", width=width, height=height),
         drawing.head,
-        element("g", drawing.body, transform=f"translate(0 {_HEAD:g})"),
+        element("g", drawing.body, transform=f"translate(0 {_HEADER_HEIGHT:g})"),
         xmlns="http://www.w3.org/2000/svg",
         class_="sequence",
         width=width,
@@ -93,7 +97,7 @@ def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False) -> str
     )
 
 
-def _frame(width: float, height: float, name: str) -> dict[str, object]:
+def _svg_attributes(width: float, height: float, name: str) -> dict[str, object]:
     return {
         "class_": f"sequence {name}",
         "width": width,
@@ -102,20 +106,20 @@ def _frame(width: float, height: float, name: str) -> dict[str, object]:
     }
 
 
-def _names(layout: SequenceLayout) -> Markup:
+def _lane_names(layout: SequenceLayout) -> Markup:
     model = layout.flow.trace.model
     names = []
     for k, party in enumerate(layout.flow.lanes):
         full = "the system" if party is None else node_name(model, party)
-        shown = cut(full, int((layout.spacing - 10) / 7.6))
+        shown = truncate(full, int((layout.spacing - 10) / 7.6))
         text = element("text", shown, element("title", full), class_="lane-name", x=layout.lane_x(k), y=22.0)
         names.append(text)
-    if layout.cuts:
-        names.append(element("text", "cut off", class_="cut-words", x=layout.cut_x, y=22.0))
+    if layout.partitions:
+        names.append(element("text", "cut off", class_="cut-words", x=layout.partition_x, y=22.0))
     return join(names)
 
 
-def _rows(layout: SequenceLayout) -> list[Markup]:
+def _row_backgrounds(layout: SequenceLayout) -> list[Markup]:
     flow, rows = layout.flow, []
     for number in range(len(flow.trace) + 1):
         y = layout.tops[number]
@@ -131,7 +135,7 @@ def _rows(layout: SequenceLayout) -> list[Markup]:
     return rows
 
 
-def _numbers(layout: SequenceLayout, bracket: list[Markup]) -> Markup:
+def _gutter(layout: SequenceLayout, bracket: list[Markup]) -> Markup:
     """Draw the step numbers and the loop bracket, which stay in view during horizontal scrolling."""
     background = element("rect", class_="ground", x=0.0, y=0.0, width=GUTTER - 6, height=layout.rows_end)
     numbers = [
@@ -141,77 +145,78 @@ def _numbers(layout: SequenceLayout, bracket: list[Markup]) -> Markup:
     return element("g", background, *bracket, *numbers, class_="numbers")
 
 
-def _line(layout: SequenceLayout, line: Line) -> Markup:
+def _draw_arrow(layout: SequenceLayout, line: ArrowLine) -> Markup:
     arrow, end = line.arrows[0], line.end
-    parts = [element("title", "\n".join(arrow_title(layout.flow, member) for member in line.arrows))]
-    path = _path(line.path)
+    parts = [element("title", "\n".join(arrow_tooltip(layout.flow, member) for member in line.arrows))]
+    path = _rounded_path(line.path)
     parts += [element("path", class_="hit", d=path), element("path", class_="shaft", d=path)]
-    if arrow.fate is Fate.UNDERWAY:
+    if arrow.outcome is MessageOutcome.UNDERWAY:
         parts.append(element("circle", class_="open", cx=end.x, cy=end.y, r=2.5))
-    elif arrow.fate is Fate.RECEIVED:
-        parts.append(element("path", class_="head", d=_head(line.path[-2], end)))
+    elif arrow.outcome is MessageOutcome.RECEIVED:
+        parts.append(element("path", class_="head", d=_arrowhead(line.path[-2], end)))
     else:
         cross = f"M{end.x - 5:g},{end.y - 5:g} l10,10 m0,-10 l-10,10"
         parts.append(element("path", class_="cross", d=cross))
     arrows = " ".join(str(layout.flow.arrows.index(member)) for member in line.arrows)
-    return element("g", *parts, **_steps_of(layout, arrow), data_arrows=arrows)
+    return element("g", *parts, **_arrow_attributes(layout, arrow), data_arrows=arrows)
 
 
-def _label(layout: SequenceLayout, line: Line) -> Markup:
+def _draw_arrow_label(layout: SequenceLayout, line: ArrowLine) -> Markup:
     if line.label is None:
-        return NOTHING
-    return element("g", words(line.label, "message"), **_steps_of(layout, line.arrows[0]))
+        return EMPTY
+    return element("g", draw_label(line.label, "message"), **_arrow_attributes(layout, line.arrows[0]))
 
 
-def _steps_of(layout: SequenceLayout, arrow: Arrow) -> dict[str, object]:
+def _arrow_attributes(layout: SequenceLayout, arrow: Arrow) -> dict[str, object]:
     """Return the attributes by which the player highlights the messages of a step."""
-    sent = arrow.sent if arrow.doubled is None else arrow.doubled
+    sent = arrow.sent if arrow.duplicated_at is None else arrow.duplicated_at
     aside = " aside" if {sent, arrow.end} & layout.flow.trace.aside else ""
-    return {"class_": f"arrow {arrow.fate.value}{aside}", "data_sent": sent, "data_end": arrow.end}
+    return {"class_": f"arrow {arrow.outcome.value}{aside}", "data_sent": sent, "data_end": arrow.end}
 
 
-def _path(points: tuple[Point, ...]) -> str:
-    parts = [f"M{_at(points[0])}"]
+def _rounded_path(points: tuple[Point, ...]) -> str:
+    parts = [f"M{_coordinates(points[0])}"]
     for before, corner, after in zip(points, points[1:], points[2:], strict=False):
-        parts.append(f"L{_at(_towards(corner, before))} Q{_at(corner)} {_at(_towards(corner, after))}")
-    return " ".join([*parts, f"L{_at(points[-1])}"])
+        start, end = (_coordinates(_corner_offset(corner, neighbor)) for neighbor in (before, after))
+        parts.append(f"L{start} Q{_coordinates(corner)} {end}")
+    return " ".join([*parts, f"L{_coordinates(points[-1])}"])
 
 
-def _at(point: Point) -> str:
+def _coordinates(point: Point) -> str:
     return f"{point.x:.0f},{point.y:.0f}"
 
 
-def _towards(start: Point, end: Point) -> Point:
+def _corner_offset(start: Point, end: Point) -> Point:
     """Return the point one corner radius from ``start`` toward ``end``, at most halfway."""
     dx, dy = end.x - start.x, end.y - start.y
-    fraction = min(_ROUND / max((dx * dx + dy * dy) ** 0.5, 1e-6), 0.5)
+    fraction = min(_CORNER_RADIUS / max((dx * dx + dy * dy) ** 0.5, 1e-6), 0.5)
     return Point(start.x + dx * fraction, start.y + dy * fraction)
 
 
-def _head(before: Point, tip: Point) -> str:
+def _arrowhead(before: Point, tip: Point) -> str:
     dx, dy = tip.x - before.x, tip.y - before.y
     length = max((dx * dx + dy * dy) ** 0.5, 1e-6)
     ux, uy = dx / length, dy / length
     bx, by = tip.x - 9 * ux, tip.y - 9 * uy
-    return f"M{_at(tip)} L{bx - 4 * uy:.1f},{by + 4 * ux:.1f} {bx + 4 * uy:.1f},{by - 4 * ux:.1f} Z"
+    return f"M{_coordinates(tip)} L{bx - 4 * uy:.1f},{by + 4 * ux:.1f} {bx + 4 * uy:.1f},{by - 4 * ux:.1f} Z"
 
 
-def _box(layout: SequenceLayout, box: Box) -> Markup:
+def _draw_box(layout: SequenceLayout, box: StepBox) -> Markup:
     step, flow = box.step, layout.flow
     x, y, width, height = box.center.x, box.center.y, box.width, box.height
-    icon = sign_of(flow, step)
+    icon = step_icon(flow, step)
     parts = [
-        element("title", step_words(flow.trace.model, step)),
+        element("title", format_step(flow.trace.model, step)),
         element(
             "rect", x=x - width / 2, y=y - height / 2, width=width, height=height, rx=5 if box.text else height / 2
         ),
     ]
     lines = box.text.split("\n") if box.text else []
     for k, line in enumerate(lines):
-        baseline = y + 4 + (k - (len(lines) - 1) / 2) * (BOX_LINE + 1)
+        baseline = y + 4 + (k - (len(lines) - 1) / 2) * (BOX_LINE_HEIGHT + 1)
         parts.append(element("text", line, x=x + (7.0 if icon else 0.0), y=baseline))
     if icon:
-        icon_x = x - max(map(len, lines)) * BOX_LETTER / 2 - 2 if lines else x
+        icon_x = x - max(map(len, lines)) * BOX_CHAR_WIDTH / 2 - 2 if lines else x
         parts.append(element("path", class_=icon, d=STAR if icon == "star" else "M-4,-4 L4,4 M4,-4 L-4,4",
                              transform=f"translate({icon_x:.1f} {y:g})"))  # fmt: skip
     kind = "error" if step.fault is not None else step.rule.kind.value
@@ -219,21 +224,21 @@ def _box(layout: SequenceLayout, box: Box) -> Markup:
     return element("g", *parts, class_=" ".join(filter(None, ["box", kind, icon, aside])), data_step=step.number)
 
 
-def _dots(layout: SequenceLayout) -> list[Markup]:
+def _draw_folded_steps(layout: SequenceLayout) -> list[Markup]:
     flow, dots = layout.flow, []
     for step in flow.trace:
         lane = flow.lane_of(step)
         if step.number in layout.folded and lane is not None:
             x, y = layout.lane_x(lane), layout.row_y(step.number)
-            title = element("title", step_words(flow.trace.model, step))
+            title = element("title", format_step(flow.trace.model, step))
             dots.append(element("circle", title, class_="box folded", cx=x, cy=y, r=4.5, data_step=step.number))
     return dots
 
 
-def _link_steps(layout: SequenceLayout) -> list[Markup]:
+def _draw_duplications(layout: SequenceLayout) -> list[Markup]:
     marks = []
-    for number, (point, label) in layout.doublings.items():
+    for number, (point, label) in layout.duplications.items():
         marks.append(element("circle", class_="doubled", cx=point.x, cy=point.y, r=4.0, data_step=number))
         if label is not None:
-            marks.append(element("g", words(label, "doubled")))
+            marks.append(element("g", draw_label(label, "doubled")))
     return marks

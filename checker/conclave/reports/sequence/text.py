@@ -13,94 +13,101 @@ from itertools import zip_longest
 from rich.cells import cell_len
 
 from conclave.language.types import Plain
-from conclave.reports.cuts import Cut, cuts_of, in_lines
-from conclave.reports.flow import Flow, flow_of, standings
+from conclave.reports.flow import MessageFlow, final_statuses, message_flow
+from conclave.reports.partitions import PartitionSpan, partition_spans, wrap_partition_labels
 from conclave.reports.sequence.frame import box_text
 from conclave.reports.text import trace_text
-from conclave.runs.arrows import Arrow, Fate
+from conclave.runs.arrows import Arrow, MessageOutcome
 from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.words import content_words, loop_words, node_name, printable, short_node_name, step_words
+from conclave.runs.trace_text import describe_loop, format_content, format_step, node_name, printable, short_node_name
 
-_NARROWEST, _WIDEST = 7, 30
+_MIN_LANE_WIDTH, _MAX_LANE_WIDTH = 7, 30
 
 
 def diagram_text(trace: Trace, width: int = 80) -> str:
     """Draw the diagram in ``width`` columns, falling back to a list of steps if the lanes do not fit."""
-    flow = flow_of(trace)
+    flow = message_flow(trace)
     gutter = len(str(len(trace))) + 4
-    partitions = in_lines(cuts_of(trace), _WIDEST)
+    partitions = wrap_partition_labels(partition_spans(trace), _MAX_LANE_WIDTH)
     side_width = max((cell_len(line) + 3 for lines in partitions.values() for line in lines), default=0)
-    lane_width = min((width - gutter - max(side_width, 7 * bool(partitions))) // len(flow.lanes), _WIDEST)
+    lane_width = min((width - gutter - max(side_width, 7 * bool(partitions))) // len(flow.lanes), _MAX_LANE_WIDTH)
     names = [_lane_name(flow, node) for node in flow.lanes]
-    if lane_width < max(_NARROWEST, *(cell_len(word) for name in names for word in name.split())):
+    if lane_width < max(_MIN_LANE_WIDTH, *(cell_len(word) for name in names for word in name.split())):
         return trace_text(trace, width)
-    return "\n".join(_Diagram(flow, gutter, lane_width, partitions).lines())
+    return "\n".join(_TextDiagram(flow, gutter, lane_width, partitions).lines())
 
 
-def _lane_name(flow: Flow, node: Plain | None) -> str:
+def _lane_name(flow: MessageFlow, node: Plain | None) -> str:
     return "the system" if node is None else node_name(flow.trace.model, node)
 
 
-class _Diagram:
+class _TextDiagram:
     """Produces the lines of one diagram. Partition labels appear to the right of the lanes.
 
     gutter: the number of columns for step numbers and the loop bracket.
     """
 
-    def __init__(self, flow: Flow, gutter: int, lane_width: int, partitions: dict[Cut, list[str]]) -> None:
-        self.flow, self.gutter, self.lane, self.cuts = flow, gutter, lane_width, partitions
-        self.left = {span: iter(lines) for span, lines in partitions.items()}
+    def __init__(
+        self, flow: MessageFlow, gutter: int, lane_width: int, partitions: dict[PartitionSpan, list[str]]
+    ) -> None:
+        self.flow, self.gutter, self.lane_width, self.partitions = flow, gutter, lane_width, partitions
+        self.pending_labels = {span: iter(lines) for span, lines in partitions.items()}
         self.model = flow.trace.model
 
     def lines(self) -> Iterator[str]:
         trace = self.flow.trace
-        yield from self._names()
-        yield self._text(self._empty(0))
+        yield from self._header()
+        yield self._join(self._blank_line(0))
         for step in trace:
-            for line in self._step(step):
-                yield self._text(line)
-        yield self._text(self._empty(len(trace.states) - 1))
-        yield self._feet()
-        yield from self._rest()
+            for line in self._step_lines(step):
+                yield self._join(line)
+        yield self._join(self._blank_line(len(trace.states) - 1))
+        yield self._footer()
+        yield from self._epilogue()
 
-    def _rest(self) -> Iterator[str]:
+    def _epilogue(self) -> Iterator[str]:
         """Yield the loop, model error, messages in transit and remark."""
         trace = self.flow.trace
         if trace.loop_start is not None:
-            yield loop_words(trace)
+            yield describe_loop(trace)
         if trace.fault is not None:
             yield printable(f"model error: {trace.fault}")
-        in_transit = [arrow for arrow in self.flow.arrows if arrow.fate is Fate.UNDERWAY]
+        in_transit = [arrow for arrow in self.flow.arrows if arrow.outcome is MessageOutcome.UNDERWAY]
         if in_transit:
             yield "still in transit:"
         for arrow in in_transit:
             message = arrow.message
             ends = f"{short_node_name(self.model, message.source)} → {short_node_name(self.model, message.target)}"
-            yield f"  {ends}: {content_words(self.model, message)} (sent in step {arrow.sent})"
+            yield f"  {ends}: {format_content(self.model, message)} (sent in step {arrow.sent})"
         yield from textwrap.wrap(trace.remark, self._width())
 
     # A line under construction is a list with one string per column.
 
     def _x(self, lane: int) -> int:
-        return self.gutter + lane * self.lane + self.lane // 2
+        return self.gutter + lane * self.lane_width + self.lane_width // 2
 
     def _width(self) -> int:
-        return self.gutter + self.lane * len(self.flow.lanes)
+        return self.gutter + self.lane_width * len(self.flow.lanes)
 
-    def _empty(self, number: int) -> list[str]:
+    def _blank_line(self, number: int) -> list[str]:
         """Return a line that shows only the lanes, in the state after step ``number``."""
         line = [" "] * self._width()
         for k in range(len(self.flow.lanes)):
-            line[self._x(k)] = self._lane_sign(k, number)
-        return line + self._beside(number)
+            line[self._x(k)] = self._lane_char(k, number)
+        return line + self._partition_margin(number)
 
-    def _beside(self, number: int) -> list[str]:
+    def _partition_margin(self, number: int) -> list[str]:
         """Return the next line of the label of the current partition, if any."""
         return next(
-            ([*f"╎ {next(lines, '')}"] for span, lines in self.left.items() if span.first <= number <= span.last), []
+            (
+                [*f"╎ {next(lines, '')}"]
+                for span, lines in self.pending_labels.items()
+                if span.first <= number <= span.last
+            ),
+            [],
         )
 
-    def _lane_sign(self, lane: int, number: int) -> str:
+    def _lane_char(self, lane: int, number: int) -> str:
         if any(span.lane == lane and span.first <= number <= span.last for span in self.flow.leading):
             return "┃"
         return "┊" if self.flow.is_down(lane, number) else "│"
@@ -116,87 +123,91 @@ class _Diagram:
                 line[column + k] = ""
             column += char_width
 
-    def _across(self, line: list[str], text: str) -> None:
+    def _put_across(self, line: list[str], text: str) -> None:
         """Draw a rule across all lanes, with the text between the first two lanes if it fits."""
         for x in range(self.gutter, self._width() - 1):
             line[x] = "┄" if line[x] == " " else line[x]
-        between = self._x(0) + self.lane // 2 if len(self.flow.lanes) > 1 else self._x(0)
+        between = self._x(0) + self.lane_width // 2 if len(self.flow.lanes) > 1 else self._x(0)
         self._put(line, max(between - cell_len(text) // 2, self.gutter + 1), text)
 
-    def _centered(self, line: list[str], lane: int, text: str) -> tuple[int, int]:
+    def _put_centered(self, line: list[str], lane: int, text: str) -> tuple[int, int]:
         """Center text on a lane as far as possible, and return its range of columns.
 
         Surrounding spaces count toward the range but do not overwrite lanes.
         """
-        text = _cut(text, self._width() - self.gutter)
+        text = _truncate(text, self._width() - self.gutter)
         start = self._x(lane) - cell_len(text) // 2
         start = max(min(start, self._width() - cell_len(text)), self.gutter - 1)
         self._put(line, start + len(text) - len(text.lstrip()), text.strip())
         return start, start + cell_len(text)
 
     @staticmethod
-    def _text(line: list[str]) -> str:
+    def _join(line: list[str]) -> str:
         return "".join(line).rstrip()
 
-    def _names(self) -> Iterator[str]:
+    def _header(self) -> Iterator[str]:
         names = [_lane_name(self.flow, node) for node in self.flow.lanes]
-        is_narrow = any(cell_len(name) >= self.lane for name in names)
+        is_narrow = any(cell_len(name) >= self.lane_width for name in names)
         rows = list(zip_longest(*(name.split() if is_narrow else [name] for name in names), fillvalue=""))
         for row in rows:
             line = [" "] * self._width()
             for k, text in enumerate(row):
-                self._centered(line, k, text)
-            yield self._text(line + ["cut off"] * (bool(self.left) and row is rows[-1]))
+                self._put_centered(line, k, text)
+            yield self._join(line + ["cut off"] * (bool(self.pending_labels) and row is rows[-1]))
 
-    def _feet(self) -> str:
+    def _footer(self) -> str:
         line = [" "] * self._width()
-        for k, status in enumerate(standings(self.flow)):
-            text = status.words
-            self._centered(line, k, text if cell_len(text) < self.lane else text.replace("follows", "→"))
-        return self._text(line)
+        for k, status in enumerate(final_statuses(self.flow)):
+            text = status.text
+            self._put_centered(line, k, text if cell_len(text) < self.lane_width else text.replace("follows", "→"))
+        return self._join(line)
 
-    def _step(self, step: TraceStep) -> Iterator[list[str]]:
+    def _step_lines(self, step: TraceStep) -> Iterator[list[str]]:
         arrows = self.flow.arrows
         last = len(self.flow.trace.states) - 1
         number = min(step.number, last)
         for arrow in arrows:
-            if arrow.end == step.number and arrow.fate is Fate.DROPPED:
-                yield from self._failed(arrow, step, step.number - 1)
-        line = self._empty(number)
+            if arrow.end == step.number and arrow.outcome is MessageOutcome.DROPPED:
+                yield from self._lost_message(arrow, step, step.number - 1)
+        line = self._blank_line(number)
         lane = self.flow.lane_of(step)
-        ended = [a for a in arrows if a.end == step.number and a.fate in (Fate.RECEIVED, Fate.LOST)]
+        ended = [
+            a for a in arrows if a.end == step.number and a.outcome in (MessageOutcome.RECEIVED, MessageOutcome.LOST)
+        ]
         box = None
         if lane is not None:
-            box = self._centered(line, lane, self._box(step, ended))
-        elif self.flow.is_across(step):
-            self._across(line, self._box(step, ended))
+            box = self._put_centered(line, lane, self._step_label(step, ended))
+        elif self.flow.is_global(step):
+            self._put_across(line, self._step_label(step, ended))
         elif not ended:
-            self._put(line, self.gutter, _cut(step_words(self.model, step), self._width() - self.gutter))
-        overflow = [(arrow, self._arrow(line, arrow, step, arrow.fate is Fate.LOST, box)) for arrow in ended]
-        yield self._marked(line, step, is_first=True)
+            self._put(line, self.gutter, _truncate(format_step(self.model, step), self._width() - self.gutter))
+        overflow = [
+            (arrow, self._put_arrow(line, arrow, step, arrow.outcome is MessageOutcome.LOST, box)) for arrow in ended
+        ]
+        yield self._with_gutter(line, step, is_first=True)
         for arrow, text in overflow:
-            yield from self._below(arrow, text, step, number)
+            yield from self._overflow_line(arrow, text, step, number)
         for arrow in arrows:
-            if arrow.sent == step.number and arrow.fate is Fate.VANISHED:
-                yield from self._failed(arrow, step, number)
+            if arrow.sent == step.number and arrow.outcome is MessageOutcome.VANISHED:
+                yield from self._lost_message(arrow, step, number)
 
-    def _failed(self, arrow: Arrow, step: TraceStep, number: int) -> Iterator[list[str]]:
+    def _lost_message(self, arrow: Arrow, step: TraceStep, number: int) -> Iterator[list[str]]:
         """Yield a separate line for a message that the step loses."""
-        line = self._empty(number)
-        overflow = self._arrow(line, arrow, step, is_lost=True)
-        yield self._marked(line, step, is_first=False)
-        yield from self._below(arrow, overflow, step, number)
+        line = self._blank_line(number)
+        overflow = self._put_arrow(line, arrow, step, is_lost=True)
+        yield self._with_gutter(line, step, is_first=False)
+        yield from self._overflow_line(arrow, overflow, step, number)
 
-    def _below(self, arrow: Arrow, text: str, step: TraceStep, number: int) -> Iterator[list[str]]:
+    def _overflow_line(self, arrow: Arrow, text: str, step: TraceStep, number: int) -> Iterator[list[str]]:
         """Yield a line for a label that did not fit on its arrow."""
         if text:
-            line = self._empty(number)
-            text = _cut(text, self._width() - self.gutter - 2)
+            line = self._blank_line(number)
+            text = _truncate(text, self._width() - self.gutter - 2)
             left = min(self._x(self.flow.lane(arrow.message.source)), self._x(self.flow.lane(arrow.message.target)))
             self._put(line, min(left + 1, self._width() - cell_len(text) - 2), f" {text} ")
-            yield self._marked(line, step, is_first=False)
+            yield self._with_gutter(line, step, is_first=False)
 
-    def _box(self, step: TraceStep, ended: list[Arrow]) -> str:
+    def _step_label(self, step: TraceStep, ended: list[Arrow]) -> str:
         """Return the step's label, or just an icon if the message label needs the space."""
         lane, icon = self.flow.lane_of(step), ""
         if step.fault is not None:
@@ -206,30 +217,30 @@ class _Diagram:
         elif any(span.lane == lane and span.first == step.number for span in self.flow.down):
             icon = "✗ "
         text = f" {icon}{box_text(step, self._width())} "
-        is_crowded = any(self._room(arrow, text) < cell_len(self._words(arrow, step)) for arrow in ended)
+        is_crowded = any(self._label_space(arrow, text) < cell_len(self._message_label(arrow, step)) for arrow in ended)
         return f" {icon or '● '}" if is_crowded else text
 
-    def _words(self, arrow: Arrow, step: TraceStep) -> str:
-        text = content_words(self.model, arrow.message)
+    def _message_label(self, arrow: Arrow, step: TraceStep) -> str:
+        text = format_content(self.model, arrow.message)
         return text if arrow.sent in (step.number, step.number - 1) else f"({arrow.sent}) {text}"
 
-    def _room(self, arrow: Arrow, box: str) -> int:
+    def _label_space(self, arrow: Arrow, box: str) -> int:
         """Return the number of columns available for the label of an arrow that ends at ``box``."""
-        distance = abs(self.flow.lane(arrow.message.target) - self.flow.lane(arrow.message.source)) * self.lane
+        distance = abs(self.flow.lane(arrow.message.target) - self.flow.lane(arrow.message.source)) * self.lane_width
         return distance - cell_len(box) // 2 - 7
 
-    def _arrow(
+    def _put_arrow(
         self, line: list[str], arrow: Arrow, step: TraceStep, is_lost: bool, box: tuple[int, int] | None = None
     ) -> str:
         """Draw a message to its target lane or box, stopping short if it is lost. Return the label if it did not
         fit.
         """
         source, target = self.flow.lane(arrow.message.source), self.flow.lane(arrow.message.target)
-        text = self._words(arrow, step)
+        text = self._message_label(arrow, step)
         if source == target:
             end = box[1] if box else self._x(target) + 2
             icon = "✗" if is_lost else "↺"
-            fits = cell_len(text) + 3 < self.lane // 2
+            fits = cell_len(text) + 3 < self.lane_width // 2
             self._put(line, end, f"{icon} {text}" if fits else icon)
             return "" if fits else text
         rightward = target > source
@@ -251,7 +262,7 @@ class _Diagram:
         self._put(line, low + dashes if rightward else high + 1 - dashes - cell_len(label), label)
         return ""
 
-    def _marked(self, line: list[str], step: TraceStep, is_first: bool) -> list[str]:
+    def _with_gutter(self, line: list[str], step: TraceStep, is_first: bool) -> list[str]:
         """Add the step number and the loop bracket to a line."""
         if is_first:
             number = f"{step.number:>{self.gutter - 4}}"
@@ -265,7 +276,7 @@ class _Diagram:
         return line
 
 
-def _cut(text: str, max_columns: int) -> str:
+def _truncate(text: str, max_columns: int) -> str:
     if cell_len(text) <= max_columns:
         return text
     while text and cell_len(text) > max_columns - 1:

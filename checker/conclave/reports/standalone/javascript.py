@@ -12,77 +12,86 @@ from collections.abc import Sequence
 from itertools import pairwise
 
 from conclave.base.errors import UsageError
-from conclave.compiler.expr import Expr, Kind, Op, Terms, descend
+from conclave.compiler.expr import Expr, Op, Sort, Terms, postorder
 from conclave.compiler.system import Instance, Predicate, TransitionSystem
 from conclave.language.tables import Column
 from conclave.language.types import FifoLeaf
 from conclave.native.step import cheap_first, split_guard
 
-_SMALL, _EXACT = 1 << 31, 1 << 53
-_JS = {Op.LT: "<", Op.LE: "<=", Op.ADD: "+", Op.SUB: "-", Op.MUL: "*", Op.BITAND: "&", Op.BITOR: "|", Op.BITXOR: "^"}
-_WIDE = {Op.BITAND: "wideAnd", Op.BITOR: "wideOr", Op.BITXOR: "wideXor"}
+_INT32_LIMIT, _SAFE_INT_LIMIT = 1 << 31, 1 << 53
+_OPERATORS = {
+    Op.LT: "<",
+    Op.LE: "<=",
+    Op.ADD: "+",
+    Op.SUB: "-",
+    Op.MUL: "*",
+    Op.BITAND: "&",
+    Op.BITOR: "|",
+    Op.BITXOR: "^",
+}
+_WIDE_HELPERS = {Op.BITAND: "wideAnd", Op.BITOR: "wideOr", Op.BITXOR: "wideXor"}
 
 
-def shape_of(bits: int, capacity: int) -> tuple[int, bool]:
+def queue_encoding(bits: int, capacity: int) -> tuple[int, bool]:
     """Return the bits per element, and whether the queue is packed into one number."""
     bits = max(bits, 1)
     return bits, bits * capacity + 1 < 32
 
 
-class Printer:
+class JavaScriptPrinter:
     """Generates JavaScript functions of a state ``s``, which holds the non-constant cells."""
 
     def __init__(self, system: TransitionSystem) -> None:
-        self.places = {number: k for k, number in enumerate(system.variable_cells)}
+        self.slots = {number: k for k, number in enumerate(system.variable_cells)}
         self.tables: dict[str, str] = {}
         self._columns: dict[Column, str] = {}
 
-    def steps(self, instance: Instance) -> str:
+    def step_function(self, instance: Instance) -> str:
         """Return a function that writes the successor to ``o`` and returns 1, or 0 if disabled, or 2 on a model
         error.
         """
-        body = _Text(self)
+        body = _FunctionBody(self)
         common, error, guard = split_guard(instance)
         for group in cheap_first(common):
-            body.leave_unless(group, 0)
+            body.return_unless(group, 0)
         if error:
-            body.say(f"if({body.all_of(error)[0]})return 2")
+            body.emit(f"if({body.translate(error)[0]})return 2")
         for group in cheap_first(guard):
-            body.leave_unless(group, 0)
-        values = body.all_of(list(instance.updates.values()))
-        body.say("o.set(s)")
+            body.return_unless(group, 0)
+        values = body.translate(list(instance.updates.values()))
+        body.emit("o.set(s)")
         for number, value in zip(instance.updates, values, strict=True):
-            body.say(f"o[{self.places[number]}]={value}")
+            body.emit(f"o[{self.slots[number]}]={value}")
         return f"(s,o)=>{{{body}return 1}}"
 
     def predicate(self, predicate: Predicate) -> str:
         """Return a function that returns 1 for true, 0 for false and 2 on a model error."""
-        body = _Text(self)
-        if not (predicate.fault.is_const and not predicate.fault.data):
-            body.say(f"if({body.all_of([predicate.fault])[0]})return 2")
-        value = body.all_of([predicate.value])[0]
+        body = _FunctionBody(self)
+        if not (predicate.error.is_const and not predicate.error.data):
+            body.emit(f"if({body.translate([predicate.error])[0]})return 2")
+        value = body.translate([predicate.value])[0]
         return f"s=>{{{body}return {value}?1:0}}"
 
     def value(self, expr: Expr) -> str:
-        body = _Text(self)
-        result = body.all_of([expr])[0]
+        body = _FunctionBody(self)
+        result = body.translate([expr])[0]
         return f"s=>{{{body}return {result}}}"
 
-    def first_fault(self, instance: Instance) -> str:
+    def first_failed_check(self, instance: Instance) -> str:
         """Return a function that returns the index of the first failing check, or -1."""
-        body = _Text(self)
+        body = _FunctionBody(self)
         for k, check in enumerate(instance.checks):
-            path, guard, holds = body.all_of([check.path, check.guard, check.holds])
-            body.say(f"if({path}&&{guard}&&!{holds})return {k}")
+            path, guard, holds = body.translate([check.path, check.guard, check.holds])
+            body.emit(f"if({path}&&{guard}&&!{holds})return {k}")
         return f"s=>{{{body}return -1}}"
 
     def sent(self, instance: Instance, networks: list[str]) -> str:
         """Return a function that lists a step's messages as [network, source, target, packed content, arrives]."""
-        body = _Text(self)
-        body.say("const r=[]")
+        body = _FunctionBody(self)
+        body.emit("const r=[]")
         for send in instance.sent:
-            when, *parts = body.all_of([send.when, send.source, send.target, send.content, send.arrives])
-            body.say(f"if({when})r.push([{networks.index(send.network)},{','.join(parts)}])")
+            when, *parts = body.translate([send.guard, send.source, send.target, send.content, send.arrives])
+            body.emit(f"if({when})r.push([{networks.index(send.network)},{','.join(parts)}])")
         return f"s=>{{{body}return r}}"
 
     def table(self, values: Sequence[int]) -> str:
@@ -92,15 +101,15 @@ class Printer:
     def column(self, column: Column) -> str:
         """Intern a ``Map`` with the current entries of a live table's column and return its name."""
         if column not in self._columns:
-            text = f"new Map({literal(list(column.known().items()))})"
+            text = f"new Map({js_literal(list(column.computed_words().items()))})"
             self._columns[column] = self.tables.setdefault(text, f"T{len(self.tables)}")
         return self._columns[column]
 
 
-class _Text:
+class _FunctionBody:
     """The statements of one function. Common subexpressions are bound to constants."""
 
-    def __init__(self, printer: Printer) -> None:
+    def __init__(self, printer: JavaScriptPrinter) -> None:
         self.printer = printer
         self.lines: list[str] = []
         self.named: dict[Expr, str] = {}
@@ -109,53 +118,58 @@ class _Text:
     def __str__(self) -> str:
         return "".join(f"{line};" for line in self.lines)
 
-    def say(self, line: str) -> None:
+    def emit(self, line: str) -> None:
         self.lines.append(line)
 
-    def leave_unless(self, conditions: Sequence[Expr], result: int) -> None:
-        self.say(f"if(!({'&&'.join(self.all_of(conditions))}))return {result}")
+    def return_unless(self, conditions: Sequence[Expr], result: int) -> None:
+        self.emit(f"if(!({'&&'.join(self.translate(conditions))}))return {result}")
 
-    def all_of(self, roots: Sequence[Expr]) -> list[str]:
+    def translate(self, roots: Sequence[Expr]) -> list[str]:
         """Emit the bindings that the expressions need, and return their JavaScript."""
-        order = list(descend(roots, self.named))
+        order = list(postorder(roots, self.named))
         uses = Counter(arg for expr in order for arg in expr.args) + Counter(roots)
         inlined: dict[Expr, tuple[str, int]] = {}
         self.text_of.update(self.named)
         for expr in order:
             args = [(self.named[arg], 0) if arg in self.named else inlined[arg] for arg in expr.args]
-            text, depth = self._one(expr, [text for text, _ in args]), 1 + max((d for _, d in args), default=0)
+            text, depth = (
+                self._translate_node(expr, [text for text, _ in args]),
+                1 + max((d for _, d in args), default=0),
+            )
             if not expr.is_const and (uses[expr] > 1 or depth > 40):
                 name = f"v{len(self.named)}"
-                self.say(f"const {name}={text}")
+                self.emit(f"const {name}={text}")
                 self.named[expr] = self.text_of[expr] = name
             else:
                 self.text_of[expr] = text
                 inlined[expr] = text, depth
         return [self.named.get(root) or inlined[root][0] for root in roots]
 
-    def _one(self, expr: Expr, args: list[str]) -> str:
+    def _translate_node(self, expr: Expr, args: list[str]) -> str:
         op, data = expr.op, expr.data
-        if expr.kind is Kind.INT and max(-expr.low, expr.high) >= _EXACT:
+        if expr.kind is Sort.INT and max(-expr.low, expr.high) >= _SAFE_INT_LIMIT:
             raise UsageError("numbers of this model are too large for a page: messages hold more than 53 bits")
-        fits_int32 = all(term.kind is not Kind.INT or max(-term.low, term.high) < _SMALL for term in (expr, *expr.args))
+        fits_int32 = all(
+            term.kind is not Sort.INT or max(-term.low, term.high) < _INT32_LIMIT for term in (expr, *expr.args)
+        )
         if op is Op.CONST:
             return str(data) if data >= 0 else f"({data})"
         if op is Op.CELL:
-            return f"s[{self.printer.places[data]}]"
+            return f"s[{self.printer.slots[data]}]"
         if op is Op.FIFO_CELL:
-            return f"s[{self.printer.places[data[0]]}]"
+            return f"s[{self.printer.slots[data[0]]}]"
         if op is Op.NOT:
             return f"!{args[0]}"
         if op is Op.AND or op is Op.OR:
             return f"({('&&' if op is Op.AND else '||').join(args)})"
-        if op in (Op.EQ, Op.LT, Op.LE) and (comparison := self._length_compared(expr)):
+        if op in (Op.EQ, Op.LT, Op.LE) and (comparison := self._length_comparison(expr)):
             return comparison
         if op is Op.EQ:
-            return f"({args[0]}=={args[1]})" if expr.args[0].kind is Kind.INT else f"(!{args[0]}==!{args[1]})"
-        if op in _WIDE and not fits_int32:
-            return f"{_WIDE[op]}({','.join(args)})"
-        if op in _JS:
-            return f"({args[0]}{_JS[op]}{args[1]})"
+            return f"({args[0]}=={args[1]})" if expr.args[0].kind is Sort.INT else f"(!{args[0]}==!{args[1]})"
+        if op in _WIDE_HELPERS and not fits_int32:
+            return f"{_WIDE_HELPERS[op]}({','.join(args)})"
+        if op in _OPERATORS:
+            return f"({args[0]}{_OPERATORS[op]}{args[1]})"
         if op is Op.FLOORDIV:
             if fits_int32 and expr.args[0].low >= 0 and expr.args[1].low >= 0:
                 return f"({args[0]}/{args[1]}|0)"
@@ -185,13 +199,13 @@ class _Text:
             return self._concat(expr, args, fits_int32)
         return self._queue(expr, args)
 
-    def _length_compared(self, expr: Expr) -> str:
+    def _length_comparison(self, expr: Expr) -> str:
         """Compare a packed queue's length with a constant, using that a longer queue is a larger number."""
         left, right = expr.args
         if not ((left.op is Op.LENGTH and right.is_const) or (right.op is Op.LENGTH and left.is_const)):
             return ""
         length, bound = (left, right.data) if left.op is Op.LENGTH else (right, left.data)
-        bits, packed = shape_of(*Terms.shape(length.args[0]))
+        bits, packed = queue_encoding(*Terms.shape(length.args[0]))
         if not packed or bound < 0:
             return ""
         queue = self.text_of[length.args[0]]
@@ -206,7 +220,7 @@ class _Text:
         if all(item.is_const for item in items):
             return f"{self.printer.table([item.data for item in items])}[{index}]"
         if all(item.op is Op.CELL for item in items):
-            slots = [self.printer.places[item.data] for item in items]
+            slots = [self.printer.slots[item.data] for item in items]
             stride = slots[1] - slots[0]
             if all(b - a == stride for a, b in pairwise(slots)):
                 scaled = index if stride == 1 else f"{stride}*{index}"
@@ -229,7 +243,7 @@ class _Text:
         op = expr.op
         if op is Op.FIFO_EMPTY:
             return "1"
-        bits, packed = shape_of(*Terms.shape(expr if expr.kind is Kind.FIFO else expr.args[0]))
+        bits, packed = queue_encoding(*Terms.shape(expr if expr.kind is Sort.FIFO else expr.args[0]))
         if not packed:
             name = {Op.PUSH: "push", Op.PREPEND: "prepend", Op.POP: "pop", Op.LENGTH: "length", Op.ITEM: "item"}[op]
             return f"Q.{name}({','.join(args)})"
@@ -248,13 +262,13 @@ class _Text:
         return f"item({args[0]},{args[1]},{bits})"
 
 
-def packing(system: TransitionSystem) -> str:
+def packing_functions(system: TransitionSystem) -> str:
     """Return functions that pack a state into 32-bit words (first-fit decreasing) and unpack it."""
     sizes = []
     for k, number in enumerate(system.variable_cells):
         leaf = system.cells[number].leaf
         if isinstance(leaf, FifoLeaf):
-            bits, packed = shape_of(leaf.bits, leaf.capacity)
+            bits, packed = queue_encoding(leaf.bits, leaf.capacity)
             sizes.append((bits * leaf.capacity + 1 if packed else 32, 0, k))
         else:
             sizes.append((leaf.bits, leaf.low, k))
@@ -283,19 +297,21 @@ def packing(system: TransitionSystem) -> str:
     return f"const WORDS={len(free)};\nconst pack=(o,w,a)=>{{{writes}}};\nconst unpackState=(w,a,s)=>{{{reads}}};\n"
 
 
-def cells_of(system: TransitionSystem) -> list[object]:
+def cell_encodings(system: TransitionSystem) -> list[object]:
     """Return the ``queue_encoding`` of each non-constant queue cell, and 0 for each scalar."""
     leaves = [system.cells[number].leaf for number in system.variable_cells]
-    return [[*map(int, shape_of(leaf.bits, leaf.capacity))] if hasattr(leaf, "capacity") else 0 for leaf in leaves]
+    return [
+        [*map(int, queue_encoding(leaf.bits, leaf.capacity))] if hasattr(leaf, "capacity") else 0 for leaf in leaves
+    ]
 
 
-def as_script(printer: Printer, functions: dict[str, list[str]]) -> str:
+def as_script(printer: JavaScriptPrinter, functions: dict[str, list[str]]) -> str:
     """Return declarations of the function arrays and of the tables that they read."""
     lists = [f"const {name}=[" + ",\n".join(sources) + "];" for name, sources in functions.items()]
     tables = [f"const {name}={text};" for text, name in printer.tables.items()]
     return "\n".join([*tables, *lists]) + "\n"
 
 
-def literal(data: object) -> str:
+def js_literal(data: object) -> str:
     """Serialize data as JavaScript that cannot close the enclosing ``script`` element."""
     return json.dumps(data, ensure_ascii=True, separators=(",", ":")).replace("<", "\\u003c")

@@ -13,23 +13,23 @@ from conclave.base.replace_file import replace_file
 from conclave.compiler.compile import compile_model
 from conclave.compiler.system import count_initial
 from conclave.language.model import Model
-from conclave.language.parameter_words import title_of
+from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.tables import has_tables
 from conclave.language.warnings import warnings_of
-from conclave.reports.live.live_page import client, live_page
-from conclave.reports.live.walk import MOST_INITIAL, Walk
+from conclave.reports.live.live_page import client_script, live_page
+from conclave.reports.live.simulator import MAX_INITIAL_STATES, StepSimulator
 from conclave.reports.markup import element
 from conclave.reports.resources import resource
-from conclave.reports.standalone.javascript import as_script, literal, packing
+from conclave.reports.standalone.javascript import as_script, js_literal, packing_functions
 from conclave.reports.standalone.model_data import ModelData
-from conclave.runs.choose import further_properties, state_properties, temporal_properties
-from conclave.runs.claims import not_claimed
-from conclave.runs.real_numbers import names_with_distances
+from conclave.runs.absolute_counters import normalized_step_names
+from conclave.runs.election_properties import unclaimed_properties
+from conclave.runs.property_selection import state_properties, step_and_reachability_properties, temporal_properties
+from conclave.runs.trace_text import printable
 from conclave.runs.verdict import Outcome, Run
-from conclave.runs.words import printable
 
-MOST_STEPS = 6000
+MAX_INSTANCES = 6000
 """A page with more rule instances would take a browser too long to load."""
 
 _SCRIPTS = ("values.js", "search.js", "flow.js", "places.js", "layout.js", "diagram.js", "answers.js")
@@ -66,39 +66,39 @@ def standalone_page(
         and all properties if the page omits some initial states.
     limit: the maximum number of rule instances (default ``MAX_INSTANCES``). Exceeding it raises ``UsageError``.
     """
-    unclaimed, title = not_claimed(type(model)), title_of(name, model)
+    unclaimed, title = unclaimed_properties(type(model)), title_of(name, model)
     properties = [prop for prop in state_properties(model) if prop.name not in unclaimed]
     if has_tables(model):
-        from conclave.checking.actor_verdicts import with_all_steps
+        from conclave.checking.verdicts.actors import tabulate_all_steps
 
-        model = with_all_steps(model, [prop.name for prop in properties])
-    system, limit = compile_model(model, properties), limit or MOST_STEPS
+        model = tabulate_all_steps(model, [prop.name for prop in properties])
+    system, limit = compile_model(model, properties), limit or MAX_INSTANCES
     if len(system.instances) > limit:
         raise UsageError(
             f"{title} has {len(system.instances)} different steps; a page can hold {limit}. Use fewer nodes, or "
             "explore the model without --output"
         )
     names = [prop.name for prop in temporal_properties(model) if prop.name not in unclaimed]
-    names += [prop.name for prop in further_properties(model)]
-    if count_initial(model) > MOST_INITIAL:
+    names += [prop.name for prop in step_and_reachability_properties(model)]
+    if count_initial(model) > MAX_INITIAL_STATES:
         names = [*(prop.name for prop in properties), *names]
-    data = ModelData(system, properties, title, _told(system.model, check(names)) if names else ())
+    data = ModelData(system, properties, title, _verdicts_json(system.model, check(names)) if names else ())
     summary = " ".join((type(model).__doc__ or "").split("\n\n")[0].split())
-    script = program(data)
+    script = model_script(data)
     return StandalonePage(
-        title, live_page(title, summary, script, warnings_of(model)), (script, client()), system.model
+        title, live_page(title, summary, script, warnings_of(model)), (script, client_script()), system.model
     )
 
 
-def program(data: ModelData) -> str:
+def model_script(data: ModelData) -> str:
     """Return the script that handles the page's requests. It also runs as the page's web worker."""
-    functions = as_script(data.printer, data.functions()) + packing(data.system)
+    functions = as_script(data.printer, data.functions()) + packing_functions(data.system)
     scripts = [resource(name, "conclave.reports.standalone") for name in ("machine.js", *_SCRIPTS)]
-    return "\n".join([scripts[0], f"const about = {literal(data.data())};", functions, *scripts[1:]])
+    return "\n".join([scripts[0], f"const about = {js_literal(data.data())};", functions, *scripts[1:]])
 
 
-def _told(model: Model, run: Run) -> list[dict[str, Any]]:
-    simulator, entries = Walk(model), []
+def _verdicts_json(model: Model, run: Run) -> list[dict[str, Any]]:
+    simulator, entries = StepSimulator(model), []
     for verdict in run.verdicts:
         if (verdict.property, verdict.outcome) == (NO_MODEL_ERROR.name, Outcome.HOLDS):
             continue
@@ -109,7 +109,7 @@ def _told(model: Model, run: Run) -> list[dict[str, Any]]:
             "reason": printable(vacuous or verdict.reason or verdict.scope),
         }
         if verdict.trace is not None and verdict.trace.initial in simulator.initial:
-            entry["initial"] = simulator.number_of(verdict.trace.initial)
-            entry["steps"] = names_with_distances(model, verdict.trace)
+            entry["initial"] = simulator.initial_index(verdict.trace.initial)
+            entry["steps"] = normalized_step_names(model, verdict.trace)
         entries.append(entry)
     return entries

@@ -12,22 +12,22 @@ from typing import Any, Protocol
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.search.cluster.part import Heard, Words
+from conclave.search.cluster.partition import PartitionReport, Words
+from conclave.search.disk.external_search import ExternalSearch
 from conclave.search.disk.files import RowFile
-from conclave.search.disk.level_start import Counts, LevelStart, Noted
-from conclave.search.disk.noting_search import NotingSearch
+from conclave.search.disk.level_start import Counts, LevelStart, RecordedState
 from conclave.search.memory.memory_search import SHARDS
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.search import Status
+from conclave.search.search import SearchStatus
 
-_SENT_AT_ONCE = 32 << 20
+_RESTORE_BLOCK_BYTES = 32 << 20
 
 
-class PartLost(Exception):
+class WorkerLost(Exception):
     """The process or machine of a worker has failed."""
 
 
-class Crew(Protocol):
+class Workers(Protocol):
     """The workers that hold the partitions. Every method may raise ``WorkerLost``."""
 
     size: int
@@ -35,20 +35,20 @@ class Crew(Protocol):
     def explore(self, is_next_level: bool) -> None:
         """Deliver the states that partitions have found for each other, and let all of them continue."""
 
-    def heard(self, seconds: float) -> list[Heard] | None:
+    def reports(self, seconds: float) -> list[PartitionReport] | None:
         """Return the reports on the last ``explore``, or None if they do not arrive in time."""
 
-    def ask(self, name: str, *arguments: Any) -> list[Any]:
+    def call_all(self, name: str, *arguments: Any) -> list[Any]:
         """Call a method of every partition."""
 
-    def ask_one(self, part: int, name: str, *arguments: Any) -> Any:
+    def call_one(self, partition: int, name: str, *arguments: Any) -> Any:
         """Call a method of one partition."""
 
     def close(self) -> None:
         """Stop the workers."""
 
 
-class ClusterSearch(NotingSearch):
+class ClusterSearch(ExternalSearch):
     """A distributed search. It resumes from ``levels`` and ``progress``, if they are given."""
 
     is_remote = True
@@ -56,59 +56,61 @@ class ClusterSearch(NotingSearch):
     def __init__(
         self,
         problem: SearchProblem,
-        workers: Crew,
+        workers: Workers,
         decided_after: int | None = None,
         levels: Sequence[RowFile] = (),
         progress: LevelStart | None = None,
     ) -> None:
         super().__init__(max(problem.always, problem.quiescent, problem.terminal).bit_length())
-        self.crew, self.words = workers, problem.words
+        self.workers, self.words = workers, problem.words
         mask = problem.always | problem.quiescent | problem.terminal if decided_after is not None else 0
-        self._decided, self._decided_after = {k for k in range(mask.bit_length()) if mask >> k & 1}, decided_after
+        self._to_decide, self._decided_after = {k for k in range(mask.bit_length()) if mask >> k & 1}, decided_after
         rules = len(problem.situation_of) + 1
-        self._before = LevelStart(0, Counts(0, 0, 0, *np.zeros((3, rules), np.int64))) if progress is None else progress
-        self._status = Status.RUNNING
-        self._heard: list[Heard] = []
+        self._resumed_from = (
+            LevelStart(0, Counts(0, 0, 0, *np.zeros((3, rules), np.int64))) if progress is None else progress
+        )
+        self._status = SearchStatus.RUNNING
+        self._reports: list[PartitionReport] = []
         self.level_sizes: dict[int, int] = {}
         self._paths: list[tuple[Words, NDArray[np.uint32]]] = []
-        self._is_at_work = self._is_next_level = False
+        self._is_exploring = self._is_next_level = False
         for level in levels[1:]:
-            workers.ask("leave_level")
-            for block in _joined(level.blocks()):
-                workers.ask("take_own", block)
-            workers.ask("begin_level")
-        self._listen(workers.ask("tell"))
+            workers.call_all("leave_level")
+            for block in _coalesce(level.blocks()):
+                workers.call_all("take_own", block)
+            workers.call_all("begin_level")
+        self._merge_reports(workers.call_all("tell"))
 
     # Progress
 
-    def advance(self, seconds: float) -> Status:
-        if self._status is Status.RUNNING:
-            if not self._is_at_work:
-                self.crew.explore(self._is_next_level)
-                self._is_at_work = True
-            reports = self.crew.heard(seconds)
+    def advance(self, seconds: float) -> SearchStatus:
+        if self._status is SearchStatus.RUNNING:
+            if not self._is_exploring:
+                self.workers.explore(self._is_next_level)
+                self._is_exploring = True
+            reports = self.workers.reports(seconds)
             if reports is not None:
-                self._is_at_work = False
-                self._listen(reports)
+                self._is_exploring = False
+                self._merge_reports(reports)
         return self._status
 
-    def give_up(self) -> None:
-        self._status = Status.OUT_OF_MEMORY
+    def mark_out_of_memory(self) -> None:
+        self._status = SearchStatus.OUT_OF_MEMORY
 
-    def go_over_to(self, step: int, check: int) -> None:
+    def replace_code(self, step: int, check: int) -> None:
         """Do nothing: local code addresses are meaningless on other machines."""
 
     @property
-    def may_save(self) -> bool:
-        return not self._is_at_work and self._status is Status.RUNNING
+    def can_save(self) -> bool:
+        return not self._is_exploring and self._status is SearchStatus.RUNNING
 
     @property
-    def status(self) -> Status:
+    def status(self) -> SearchStatus:
         return self._status
 
     @property
     def states(self) -> int:
-        return sum(report.states for report in self._heard)
+        return sum(report.states for report in self._reports)
 
     @property
     def transitions(self) -> int:
@@ -116,8 +118,8 @@ class ClusterSearch(NotingSearch):
 
     @property
     def depth(self) -> int:
-        level = self._heard[0].progress.depth
-        return level if any(report.size for report in self._heard) else max(0, level - 1)
+        level = self._reports[0].progress.depth
+        return level if any(report.level_size for report in self._reports) else max(0, level - 1)
 
     @property
     def terminal_states(self) -> int:
@@ -129,7 +131,7 @@ class ClusterSearch(NotingSearch):
 
     @property
     def frontier(self) -> int:
-        return sum(report.left + report.found for report in self._heard)
+        return sum(report.unexpanded + report.next_level_size for report in self._reports)
 
     @property
     def taken(self) -> NDArray[np.int64]:
@@ -146,7 +148,7 @@ class ClusterSearch(NotingSearch):
     @property
     def memory(self) -> int:
         """Bytes in use on all machines."""
-        return sum(report.memory for report in self._heard)
+        return sum(report.memory for report in self._reports)
 
     # Counterexamples and checkpoints
 
@@ -155,67 +157,69 @@ class ClusterSearch(NotingSearch):
 
     def level_blocks(self, level: int) -> Iterator[Words]:
         """Yield the states of a complete level in blocks."""
-        for partition in range(self.crew.size):
+        for partition in range(self.workers.size):
             for shard in range(SHARDS):
-                yield self.crew.ask_one(partition, "states_of_level", level, shard)
+                yield self.workers.call_one(partition, "states_of_level", level, shard)
 
     def remote_records(self) -> list[bytes]:
         try:
-            return self.crew.ask("records")
-        except PartLost:
+            return self.workers.call_all("records")
+        except WorkerLost:
             return []
 
     def level_start(self) -> LevelStart:
         """Return the progress at the start of the current level."""
-        return _together([self._before, *self.crew.ask("level_start")])
+        return _combine([self._resumed_from, *self.workers.call_all("level_start")])
 
     # Internals
 
-    def _listen(self, reports: list[Heard]) -> None:
-        self._heard = reports
-        if size := sum(report.size for report in reports):
+    def _merge_reports(self, reports: list[PartitionReport]) -> None:
+        self._reports = reports
+        if size := sum(report.level_size for report in reports):
             self.level_sizes[reports[0].progress.depth] = size
-        progress = _together([self._before, *(report.progress for report in reports)])
+        progress = _combine([self._resumed_from, *(report.progress for report in reports)])
         self._counts = progress.counts
         for prop, state in progress.violations.items():
             previous = self._violations.get(prop)
             if previous is None or state.level < self.level(previous):
-                self._violations[prop] = self._number(state)
+                self._violations[prop] = self._record(state)
         errors = [report.error for report in reports if report.error is not None]
-        is_level_over = not any(report.left for report in reports)
+        is_level_over = not any(report.unexpanded for report in reports)
         if errors:
-            self._error, self._status = self._number(errors[0]), Status.MODEL_ERROR
-        elif any(report.status is Status.OUT_OF_MEMORY for report in reports):
-            self._status = Status.OUT_OF_MEMORY
-        elif is_level_over and not any(report.found or report.sent for report in reports):
-            self._status = Status.DONE
+            self._error, self._status = self._record(errors[0]), SearchStatus.MODEL_ERROR
+        elif any(report.status is SearchStatus.OUT_OF_MEMORY for report in reports):
+            self._status = SearchStatus.OUT_OF_MEMORY
+        elif is_level_over and not any(report.next_level_size or report.sent for report in reports):
+            self._status = SearchStatus.DONE
         elif (
-            self._decided
-            and self._decided <= self._violations.keys()
+            self._to_decide
+            and self._to_decide <= self._violations.keys()
             and self.transitions >= (self._decided_after or 0)
         ):
-            self._status = Status.DECIDED
+            self._status = SearchStatus.DECIDED
         self._is_next_level = is_level_over
 
-    def _number(self, noted: Noted) -> int:
+    def _record(self, state: RecordedState) -> int:
         """Number a state, and reconstruct its path immediately, while all partitions are still alive."""
-        states, labels = [np.array(noted.words, np.uint64)], []
-        for level in range(noted.level - 1, -1, -1):
-            parent = next((reply for reply in self.crew.ask("parent", states[-1], level) if reply is not None), None)
+        states, labels = [np.array(state.words, np.uint64)], []
+        for level in range(state.level - 1, -1, -1):
+            parent = next(
+                (reply for reply in self.workers.call_all("parent", states[-1], level) if reply is not None), None
+            )
             if parent is None:
                 raise RuntimeError("a state has no parent: the steps of the model are not repeatable")
             states.append(parent[0])
             labels.append(parent[1])
         self._paths.append((np.stack(states[::-1]), np.array(labels[::-1], np.uint32)))
-        return super()._number(noted)
+        return super()._record(state)
 
 
-def _together(snapshots: Sequence[LevelStart]) -> LevelStart:
+def _combine(snapshots: Sequence[LevelStart]) -> LevelStart:
     """Sum the counts of the partitions and keep the shallowest violation of each property."""
     counts = [snapshot.counts for snapshot in snapshots]
     sums: dict[str, Any] = {name: sum(getattr(count, name) for count in counts) for name in vars(counts[0])}
     total = Counts(**sums)
-    violations: dict[int, Noted] = {}
+    violations: dict[int, RecordedState] = {}
     for snapshot in snapshots:
         for k, state in snapshot.violations.items():
             if k not in violations or state.level < violations[k].level:
@@ -223,12 +227,12 @@ def _together(snapshots: Sequence[LevelStart]) -> LevelStart:
     return LevelStart(max(snapshot.depth for snapshot in snapshots), total, violations)
 
 
-def _joined(blocks: Iterable[Words]) -> Iterator[Words]:
+def _coalesce(blocks: Iterable[Words]) -> Iterator[Words]:
     """Concatenate small blocks of rows into large ones."""
     pending: list[Words] = []
     for block in blocks:
         pending.append(block.copy())
-        if sum(rows.nbytes for rows in pending) >= _SENT_AT_ONCE:
+        if sum(rows.nbytes for rows in pending) >= _RESTORE_BLOCK_BYTES:
             yield np.concatenate(pending)
             pending = []
     if pending:

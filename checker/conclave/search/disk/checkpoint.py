@@ -16,19 +16,19 @@ from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.search.disk.files import SUFFIX, RowFile, Store, verified
+from conclave.search.disk.files import SUFFIX, FileStore, RowFile, load_verified
 
 FORMAT = 3
-_READ = (2, FORMAT)
+_READABLE_FORMATS = (2, FORMAT)
 """Format 2 records neither the model's source nor the state layout."""
 
 _MANIFEST = "manifest.json"
-_NEXT = _MANIFEST + ".new"
-_BEGINNING = b'{"digest": "'
+_NEW_MANIFEST = _MANIFEST + ".new"
+_MANIFEST_PREFIX = b'{"digest": "'
 _LOCK = "search.conclave-lock"
-_MADE = "the directory was made for this checkpoint\n"
+_CREATED_MARK = "the directory was made for this checkpoint\n"
 """Written to the lock file if Conclave created the directory."""
-_COPYING = 0.05
+_COPY_SECONDS = 0.05
 """If all files were written within this time, they are a copy: no search is that fast."""
 _CHANGED = "of the model as it was: its source, or Conclave, has changed since"
 
@@ -36,7 +36,7 @@ Identity = dict[str, Any]
 """Describes and identifies a search: see ``search/checkpoint_upgrade.py``."""
 
 
-def identity_in(directory: Path) -> Identity:
+def read_identity(directory: Path) -> Identity:
     """Return the identity of the checkpoint in ``directory``; empty if there is no readable one."""
     try:
         return dict(json.loads(json.loads((directory / _MANIFEST).read_text())["body"])["identity"])
@@ -56,7 +56,7 @@ class Checkpoint:
         try:
             is_new = not directory.exists()
             directory.mkdir(parents=True, exist_ok=True)
-            _demand_own(directory)
+            _reject_foreign_files(directory)
             self._lock = (directory / _LOCK).open("a+")
         except OSError as error:
             raise UsageError(f"--checkpoint {directory} cannot be used: {error}") from None
@@ -66,27 +66,29 @@ class Checkpoint:
             self._lock.close()
             raise UsageError(f"the checkpoint in {directory} is being used by another process") from None
         if is_new:
-            self._lock.write(_MADE)
+            self._lock.write(_CREATED_MARK)
             self._lock.flush()
-        self.store = Store(directory, durable=True)
+        self.store = FileStore(directory, durable=True)
         self.notes: list[str] = []
         """Messages for the user about how the search was resumed."""
         self._unconfirmed: list[int] = []
         try:
-            self.content = self._read()
-            self.files = {entry["name"]: verified(directory, entry) for entry in (self.content or {}).get("files", [])}
+            self.content = self._read_manifest()
+            self.files = {
+                entry["name"]: load_verified(directory, entry) for entry in (self.content or {}).get("files", [])
+            }
         except BaseException:
             self._lock.close()
             raise
         self._remove_all_but(self.files)
         for file in self.files.values():
-            self.store.take(file)
+            self.store.register(file)
 
     def commit(self, content: dict[str, Any], files: Sequence[RowFile]) -> None:
         """Atomically replace the manifest. All ``files`` must be complete. Raises ``OSError``."""
         body = {"identity": self._identity, **content, "files": [file.as_dict() for file in files]}
         text = json.dumps(body, sort_keys=True)
-        path = self.directory / _NEXT
+        path = self.directory / _NEW_MANIFEST
         with path.open("w") as file:
             json.dump({"digest": _digest(text), "body": text}, file)
             file.flush()
@@ -105,18 +107,18 @@ class Checkpoint:
         return (self.directory / _MANIFEST).exists()
 
     @property
-    def begun_at(self) -> float | None:
+    def started_at(self) -> float | None:
         """The time at which the search started; None if the file times are implausible, as in a copy."""
         paths = [self.directory / name for name in (_LOCK, *sorted(self.files), _MANIFEST)]
         times = [path.stat().st_mtime for path in paths]
-        return times[0] if times == sorted(times) and times[-1] - times[0] > _COPYING else None
+        return times[0] if times == sorted(times) and times[-1] - times[0] > _COPY_SECONDS else None
 
-    def doubt(self, sizes: Sequence[int]) -> None:
+    def require_confirmation(self, sizes: Sequence[int]) -> None:
         """Restart the search, and keep this checkpoint until the search has reproduced these level sizes."""
         self.content, self._unconfirmed = None, list(sizes)
 
     @property
-    def is_in_doubt(self) -> bool:
+    def is_unconfirmed(self) -> bool:
         """Whether it may belong to another model, in which case it is neither replaced nor removed."""
         return bool(self._unconfirmed)
 
@@ -127,7 +129,7 @@ class Checkpoint:
         """
         expected = self._unconfirmed
         if list(sizes[: len(expected)]) != (expected if is_complete else expected[: len(sizes)]):
-            raise self._refusal(_CHANGED)
+            raise self._mismatch_error(_CHANGED)
         if len(sizes) < len(expected):
             return None
         for file in self.files.values():
@@ -138,11 +140,11 @@ class Checkpoint:
 
     def remove(self) -> None:
         """Delete the checkpoint, and also its directory if Conclave created it and it is empty."""
-        if self.is_in_doubt:
+        if self.is_unconfirmed:
             return
         self._lock.seek(0)
-        was_created = _MADE in self._lock.read()
-        for name in (_MANIFEST, _NEXT):
+        was_created = _CREATED_MARK in self._lock.read()
+        for name in (_MANIFEST, _NEW_MANIFEST):
             (self.directory / name).unlink(missing_ok=True)
         self._remove_all_but(())
         (self.directory / _LOCK).unlink(missing_ok=True)
@@ -151,7 +153,7 @@ class Checkpoint:
 
     def close(self) -> None:
         """Release the lock."""
-        if self.is_in_doubt and not self._lock.closed:
+        if self.is_unconfirmed and not self._lock.closed:
             self._remove_all_but(self.files)
         self._lock.close()
 
@@ -160,7 +162,7 @@ class Checkpoint:
             if path.name not in names:
                 path.unlink()
 
-    def _read(self) -> dict[str, Any] | None:
+    def _read_manifest(self) -> dict[str, Any] | None:
         path = self.directory / _MANIFEST
         damaged = f"the checkpoint in {self.directory} is damaged: {_MANIFEST} is not as it was written"
         try:
@@ -173,33 +175,35 @@ class Checkpoint:
             return None
         except (OSError, ValueError, KeyError, TypeError, AttributeError):
             raise UsageError(damaged) from None
-        self._compare(body["identity"])
+        self._check_identity(body["identity"])
         return body
 
-    def _compare(self, stored: Identity) -> None:
+    def _check_identity(self, stored: Identity) -> None:
         """Raise ``UsageError`` if the checkpoint certainly belongs to another search."""
         current = self._identity
-        if stored.get("format") not in _READ:
-            raise self._refusal("of another version of Conclave")
+        if stored.get("format") not in _READABLE_FORMATS:
+            raise self._mismatch_error("of another version of Conclave")
         for key, prefix, separator in (("title", "of", " "), ("properties", "for the properties", ", ")):
             if sorted(stored.get(key, "").split(separator)) != sorted(current.get(key, "").split(separator)):
-                raise self._refusal(f"{prefix} {stored.get(key)}, not {current.get(key)}")
+                raise self._mismatch_error(f"{prefix} {stored.get(key)}, not {current.get(key)}")
         is_comparable = all(stored.get(key) == current.get(key) for key in ("conclave", "properties"))
         if is_comparable and stored.get("problem") != current.get("problem"):
-            raise self._refusal(_CHANGED)
+            raise self._mismatch_error(_CHANGED)
 
-    def _refusal(self, description: str) -> UsageError:
+    def _mismatch_error(self, description: str) -> UsageError:
         remedy = "give another directory, or remove this one to begin anew"
         return UsageError(f"the checkpoint in {self.directory} is {description}; {remedy}")
 
 
-def _demand_own(directory: Path) -> None:
+def _reject_foreign_files(directory: Path) -> None:
     """Raise ``UsageError`` if ``directory`` is not a checkpoint and contains unrelated files."""
     paths = list(directory.iterdir())
-    if any(path.suffix == SUFFIX or (path.name == _MANIFEST and _begins_as_manifest(path)) for path in paths):
+    if any(path.suffix == SUFFIX or (path.name == _MANIFEST and _looks_like_manifest(path)) for path in paths):
         return
     foreign = [
-        path.name for path in paths if path.name != _LOCK and not (path.name == _NEXT and _begins_as_manifest(path))
+        path.name
+        for path in paths
+        if path.name != _LOCK and not (path.name == _NEW_MANIFEST and _looks_like_manifest(path))
     ]
     if foreign:
         raise UsageError(
@@ -208,12 +212,12 @@ def _demand_own(directory: Path) -> None:
         )
 
 
-def _begins_as_manifest(path: Path) -> bool:
+def _looks_like_manifest(path: Path) -> bool:
     """Return whether a file starts like a manifest, which a kill may have truncated."""
     if not path.is_file():
         return False
     with path.open("rb") as file:
-        return _BEGINNING.startswith(file.read(len(_BEGINNING)))
+        return _MANIFEST_PREFIX.startswith(file.read(len(_MANIFEST_PREFIX)))
 
 
 def _digest(text: str) -> str:

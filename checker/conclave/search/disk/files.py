@@ -14,7 +14,7 @@ from numpy.typing import NDArray
 
 from conclave.base.errors import UsageError
 
-BLOCK = 1 << 17
+BLOCK_BYTES = 1 << 17
 """Approximate size of one read. The index has one entry per block."""
 
 SUFFIX = ".conclave-states"
@@ -22,8 +22,8 @@ SUFFIX = ".conclave-states"
 Words = NDArray[np.uint64]
 
 
-def rows_of_block(width: int) -> int:
-    return max(1, BLOCK // (8 * width))
+def rows_per_block(width: int) -> int:
+    return max(1, BLOCK_BYTES // (8 * width))
 
 
 @dataclass(frozen=True)
@@ -50,12 +50,12 @@ class RowFile:
         with self.open() as reader:
             return reader.read(begin, target)
 
-    def open(self) -> Reader:
-        return Reader(self)
+    def open(self) -> RowReader:
+        return RowReader(self)
 
     def blocks(self) -> Iterator[Words]:
         """Yield all rows in blocks, which share one buffer."""
-        buffer = np.empty((rows_of_block(self.width), self.width), np.uint64)
+        buffer = np.empty((rows_per_block(self.width), self.width), np.uint64)
         begin = 0
         with self.open() as reader:
             while begin < self.rows:
@@ -68,11 +68,11 @@ class RowFile:
         return {"name": self.path.name, "rows": self.rows, "width": self.width, "digest": self.digest}
 
 
-class Reader:
+class RowReader:
     """A context manager for repeated reads from a ``RowFile``."""
 
     def __init__(self, file: RowFile) -> None:
-        self._about = file
+        self._info = file
         self._file = file.path.open("rb", buffering=0)
 
     def __enter__(self) -> Self:
@@ -82,10 +82,10 @@ class Reader:
         self._file.close()
 
     def read(self, begin: int, target: Words) -> Words:
-        rows = target[: self._about.rows - begin]
-        self._file.seek(8 * self._about.width * begin)
-        if _fill(self._file, rows) != rows.nbytes:
-            raise OSError(f"{self._about.path} is shorter than it was")
+        rows = target[: self._info.rows - begin]
+        self._file.seek(8 * self._info.width * begin)
+        if _read_into(self._file, rows) != rows.nbytes:
+            raise OSError(f"{self._info.path} is shorter than it was")
         return rows
 
 
@@ -93,7 +93,7 @@ def _bytes(rows: Words) -> memoryview:
     return rows.reshape(-1).view(np.uint8).data
 
 
-def _fill(file: Any, rows: Words) -> int:
+def _read_into(file: Any, rows: Words) -> int:
     view, total = _bytes(rows), 0
     while total < len(view):
         count = file.readinto(view[total:])
@@ -103,7 +103,7 @@ def _fill(file: Any, rows: Words) -> int:
     return total
 
 
-class Writer:
+class RowWriter:
     """Writes a ``RowFile``. A ``durable`` file is hashed, and synced when it is finished."""
 
     def __init__(self, path: Path, width: int, durable: bool) -> None:
@@ -116,7 +116,7 @@ class Writer:
     def append(self, rows: Words) -> None:
         if not len(rows):
             return
-        stride = rows_of_block(self.width)
+        stride = rows_per_block(self.width)
         self._index.append(rows[-self._rows % stride :: stride, 0].copy())
         view = _bytes(np.ascontiguousarray(rows))
         if self._durable:
@@ -139,17 +139,17 @@ class Writer:
         self.path.unlink(missing_ok=True)
 
 
-def verified(directory: Path, entry: dict[str, Any]) -> RowFile:
+def load_verified(directory: Path, entry: dict[str, Any]) -> RowFile:
     """Index the file of a manifest entry. Raises ``UsageError`` if it is missing or damaged."""
     path, width = directory / entry["name"], int(entry["width"])
     error = UsageError(f"the checkpoint in {directory} is damaged: {path.name} is not as it was written")
     digest = hashlib.blake2b(digest_size=16)
-    index, rows, buffer = [], 0, np.empty((rows_of_block(width), width), np.uint64)
+    index, rows, buffer = [], 0, np.empty((rows_per_block(width), width), np.uint64)
     try:
         if path.stat().st_size != 8 * width * int(entry["rows"]):
             raise error
         with path.open("rb", buffering=0) as file:
-            while size := _fill(file, buffer):
+            while size := _read_into(file, buffer):
                 digest.update(_bytes(buffer)[:size])
                 index.append(buffer[0, 0])
                 rows += size // (8 * width)
@@ -160,7 +160,7 @@ def verified(directory: Path, entry: dict[str, Any]) -> RowFile:
     return RowFile(path, rows, width, np.array(index, np.uint64), entry["digest"])
 
 
-class Store:
+class FileStore:
     """A directory of row files. If it is ``durable``, dropped files remain until the next manifest is written."""
 
     def __init__(self, directory: Path, durable: bool) -> None:
@@ -174,14 +174,14 @@ class Store:
         """Total size of the files in bytes."""
         return sum(self._sizes.values())
 
-    def take(self, file: RowFile) -> RowFile:
+    def register(self, file: RowFile) -> RowFile:
         self._sizes[file.path] = file.size
         self._next = max(self._next, int(file.path.stem) + 1)
         return file
 
-    def writer(self, width: int) -> Writer:
+    def writer(self, width: int) -> RowWriter:
         self._next += 1
-        return Writer(self.directory / f"{self._next:06}{SUFFIX}", width, self.durable)
+        return RowWriter(self.directory / f"{self._next:06}{SUFFIX}", width, self.durable)
 
     def write(self, width: int, blocks: Iterable[Words]) -> RowFile:
         writer = self.writer(width)
@@ -191,7 +191,7 @@ class Store:
         except BaseException:
             writer.abandon()
             raise
-        return self.take(writer.finish())
+        return self.register(writer.finish())
 
     def drop(self, file: RowFile) -> None:
         if self.durable:

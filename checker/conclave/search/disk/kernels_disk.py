@@ -11,27 +11,27 @@ from __future__ import annotations
 
 from conclave.native.kernels.fields import Struct, Structs
 from conclave.native.kernels.kernel_language import Bytes, Halves, Longs, Word, Words, export, inline, kernel, outline
-from conclave.native.kernels.kernel_machine import call_step, fold, load, prefetch, store
-from conclave.native.kernels.structs import AT_REST, EVERY_STATE, GROUP_BITS, MOST_GROUPS, STUCK, Questions, Violations
+from conclave.native.kernels.kernel_machine import call_step, folded_multiply, load, prefetch, store
+from conclave.native.kernels.structs import EVERY_STATE, GROUP_BITS, MAX_GROUPS, QUIESCENT, TERMINAL, Checks, Violations
 from conclave.search.memory.kernels_check import check_state
-from conclave.search.memory.kernels_look import same_words
-from conclave.search.memory.kernels_parts import copy_words
+from conclave.search.memory.kernels_partitions import copy_words
+from conclave.search.memory.kernels_query import same_words
 
 
-class Disk(Struct):
+class DiskControl(Struct):
     """The state of an external-memory search."""
 
     # The model.
     step: int
-    questions: Questions
+    checks: Checks
     words: int
     situation_of: Bytes  # by rule: the situation of a state in which only this rule is enabled
     kind_of: Halves  # by label: its rule and its group
-    below: Words  # by group: the groups whose edges can be skipped after one of its steps
+    sleep_sets: Words  # by group: the groups whose edges can be skipped after one of its steps
 
     # The table.
     table: int  # address of the rows
-    places: int  # number of home positions, below 2**32
+    slots: int  # number of home positions, below 2**32
     rows: int  # allocated rows, including an overflow area at the end
     count: int
     limit: int  # no batch is started once count exceeds it
@@ -40,7 +40,7 @@ class Disk(Struct):
     here: int  # address of a buffer for one state or row
     out: int  # address of the successors of a batch
     labels: Halves  # the labels of their transitions
-    made: Longs  # by state of the batch: the end of its range of labels
+    ends: Longs  # by state of the batch: the end of its range of labels
     kinds: Halves  # the kinds of the edges that are not skipped
 
     # Results.
@@ -72,7 +72,7 @@ def hash_of_rest(state: int, words: int) -> Word:
     rest = Word(0)
     for k in range(1, words):
         # the terms are independent, so they pipeline
-        rest += fold(load(state + 8 * k) ^ Word(k) * _ODD, _SECOND_FACTOR)
+        rest += folded_multiply(load(state + 8 * k) ^ Word(k) * _ODD, _SECOND_FACTOR)
     return rest
 
 
@@ -109,18 +109,18 @@ def is_less(a: int, b: int, words: int) -> bool:
 
 
 @inline
-def row_for(disk: Disk, state: int, size: int) -> int:
+def home_row(disk: DiskControl, state: int, size: int) -> int:
     """Return the address at which probing for a state starts. It is monotonic in the state's first word."""
-    slot = ((load(state) >> 32) * Word(disk.places)) >> 32
+    slot = ((load(state) >> 32) * Word(disk.slots)) >> 32
     return disk.table + size * int(slot)
 
 
 @kernel
-def collect(disk: Disk, state: int, tag: Word) -> bool:
+def collect(disk: DiskControl, state: int, tag: Word) -> bool:
     """Insert a scrambled state, or merge its sleep set if it is present. Return False if the table is full."""
     words = disk.words
     size = 8 * words + 8
-    row = row_for(disk, state, size)
+    row = home_row(disk, state, size)
     end = disk.table + size * disk.rows
     while row < end:
         if load(row + 8 * words) == 0:
@@ -129,19 +129,19 @@ def collect(disk: Disk, state: int, tag: Word) -> bool:
             disk.count += 1
             return True
         if load(row) == load(state) and same_words(row, state, words):
-            add_mask(row + 8 * words, tag)
+            merge_sleep_set(row + 8 * words, tag)
             return True
         row += size
     return False
 
 
 @inline
-def add_mask(address: int, tag: Word) -> None:
+def merge_sleep_set(address: int, tag: Word) -> None:
     store(address, load(address) | tag >> 32 << 32)
 
 
 @export
-def collect_rows(disk: Disk, rows: int, count: int) -> int:
+def collect_rows(disk: DiskControl, rows: int, count: int) -> int:
     """Rehash the occupied rows of an old table. Return ``count``, or the index of the first row that did not fit."""
     words = disk.words
     size = 8 * words + 8
@@ -153,7 +153,7 @@ def collect_rows(disk: Disk, rows: int, count: int) -> int:
 
 
 @export
-def collect_states(disk: Disk, states: int, count: int, tag: int) -> int:
+def collect_states(disk: DiskControl, states: int, count: int, tag: int) -> int:
     """Scramble and insert states while they fit, and return how many were inserted."""
     words = disk.words
     buffer = disk.here
@@ -166,7 +166,7 @@ def collect_states(disk: Disk, states: int, count: int, tag: int) -> int:
 
 
 @export
-def clear_table(disk: Disk) -> int:
+def clear_table(disk: DiskControl) -> int:
     words = disk.words
     table = disk.table
     size = 8 * words + 8
@@ -177,7 +177,7 @@ def clear_table(disk: Disk) -> int:
 
 
 @export
-def sort_table(disk: Disk) -> int:
+def sort_table(disk: DiskControl) -> int:
     """Compact and sort the table in place, and return its number of rows. It must be cleared before reuse."""
     words = disk.words
     size = 8 * words + 8
@@ -200,7 +200,7 @@ def sort_table(disk: Disk) -> int:
 
 
 @export
-def expand_states(disk: Disk, states: int, skips: int, begin: int, end: int) -> int:
+def expand_states(disk: DiskControl, states: int, skips: int, begin: int, end: int) -> int:
     """Expand scrambled states while the table has capacity, and return the index of the first unexpanded one.
 
     skips: address of one sleep set per state, or 0.
@@ -233,17 +233,17 @@ def expand_states(disk: Disk, states: int, skips: int, begin: int, end: int) -> 
             for i in range(generated, generated + (result & _LOW)):
                 kind = kind_of[labels[i]]
                 kinds[followed] = kind
-                followed += int(~(skip >> Word(kind & (MOST_GROUPS - 1))) & 1)  # branchless, since it is unpredictable
+                followed += int(~(skip >> Word(kind & (MAX_GROUPS - 1))) & 1)  # branchless, since it is unpredictable
             generated += result & _LOW
-            disk.made[count] = generated
+            disk.ends[count] = generated
             count += 1
         for i in range(followed):
             scramble(out + size * i, words)
-            prefetch(row_for(disk, out + size * i, size + 8))
+            prefetch(home_row(disk, out + size * i, size + 8))
         for i in range(followed):
             if not collect(disk, out + size * i, tag_after(disk, kinds[i])):
                 return begin  # nothing was counted, so the batch is repeated after a spill
-        count_steps_from(disk, states, begin, count)
+        count_batch(disk, states, begin, count)
         begin += count
         if failed:
             disk.error = begin
@@ -252,18 +252,18 @@ def expand_states(disk: Disk, states: int, skips: int, begin: int, end: int) -> 
 
 
 @inline
-def tag_after(disk: Disk, kind: int) -> Word:
+def tag_after(disk: DiskControl, kind: int) -> Word:
     """Return the tag of a state reached by a step of ``kind``."""
-    return disk.below[kind & (MOST_GROUPS - 1)] << 32 | Word((kind >> GROUP_BITS) + 1)
+    return disk.sleep_sets[kind & (MAX_GROUPS - 1)] << 32 | Word((kind >> GROUP_BITS) + 1)
 
 
 @inline
-def count_steps_from(disk: Disk, states: int, begin: int, count: int) -> None:
+def count_batch(disk: DiskControl, states: int, begin: int, count: int) -> None:
     """Update the statistics for a batch, and check its quiescent states."""
     edge = 0
     for k in range(count):
-        end = disk.made[k]
-        situation = STUCK
+        end = disk.ends[k]
+        situation = TERMINAL
         last = -1
         while edge < end:
             rule = disk.kind_of[disk.labels[edge]] >> GROUP_BITS
@@ -274,30 +274,30 @@ def count_steps_from(disk: Disk, states: int, begin: int, count: int) -> None:
                 last = rule
             edge += 1
         if situation != EVERY_STATE:
-            check_at_rest(disk, states, begin + k, situation == STUCK)
+            check_quiescent_scrambled(disk, states, begin + k, situation == TERMINAL)
     disk.transitions += edge
 
 
 @outline
-def check_at_rest(disk: Disk, states: int, state: int, is_terminal: bool) -> None:
+def check_quiescent_scrambled(disk: DiskControl, states: int, state: int, is_terminal: bool) -> None:
     """Count and check a quiescent or terminal state."""
     disk.quiescent += 1
     if is_terminal:
         disk.terminal += 1
-    check_scrambled(disk, states, state, STUCK if is_terminal else AT_REST)
+    check_scrambled(disk, states, state, TERMINAL if is_terminal else QUIESCENT)
 
 
 @kernel
-def check_scrambled(disk: Disk, states: int, state: int, situation: int) -> None:
+def check_scrambled(disk: DiskControl, states: int, state: int, situation: int) -> None:
     """Record the properties that a scrambled state is the first to violate."""
     words = disk.words
     current = disk.here
     unscramble(states + 8 * words * state, words, current)
-    check_state(disk.questions, situation, current, disk.violations, state)
+    check_state(disk.checks, situation, current, disk.violations, state)
 
 
 @export
-def check_states(disk: Disk, states: int, count: int) -> int:
+def check_states(disk: DiskControl, states: int, count: int) -> int:
     """Check the invariants in scrambled states."""
     for i in range(count):
         check_scrambled(disk, states, i, EVERY_STATE)
@@ -308,7 +308,7 @@ def check_states(disk: Disk, states: int, count: int) -> int:
 
 
 @export
-def drop_known(rows: int, begin: int, count: int, states: int, state_count: int, words: int) -> int:
+def drop_visited(rows: int, begin: int, count: int, states: int, state_count: int, words: int) -> int:
     """Clear the tags of the rows, from ``begin`` on, that occur in ``states``.
 
     Both inputs are sorted, and either may be far longer than the other. Return the address of the first row that is
@@ -345,7 +345,7 @@ def first_not_less(row: int, end: int, size: int, key: Word) -> int:
 
 
 @export
-def keep_new(disk: Disk, rows: int, count: int, masks: Words) -> int:
+def keep_new(disk: DiskControl, rows: int, count: int, masks: Words) -> int:
     """Compact the rows with a nonzero tag into plain states, count them by rule, and return their number.
 
     Their sleep sets are written to ``masks``.
@@ -384,20 +384,20 @@ def merge_rows(ranges: Longs, count: int, size: int, words: int, out: int) -> in
             row = ranges[2 * k]
             if row < ranges[2 * k + 1] and load(row) == load(target) and same_words(row, target, words):
                 if size > 8 * words:
-                    add_mask(target + 8 * words, load(row + 8 * words))
+                    merge_sleep_set(target + 8 * words, load(row + 8 * words))
                 ranges[2 * k] = row + size
         target += size
 
 
 @export
-def plain_states(states: int, count: int, words: int, out: int) -> int:
+def unscramble_states(states: int, count: int, words: int, out: int) -> int:
     for i in range(count):
         unscramble(states + 8 * words * i, words, out + 8 * words * i)
     return 0
 
 
 @export
-def find_parent_among(disk: Disk, states: int, count: int, child: int, label: Longs) -> int:
+def find_scrambled_parent(disk: DiskControl, states: int, count: int, child: int, label: Longs) -> int:
     """Return the index of the first scrambled state with the successor ``child``, or -1, and write the ``label``."""
     words = disk.words
     current = disk.here

@@ -12,7 +12,7 @@ from conclave.search.memory.memory_search import MemorySearch
 
 
 @dataclass(frozen=True)
-class Noted:
+class RecordedState:
     """A state, as unscrambled words, and its BFS level."""
 
     level: int
@@ -34,7 +34,7 @@ class Counts:
         return {name: value if isinstance(value, int) else value.tolist() for name, value in vars(self).items()}
 
     @classmethod
-    def of_dict(cls, content: dict[str, Any]) -> Counts:
+    def from_dict(cls, content: dict[str, Any]) -> Counts:
         taken, enabled, fresh = (np.array(content[name], np.int64) for name in ("taken", "enabled", "fresh"))
         return cls(content["transitions"], content["terminal"], content["quiescent"], taken, enabled, fresh)
 
@@ -48,25 +48,25 @@ class LevelStart:
 
     depth: int
     counts: Counts
-    violations: dict[int, Noted] = field(default_factory=dict)
+    violations: dict[int, RecordedState] = field(default_factory=dict)
 
     def as_dict(self) -> dict[str, Any]:
         violations = [[prop, state.level, list(state.words)] for prop, state in sorted(self.violations.items())]
         return {"depth": self.depth, "counts": self.counts.as_dict(), "violations": violations}
 
     @classmethod
-    def of_dict(cls, content: dict[str, Any]) -> LevelStart:
-        violations = {prop: Noted(level, tuple(words)) for prop, level, words in content["violations"]}
-        return cls(content["depth"], Counts.of_dict(content["counts"]), violations)
+    def from_dict(cls, content: dict[str, Any]) -> LevelStart:
+        violations = {prop: RecordedState(level, tuple(words)) for prop, level, words in content["violations"]}
+        return cls(content["depth"], Counts.from_dict(content["counts"]), violations)
 
 
-def progress_of(search: MemorySearch) -> LevelStart:
+def level_start_of(search: MemorySearch) -> LevelStart:
     """Return the progress of ``search`` at the start of its current level."""
-    totals = np.sum([shard.mark for shard in search.shards], axis=0)
+    totals = np.sum([shard.snapshot for shard in search.shards], axis=0)
     transitions, terminal, quiescent = map(int, totals[:3])
     counts = Counts(transitions, terminal, quiescent, *totals[3:].reshape(3, -1))
     violations = {}
     for prop, number in enumerate(search.first_violation):
         if number >= 0 and search.level(number) <= search.depth:
-            violations[prop] = Noted(search.level(number), tuple(map(int, search.state(number))))
+            violations[prop] = RecordedState(search.level(number), tuple(map(int, search.state(number))))
     return LevelStart(search.depth, counts, violations)

@@ -10,18 +10,18 @@ from typing import Self
 import numpy as np
 
 from conclave.native.kernels.load_kernels import Kernels
-from conclave.search.disk.files import Reader, RowFile, Words
-from conclave.search.memory.memory import reserve
+from conclave.search.disk.files import RowFile, RowReader, Words
+from conclave.search.memory.allocation import reserve
 
-LEAST_ROWS = 64
+MIN_BUFFER_ROWS = 64
 
 
-class _Source:
+class _MergeInput:
     """A file with a read buffer, whose unconsumed rows are those from ``begin`` to ``end``."""
 
     def __init__(self, file: RowFile, rows: int) -> None:
         self.file = file
-        self.room: Words = _room(rows, file.width)
+        self.buffer: Words = _new_buffer(rows, file.width)
         self.begin = self.end = self._read = 0
 
     @property
@@ -30,35 +30,35 @@ class _Source:
 
     def refill(self) -> None:
         remaining = self.end - self.begin
-        if self.is_at_end or remaining > len(self.room) // 2:
+        if self.is_at_end or remaining > len(self.buffer) // 2:
             return
-        self.room[:remaining] = self.room[self.begin : self.end]
-        count = len(self.file.read(self._read, self.room[remaining:]))
+        self.buffer[:remaining] = self.buffer[self.begin : self.end]
+        count = len(self.file.read(self._read, self.buffer[remaining:]))
         self._read += count
         self.begin, self.end = 0, remaining + count
 
 
-def merged(kernels: Kernels, files: Sequence[RowFile], words: int, memory: int) -> Iterator[Words]:
+def merge_files(kernels: Kernels, files: Sequence[RowFile], words: int, memory: int) -> Iterator[Words]:
     """Yield the merged rows in blocks, which share one buffer, using about ``memory`` bytes.
 
     Of rows that agree in the first ``words`` words, the one from the first file is kept.
     """
     width = files[0].width
-    rows = max(LEAST_ROWS, memory // (16 * width * len(files)))
-    sources = [_Source(file, min(rows, max(file.rows, 1))) for file in files]
-    out = _room(sum(len(source.room) for source in sources), width)
+    rows = max(MIN_BUFFER_ROWS, memory // (16 * width * len(files)))
+    sources = [_MergeInput(file, min(rows, max(file.rows, 1))) for file in files]
+    out = _new_buffer(sum(len(source.buffer) for source in sources), width)
     ranges = np.zeros((len(files), 2), np.int64)
     while True:
         for source in sources:
             source.refill()
         unread = [source for source in sources if not source.is_at_end]
         # All rows below this bound have been read from every file.
-        bound = min((source.room[source.end - 1, 0] for source in unread), default=None)
+        bound = min((source.buffer[source.end - 1, 0] for source in unread), default=None)
         taken = 0
         for span, source in zip(ranges, sources, strict=True):
-            keys = source.room[source.begin : source.end, 0]
+            keys = source.buffer[source.begin : source.end, 0]
             count = len(keys) if bound is None else bisect_left(keys, bound)
-            span[0] = source.room.ctypes.data + 8 * width * source.begin
+            span[0] = source.buffer.ctypes.data + 8 * width * source.begin
             span[1] = span[0] + 8 * width * count
             source.begin += count
             taken += count
@@ -70,36 +70,36 @@ def merged(kernels: Kernels, files: Sequence[RowFile], words: int, memory: int) 
         yield out[: size // (8 * width)]
 
 
-def _room(rows: int, width: int) -> Words:
+def _new_buffer(rows: int, width: int) -> Words:
     """Return a buffer whose memory goes back to the operating system as soon as it is freed."""
     return reserve(rows * width, np.uint64).reshape(rows, width)
 
 
-class Known:
+class VisitedFiles:
     """The visited set, as a context manager that keeps its files open. ``buffer`` holds one block."""
 
     def __init__(self, kernels: Kernels, files: Sequence[RowFile], buffer: Words) -> None:
-        self._kernels, self._room = kernels, buffer
+        self._kernels, self._buffer = kernels, buffer
         self._words = buffer.shape[1]
-        self._about = files
+        self._row_files = files
         self._open = ExitStack()
-        self._files: list[tuple[Reader, list[int]]] = []
+        self._readers: list[tuple[RowReader, list[int]]] = []
 
     def __enter__(self) -> Self:
         with self._open as opened:
-            self._files = [(opened.enter_context(file.open()), file.index.tolist()) for file in self._about]
+            self._readers = [(opened.enter_context(file.open()), file.index.tolist()) for file in self._row_files]
             self._open = opened.pop_all()
         return self
 
     def __exit__(self, *exc_info: object) -> None:
         self._open.close()
 
-    def drop(self, rows: Words) -> Iterator[None]:
+    def drop_duplicates(self, rows: Words) -> Iterator[None]:
         """Clear the tags of the sorted ``rows`` that are visited, yielding after each block read."""
-        for file, index in self._files:
+        for file, index in self._readers:
             yield from self._drop(rows, file, index)
 
-    def _drop(self, rows: Words, file: Reader, index: list[int]) -> Iterator[None]:
+    def _drop(self, rows: Words, file: RowReader, index: list[int]) -> Iterator[None]:
         address = rows.ctypes.data
         row = block = 0
         while row < len(rows):
@@ -107,8 +107,8 @@ class Known:
             block = max(block, bisect_left(index, int(rows[row, 0])) - 1)
             if block >= len(index):
                 return
-            visited = file.read(block * len(self._room), self._room)
-            after = self._kernels.drop_known(address, row, len(rows), visited, len(visited), self._words)
+            visited = file.read(block * len(self._buffer), self._buffer)
+            after = self._kernels.drop_visited(address, row, len(rows), visited, len(visited), self._words)
             row = (after - address) // (8 * (self._words + 1))
             block += 1
             yield

@@ -7,31 +7,31 @@ from collections.abc import Generator
 from typing import TYPE_CHECKING
 
 from conclave.native.kernels import structs
-from conclave.search.memory.buckets import MOST_IN_A_SHARD, bytes_of_buckets, capacity_within
+from conclave.search.memory.buckets import MAX_SHARD_STATES, bucket_bytes, max_capacity
 from conclave.search.memory.tree import GROWTH
 
 if TYPE_CHECKING:
     from conclave.search.memory.memory_search import MemorySearch
 
-LEAST_CAPACITY = 1 << 13
-FEW = 1 << 14
-DOUBLING = 3 << 18
-MOST_GROWTH = 8
+MIN_CAPACITY = 1 << 13
+FAST_GROWTH_UNTIL = 1 << 14
+DOUBLING_UNTIL = 3 << 18
+MAX_GROWTH = 8
 """Full tables grow by this factor up to ``FAST_GROWTH_UNTIL`` states per shard, if memory is plentiful. They double up
 to ``DOUBLING_UNTIL`` states. After that, and if they are large, they grow by ``GROWTH``.
 """
 
-REFILL = 1 << 19
+REHASH_CHUNK = 1 << 19
 """States rehashed between two checks of the clock."""
 
-_SHARE = 15 / 16
+_BUCKET_FRACTION = 15 / 16
 """Fraction of the free memory available for buckets and the states that they will hold."""
 
-Chore = Generator[None, None, bool]
+Maintenance = Generator[None, None, bool]
 """Work that can be paused or abandoned at each yield. It returns whether the search can continue."""
 
 
-def done(task: Chore) -> bool:
+def run_to_end(task: Maintenance) -> bool:
     while True:
         try:
             next(task)
@@ -41,38 +41,38 @@ def done(task: Chore) -> bool:
 
 def grow(search: MemorySearch, rows: int) -> bool:
     """Make space for ``rows`` more rows and for the queued states. Return False if memory or state IDs run out."""
-    if not search.tree.grow(rows, (search.limit - search.memory) // 2, growth_of(search)):
+    if not search.tree.grow(rows, (search.limit - search.memory) // 2, growth_factor(search)):
         return False
     incoming = _incoming(search)
     needed = [shard.states + incoming[k] for k, shard in enumerate(search.shards)]
-    search.is_out_of_numbers = max(needed) > MOST_IN_A_SHARD
+    search.is_out_of_numbers = max(needed) > MAX_SHARD_STATES
     if search.is_out_of_numbers:
         return False
     is_short = any(count > shard.capacity for count, shard in zip(needed, search.shards, strict=True))
     if is_short and not _grow_buckets(search, max(needed)):
         return False
     free = search.limit - search.memory
-    search.control.room = min(search.most, search.states + int(free // 4 / _per_new_state(search)))
+    search.control.capacity = min(search.max_states, search.states + int(free // 4 / _bytes_per_new_state(search)))
     shards = len(search.shards)
     rounds = search.control.rounds
-    search.control.most_rounds = min(search.most_rounds - 2, rounds + free // 4 // (8 * shards * (shards + 2)))
-    return search.control.room >= sum(needed) and search.control.most_rounds > rounds
+    search.control.max_rounds = min(search.max_rounds - 2, rounds + free // 4 // (8 * shards * (shards + 2)))
+    return search.control.capacity >= sum(needed) and search.control.max_rounds > rounds
 
 
-def growth_of(search: MemorySearch, is_scarce: bool = False) -> float:
+def growth_factor(search: MemorySearch, is_scarce: bool = False) -> float:
     """Return the factor by which full tables grow. ``is_scarce`` rules out ``MAX_GROWTH``."""
     states = max(shard.states for shard in search.shards)
-    if states < FEW and not is_scarce:
-        return MOST_GROWTH
-    return 2 if states < DOUBLING else GROWTH
+    if states < FAST_GROWTH_UNTIL and not is_scarce:
+        return MAX_GROWTH
+    return 2 if states < DOUBLING_UNTIL else GROWTH
 
 
-def rows_of_a_batch(search: MemorySearch) -> int:
+def row_headroom(search: MemorySearch) -> int:
     """Return how many rows the threads may add to a dictionary between two checks of its capacity."""
-    return (search.fanout + structs.LOOK_UPS + structs.STOCK) * search.team.size
+    return (search.fanout + structs.LOOKUPS + structs.ID_BLOCK) * search.pool.size
 
 
-def _per_new_state(search: MemorySearch) -> float:
+def _bytes_per_new_state(search: MemorySearch) -> float:
     """Return the size of an unexpanded state, excluding buckets and dictionaries."""
     return search.tree.shape.root_nibbles / 2 + search.skip_bytes
 
@@ -86,36 +86,36 @@ def _grow_buckets(search: MemorySearch, needed: int) -> bool:
     """Give every shard buckets for at least ``needed`` states. Return False if they do not fit."""
     free = search.limit - search.memory + search.buckets.memory
     shards = len(search.shards)
-    per_state = _per_new_state(search) + search.tree.memory / (shards * needed)
-    factor = growth_of(search, is_scarce=bytes_of_buckets(MOST_GROWTH * needed, shards) >= free // 8)
-    capacity = max(LEAST_CAPACITY, int(factor * needed))
-    capacity = min(capacity, capacity_within(_SHARE * free, search.states, per_state, shards))
+    per_state = _bytes_per_new_state(search) + search.tree.memory / (shards * needed)
+    factor = growth_factor(search, is_scarce=bucket_bytes(MAX_GROWTH * needed, shards) >= free // 8)
+    capacity = max(MIN_CAPACITY, int(factor * needed))
+    capacity = min(capacity, max_capacity(_BUCKET_FRACTION * free, search.states, per_state, shards))
     if capacity < needed + needed // 64:  # too small a gain to be worth rehashing
         return False
-    search.buckets.renew(search.shards, capacity, least=min(capacity, needed + needed // 8))
+    search.buckets.reallocate(search.shards, capacity, min_capacity=min(capacity, needed + needed // 8))
     return True
 
 
-def refill(search: MemorySearch, end: float) -> None:
+def rehash(search: MemorySearch, end: float) -> None:
     """Insert the stored states into new buckets, until done or until the time ``end``. Always makes progress."""
     pending = [k for k, shard in enumerate(search.shards) if shard.filled < shard.states]
     if not pending:
         return
-    threads = min(search.workers, len(pending))
+    threads = min(search.useful_threads, len(pending))
 
     def work(thread: int) -> int:
         for k in pending[thread::threads]:
             shard = search.shards[k]
             if shard.filled < 0:
-                search.kernels.empty(search.control, k)
+                search.kernels.clear_buckets(search.control, k)
                 shard.filled = 0
             while shard.filled < shard.states:
-                begin, stop = shard.filled, min(shard.filled + REFILL, shard.states)
-                shard.soil_buckets()  # after an interrupt, start over, so that no state is inserted twice
-                search.kernels.refill(search.control, k, begin, stop)
+                begin, stop = shard.filled, min(shard.filled + REHASH_CHUNK, shard.states)
+                shard.invalidate_buckets()  # after an interrupt, start over, so that no state is inserted twice
+                search.kernels.rehash_states(search.control, k, begin, stop)
                 shard.filled = stop
                 if time.perf_counter() >= end:
                     return 0
         return 0
 
-    search.team.run(threads, work)
+    search.pool.run(threads, work)

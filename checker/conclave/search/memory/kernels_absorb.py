@@ -7,30 +7,30 @@ the same invariants as its parent, which is shallower, so it cannot be the first
 from __future__ import annotations
 
 from conclave.native.kernels.kernel_language import Word, inline, kernel, outline
-from conclave.native.kernels.kernel_machine import load_packed, prefetch, store_packed
+from conclave.native.kernels.kernel_machine import load_unaligned, prefetch, store_unaligned
 from conclave.native.kernels.structs import (
     ABSORBED,
     BATCH,
     EVERY_STATE,
-    FEW_SLOTS,
     GROUP_BITS,
     KIND_BITS,
-    MANY_SLOTS,
-    MOST_GROUPS,
-    TO_CHECK,
+    MAX_GROUPS,
+    NEEDS_CHECK_BIT,
+    SLOTS_24,
+    SLOTS_28,
     Control,
-    Queued,
+    QueueEntry,
     Shard,
 )
-from conclave.search.memory.kernels_batch import bring, here_of, place_of_mask
-from conclave.search.memory.kernels_buckets import bucket_of, find, insert, key_of, prefetch_root
+from conclave.search.memory.kernels_batch import batch_state, load_batch, sleep_set_address
+from conclave.search.memory.kernels_buckets import bucket_of, find_state, insert, key_of, prefetch_root
 from conclave.search.memory.kernels_check import check_state
 from conclave.search.memory.kernels_tree import store_root
 
-FAR = 24  # prefetch distances, in queue entries
-NEAR = 12
+BUCKET_PREFETCH = 24  # prefetch distances, in queue entries
+ROOT_PREFETCH = 12
 
-_KIND = (1 << TO_CHECK) - 1
+_KIND = (1 << NEEDS_CHECK_BIT) - 1
 _UPPER = (1 << 64) - (1 << KIND_BITS)
 
 
@@ -38,10 +38,10 @@ _UPPER = (1 << 64) - (1 << KIND_BITS)
 def absorb(control: Control, index: int) -> None:
     """Drain the queues to shard ``index``, and write its record of the round."""
     shard = control.shards[index]
-    if shard.slots == MANY_SLOTS:  # specializing on the slot count gains a few percent
-        absorb_into(control, index, MANY_SLOTS)
+    if shard.slots == SLOTS_24:  # specializing on the slot count gains a few percent
+        absorb_into(control, index, SLOTS_24)
     else:
-        absorb_into(control, index, FEW_SLOTS)
+        absorb_into(control, index, SLOTS_28)
 
 
 @inline
@@ -69,53 +69,53 @@ def absorb_into(control: Control, index: int, slots: int) -> None:
         source = control.shards[k]
         queue = source.queues[index]
         count = source.lengths[index]
-        for ahead in range(count + FAR):
+        for ahead in range(count + BUCKET_PREFETCH):
             if ahead < count:
-                entry = Queued(queue + Queued.bytes * ahead)
+                entry = QueueEntry(queue + QueueEntry.bytes * ahead)
                 key = key_of(entry.root)
                 entry.kind |= key & _UPPER
                 prefetch(bucket_of(key, shard))
-            near = ahead - NEAR
+            near = ahead - ROOT_PREFETCH
             if near >= 0 and near < count:
-                key = Queued(queue + Queued.bytes * near).kind
+                key = QueueEntry(queue + QueueEntry.bytes * near).kind
                 prefetch_root(key, bucket_of(key, shard), shard, root_size, slots)
-            if ahead >= FAR:
-                entry = Queued(queue + Queued.bytes * (ahead - FAR))
+            if ahead >= BUCKET_PREFETCH:
+                entry = QueueEntry(queue + QueueEntry.bytes * (ahead - BUCKET_PREFETCH))
                 root = entry.root
                 key = entry.kind
-                state, bucket = find(root, key, bucket_of(key, shard), shard, root_size, slots)
+                state, bucket = find_state(root, key, bucket_of(key, shard), shard, root_size, slots)
                 kind = int(key & _KIND)
                 entry.kind = Word(states if state < 0 else state)
                 if state < 0:
                     store_root(roots, root_size, states, root)
                     insert(bucket, key, states, slots)
-                    store_packed(place_of_mask(control, skips, states), below_of(control, kind))
+                    store_unaligned(sleep_set_address(control, skips, states), sleep_set_after(control, kind))
                     fresh[kind >> GROUP_BITS] += 1
                     store_root(roots_to_check, root_size, unchecked, root)
                     to_check[unchecked] = states
-                    unchecked += int(key >> TO_CHECK & 1)
+                    unchecked += int(key >> NEEDS_CHECK_BIT & 1)
                     states += 1
                     if unchecked == BATCH:
-                        check_some(control, shard, unchecked)
+                        check_batch(control, shard, unchecked)
                         unchecked = 0
                 elif state >= level_end:
-                    address = place_of_mask(control, skips, state)
-                    store_packed(address, load_packed(address) | below_of(control, kind))
-    check_some(control, shard, unchecked)
+                    address = sleep_set_address(control, skips, state)
+                    store_unaligned(address, load_unaligned(address) | sleep_set_after(control, kind))
+    check_batch(control, shard, unchecked)
     shard.states = states
-    shard.done = ABSORBED
+    shard.stage = ABSORBED
 
 
 @inline
-def below_of(control: Control, kind: int) -> Word:
+def sleep_set_after(control: Control, kind: int) -> Word:
     """Return the mask of the groups whose edges can be skipped after a step of ``kind``."""
-    return control.below[kind & (MOST_GROUPS - 1)]
+    return control.sleep_sets[kind & (MAX_GROUPS - 1)]
 
 
 @outline
-def check_some(control: Control, shard: Shard, count: int) -> None:
+def check_batch(control: Control, shard: Shard, count: int) -> None:
     """Check new states together, which hides memory latency. Their IDs ascend."""
-    bring(control, shard, shard.out, 0, count)
+    load_batch(control, shard, shard.out, 0, count)
     for k in range(count):
-        current = here_of(control, shard, k)
-        check_state(control.questions, EVERY_STATE, current, shard.violations, shard.parents[k])
+        current = batch_state(control, shard, k)
+        check_state(control.checks, EVERY_STATE, current, shard.violations, shard.parents[k])

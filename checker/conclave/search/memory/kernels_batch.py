@@ -5,29 +5,38 @@ from __future__ import annotations
 from conclave.native.kernels.kernel_language import Longs, Word, inline, kernel
 from conclave.native.kernels.kernel_machine import (
     call_step,
+    compare_eight_masked,
     copy_eight,
-    differ_within,
     load,
-    load_packed,
+    load_unaligned,
     store,
 )
-from conclave.native.kernels.structs import BATCH, EIGHT, LOOK_UPS, STOCK, TO_CHECK, Control, Record, Scratch
+from conclave.native.kernels.structs import (
+    BATCH,
+    ID_BLOCK,
+    LANES,
+    LOOKUPS,
+    NEEDS_CHECK_BIT,
+    Control,
+    Scratch,
+    SuccessorRecord,
+)
 from conclave.search.memory.kernels_rows import hash_of_word
 from conclave.search.memory.kernels_tree import (
     changed_leaves,
-    do_leaf_jobs,
-    do_pair_jobs,
-    leaf_jobs,
-    name_nodes,
-    numbers_in,
-    restore,
+    decompress,
+    intern_leaves,
+    intern_pairs,
+    pack_root,
+    queue_leaf_lookups,
     root_at,
-    root_of,
-    size_of_numbers,
+    row_ids_bytes,
+    row_ids_of,
+    unpack_roots,
 )
 
 _LOW = 0xFFFFFFFF
-MOST_LABELS = 4 * LOOK_UPS
+MAX_LABELS = 4 * LOOKUPS
 
 
 @kernel
@@ -41,19 +50,19 @@ def make_batch(
     """
     size = 8 * control.words
     out = scratch.out
-    last = out + LOOK_UPS * size
+    last = out + LOOKUPS * size
     labels = int(scratch.labels)
-    previous = scratch.usual
+    previous = scratch.last_batch
     loaded = min(min(end - begin, BATCH), previous + (previous >> 2) + 2)
-    bring(control, scratch, roots, begin, loaded)
+    load_batch(control, scratch, roots, begin, loaded)
     edges = 0
     count = 0
     skip = Word(0)
-    while count < loaded and edges < MOST_LABELS and out < last:
+    while count < loaded and edges < MAX_LABELS and out < last:
         if skips != 0:
-            skip = mask_at(control, skips, count)
+            skip = sleep_set_at(control, skips, count)
         result = call_step(
-            control.step, here_of(control, scratch, count), out, labels + 4 * edges, skip, int(control.kind_of)
+            control.step, batch_state(control, scratch, count), out, labels + 4 * edges, skip, int(control.kind_of)
         )
         if result < 0:
             return count, edges, True
@@ -61,64 +70,64 @@ def make_batch(
         out += ((result & _LOW) - (result >> 32)) * size
         scratch.parents[count] = edges
         count += 1
-    scratch.usual = count
+    scratch.last_batch = count
     return count, edges, False
 
 
 @inline
-def rows_of_a_batch(control: Control) -> int:
+def batch_headroom(control: Control) -> int:
     """Return how many rows the active threads may add to a dictionary with one batch each."""
-    return (control.fanout + LOOK_UPS + STOCK) * control.threads
+    return (control.fanout + LOOKUPS + ID_BLOCK) * control.threads
 
 
 @inline
-def place_of_mask(control: Control, skips: int, k: int) -> int:
+def sleep_set_address(control: Control, skips: int, k: int) -> int:
     return skips + control.skip_bytes * k
 
 
 @inline
-def mask_at(control: Control, skips: int, k: int) -> Word:
+def sleep_set_at(control: Control, skips: int, k: int) -> Word:
     """Load the ``k``-th sleep set. Seven bytes after the last one must be readable."""
-    return load_packed(place_of_mask(control, skips, k)) & ((1 << Word(8 * control.skip_bytes)) - 1)
+    return load_unaligned(sleep_set_address(control, skips, k)) & ((1 << Word(8 * control.skip_bytes)) - 1)
 
 
 @kernel
-def bring(control: Control, scratch: Scratch, roots: int, begin: int, count: int) -> None:
+def load_batch(control: Control, scratch: Scratch, roots: int, begin: int, count: int) -> None:
     """Decompress ``count`` states, from index ``begin`` of ``roots``, into the batch buffer."""
     tree = control.tree
     if tree.leaves == 0:
         for k in range(count):
-            store(here_of(control, scratch, k), root_at(roots, tree.root_nibbles, begin + k))
+            store(batch_state(control, scratch, k), root_at(roots, tree.root_nibbles, begin + k))
     else:
-        name_nodes(tree, roots, begin, count, scratch.numbers)
+        unpack_roots(tree, roots, begin, count, scratch.numbers)
         for k in range(count):
-            restore(tree, numbers_of(control, scratch, k), here_of(control, scratch, k))
+            decompress(tree, batch_row_ids(control, scratch, k), batch_state(control, scratch, k))
 
 
 @inline
-def here_of(control: Control, scratch: Scratch, k: int) -> int:
+def batch_state(control: Control, scratch: Scratch, k: int) -> int:
     """Return the address of the ``k``-th state of the batch."""
-    return scratch.here + 8 * k * (control.words + EIGHT)
+    return scratch.here + 8 * k * (control.words + LANES)
 
 
 @inline
-def numbers_of(control: Control, scratch: Scratch, k: int) -> Longs:
+def batch_row_ids(control: Control, scratch: Scratch, k: int) -> Longs:
     """Return the row IDs of the tree nodes of the ``k``-th state of the batch."""
-    return Longs(scratch.numbers + k * size_of_numbers(control.tree))
+    return Longs(scratch.numbers + k * row_ids_bytes(control.tree))
 
 
 @inline
-def record_size(control: Control) -> int:
-    return Record.bytes + 8 * control.tree.node_count
+def successor_bytes(control: Control) -> int:
+    return SuccessorRecord.bytes + 8 * control.tree.node_count
 
 
 @inline
-def is_to_be_checked(control: Control, state: int, parent: int) -> int:
+def needs_check(control: Control, state: int, parent: int) -> int:
     """Return 1 if a state differs from its parent in a bit that an invariant depends on, else 0."""
     relevant = control.relevant
     difference = Word(0)
     for k in range(0, control.checked_words, 8):
-        difference |= differ_within(state + 8 * k, parent + 8 * k, relevant + 8 * k)
+        difference |= compare_eight_masked(state + 8 * k, parent + 8 * k, relevant + 8 * k)
     return int(difference != 0)
 
 
@@ -132,7 +141,7 @@ def compress_batch(control: Control, scratch: Scratch, count: int, index: int) -
     leaves = tree.leaves
     nodes = tree.node_count
     words = control.words
-    stride = record_size(control)
+    stride = successor_bytes(control)
     at = scratch.successors
     state = scratch.out
     gathered = scratch.gathered
@@ -140,29 +149,29 @@ def compress_batch(control: Control, scratch: Scratch, count: int, index: int) -
     kinds = scratch.labels
     edge = 0
     for k in range(count):
-        parent = here_of(control, scratch, k)
-        parent_ids = int(numbers_of(control, scratch, k))
+        parent = batch_state(control, scratch, k)
+        parent_ids = int(batch_row_ids(control, scratch, k))
         last_edge = scratch.parents[k]
         while edge < last_edge:
-            record = Record(at)
-            record.kind = kinds[edge] | is_to_be_checked(control, state, parent) << TO_CHECK
+            record = SuccessorRecord(at)
+            record.kind = kinds[edge] | needs_check(control, state, parent) << NEEDS_CHECK_BIT
             if leaves == 0:
                 record.root = load(state)
-                record.share = int(hash_of_word(load(state)))
+                record.hash_sum = int(hash_of_word(load(state)))
             else:
                 changed = changed_leaves(tree, words, state, parent)
-                record.share = index
+                record.hash_sum = index
                 record.changed = changed
-                row_ids = int(numbers_in(record))
+                row_ids = int(row_ids_of(record))
                 for j in range(0, nodes, 8):
                     copy_eight(row_ids + 8 * j, parent_ids + 8 * j)
-                end, gathered = leaf_jobs(tree, changed, state, record, gathered, end)
+                end, gathered = queue_leaf_lookups(tree, changed, state, record, gathered, end)
             at += stride
             state += 8 * words
             edge += 1
     if leaves > 0:
-        do_leaf_jobs(scratch.jobs, end, scratch.stocks)
-        do_pair_jobs(tree, scratch.successors, at, stride, scratch.jobs, scratch.stocks)
+        intern_leaves(scratch.jobs, end, scratch.stocks)
+        intern_pairs(tree, scratch.successors, at, stride, scratch.jobs, scratch.stocks)
         for address in range(scratch.successors, at, stride):
-            Record(address).root = root_of(tree, numbers_in(Record(address)))
+            SuccessorRecord(address).root = pack_root(tree, row_ids_of(SuccessorRecord(address)))
     return at

@@ -9,19 +9,19 @@ from __future__ import annotations
 from conclave.native.kernels.fields import Structs
 from conclave.native.kernels.kernel_language import kernel
 from conclave.native.kernels.kernel_machine import call_check, trailing_zeros
-from conclave.native.kernels.structs import Questions, Violations
+from conclave.native.kernels.structs import Checks, Violations
 
 
 @kernel
-def check_state(checks: Questions, situation: int, words: int, violations: Structs[Violations], state: int) -> None:
+def check_state(checks: Checks, situation: int, words: int, violations: Structs[Violations], state: int) -> None:
     """Record ``state``, whose words are at the address ``words``, for each property that it is the first to violate."""
-    parts = checks.parts
+    parts = checks.partitions
     for part in range(parts):
         recorded = violations[part]
-        pending = checks.masks[parts * situation + part] & ~recorded.found
+        pending = checks.masks[parts * situation + part] & ~recorded.violated
         if pending != 0:
             violated = call_check(checks.check, words, part) & pending
-            recorded.found |= violated
+            recorded.violated |= violated
             while violated != 0:
                 recorded.first[trailing_zeros(violated)] = state
                 violated &= violated - 1

@@ -5,37 +5,37 @@ from __future__ import annotations
 from conclave.native.kernels.kernel_language import Word, export, inline, kernel, outline
 from conclave.native.kernels.kernel_machine import call_check, load
 from conclave.native.kernels.structs import (
-    AT_REST,
     BATCH,
     EVERY_STATE,
     GROUP_BITS,
-    MOST_GROUPS,
-    MOST_SHARDS,
-    STOCK,
-    STUCK,
+    ID_BLOCK,
+    MAX_GROUPS,
+    MAX_SHARDS,
+    NEEDS_CHECK_BIT,
+    QUIESCENT,
+    TERMINAL,
     TO_ABSORB,
-    TO_CHECK,
     Control,
-    Queued,
-    Record,
+    QueueEntry,
     Shard,
+    SuccessorRecord,
 )
 from conclave.search.memory.kernels_batch import (
+    batch_headroom,
+    batch_state,
     compress_batch,
-    here_of,
     make_batch,
-    mask_at,
-    place_of_mask,
-    record_size,
-    rows_of_a_batch,
+    sleep_set_address,
+    sleep_set_at,
+    successor_bytes,
 )
 from conclave.search.memory.kernels_check import check_state
 from conclave.search.memory.kernels_log import log_labels, log_owners
-from conclave.search.memory.kernels_parts import send_others
-from conclave.search.memory.kernels_rows import crowded
-from conclave.search.memory.kernels_tree import compress_apart, owner_of, record_at
+from conclave.search.memory.kernels_partitions import route_successors
+from conclave.search.memory.kernels_rows import lacks_capacity
+from conclave.search.memory.kernels_tree import compress_unrelated, owner_shard, record_at
 
-_KIND = (1 << TO_CHECK) - 1
+_KIND = (1 << NEEDS_CHECK_BIT) - 1
 
 
 @kernel
@@ -43,36 +43,36 @@ def expand(control: Control, index: int) -> None:
     """Expand the rest of a shard's states for this round, as long as the dictionaries have capacity."""
     shard = control.shards[index]
     tree = control.tree
-    headroom = rows_of_a_batch(control)
+    headroom = batch_headroom(control)
     shards = control.shard_count
     parent = shard.expanded
     budget = control.queue
     end = min(shard.level_end, shard.begin + budget)
-    for k in range(MOST_SHARDS):
+    for k in range(MAX_SHARDS):
         budget -= shard.lengths[k]
-    if control.parts != 0:
-        budget = min(budget, control.most_rows + control.most_queue - shard.row_count)  # size of the outgoing buffer
-    shard.is_crowded = 0
+    if control.partitions != 0:
+        budget = min(budget, control.max_rows + control.max_queue - shard.row_count)  # size of the outgoing buffer
+    shard.needs_capacity = 0
     while parent < end and budget > 0:
-        if crowded(tree, headroom):
-            shard.is_crowded = 1
+        if lacks_capacity(tree, headroom):
+            shard.needs_capacity = 1
             break
-        if is_late(control, shard):
+        if should_pause(control, shard):
             shard.expanded = parent
             return
-        skips = place_of_mask(control, shard.skips, parent)
+        skips = sleep_set_address(control, shard.skips, parent)
         count, edges, failed = make_batch(control, shard, shard.roots, parent, end, skips)
-        if shard.log_room != 0:
+        if shard.log_capacity != 0:
             log_labels(shard, parent, count, edges)
         count_steps(control, shard, parent, count, skips)
-        if control.parts != 0:
-            budget -= send_others(control, shard, count)
+        if control.partitions != 0:
+            budget -= route_successors(control, shard, count)
         last = compress_batch(control, shard, count, index)
-        if shard.log_room != 0:
+        if shard.log_capacity != 0:
             log_owners(control, shard, edges, last)
-        for at in range(shard.successors, last, record_size(control)):
-            record = Record(at)
-            enqueue(shard, record.root, owner_of(record.share, shards), record.kind)
+        for at in range(shard.successors, last, successor_bytes(control)):
+            record = SuccessorRecord(at)
+            enqueue(shard, record.root, owner_shard(record.hash_sum, shards), record.kind)
             budget -= 1
         shard.transitions += edges
         parent += count
@@ -81,23 +81,23 @@ def expand(control: Control, index: int) -> None:
             parent += 1
             break
     shard.expanded = parent
-    if shard.is_crowded == 0:
-        shard.done = TO_ABSORB
+    if shard.needs_capacity == 0:
+        shard.stage = TO_ABSORB
 
 
 @inline
-def is_late(control: Control, shard: Shard) -> bool:
-    if control.until == 0:
+def should_pause(control: Control, shard: Shard) -> bool:
+    if control.pause_at == 0:
         return False
     now = shard.now
     call_check(control.clock, control.clock_id, int(now))
-    return now[0] * 1_000_000_000 + now[1] > control.until
+    return now[0] * 1_000_000_000 + now[1] > control.pause_at
 
 
 @inline
 def enqueue(shard: Shard, root: Word, owner: int, kind: int) -> None:
     length = shard.lengths[owner]
-    entry = Queued(shard.queues[owner] + Queued.bytes * length)
+    entry = QueueEntry(shard.queues[owner] + QueueEntry.bytes * length)
     entry.root = root
     entry.kind = Word(kind)
     shard.lengths[owner] = length + 1
@@ -118,9 +118,9 @@ def count_steps(control: Control, shard: Shard, parent: int, count: int, skips: 
     edge = 0
     followed = 0
     for k in range(count):
-        skip = mask_at(control, skips, k)
+        skip = sleep_set_at(control, skips, k)
         end = ends[k]
-        situation = STUCK
+        situation = TERMINAL
         while edge < end:
             # Labels ascend, so those of a rule are adjacent.
             kind = kind_of[labels[edge]]
@@ -131,14 +131,14 @@ def count_steps(control: Control, shard: Shard, parent: int, count: int, skips: 
                 next_kind = kind_of[labels[min(edge, end - 1)]]
                 next_kind = next_kind if edge < end else -1
                 labels[followed] = kind
-                followed += ~int(skip >> Word(kind & (MOST_GROUPS - 1))) & 1
+                followed += ~int(skip >> Word(kind & (MAX_GROUPS - 1))) & 1
                 kind = next_kind
             taken[rule] += edge - first
             enabled[rule] += 1
             situation = min(situation, int(situation_of[rule]))
         ends[k] = followed
         if situation != EVERY_STATE:
-            check_quiescent(control, shard, parent + k, here_of(control, shard, k), situation == STUCK)
+            check_quiescent(control, shard, parent + k, batch_state(control, shard, k), situation == TERMINAL)
 
 
 @outline
@@ -147,7 +147,7 @@ def check_quiescent(control: Control, shard: Shard, state: int, words: int, is_t
     shard.quiescent += 1
     if is_terminal:
         shard.terminal += 1
-    check_state(control.questions, STUCK if is_terminal else AT_REST, words, shard.violations, state)
+    check_state(control.checks, TERMINAL if is_terminal else QUIESCENT, words, shard.violations, state)
 
 
 @export
@@ -161,14 +161,14 @@ def seed(control: Control, states: int, count: int, width: int) -> int:
     tree = control.tree
     size = 8 * width
     for first in range(0, count, BATCH):
-        if crowded(tree, BATCH + STOCK):
+        if lacks_capacity(tree, BATCH + ID_BLOCK):
             return first
         batch = min(BATCH, count - first)
-        compress_apart(tree, shard, states + size * first, states + size * (first + 1), batch)
+        compress_unrelated(tree, shard, states + size * first, states + size * (first + 1), batch)
         for k in range(batch):
             record = record_at(tree, shard, k)
             kind = control.rules << GROUP_BITS
             if width > control.words:
                 kind = int(load(states + size * (first + k + 1) - 8)) & _KIND
-            enqueue(shard, record.root, owner_of(record.share, control.shard_count), kind | 1 << TO_CHECK)
+            enqueue(shard, record.root, owner_shard(record.hash_sum, control.shard_count), kind | 1 << NEEDS_CHECK_BIT)
     return count

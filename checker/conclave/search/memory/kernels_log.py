@@ -8,12 +8,12 @@ queue in which the target was looked up.
 from __future__ import annotations
 
 from conclave.native.kernels.kernel_language import Word, export, outline
-from conclave.native.kernels.structs import MOST_SHARDS, Control, Graph, Queued, Record, Shard
-from conclave.search.memory.kernels_batch import record_size
-from conclave.search.memory.kernels_look import go_behind, shift_of
-from conclave.search.memory.kernels_tree import owner_of
+from conclave.native.kernels.structs import MAX_SHARDS, Control, Graph, QueueEntry, Shard, SuccessorRecord
+from conclave.search.memory.kernels_batch import successor_bytes
+from conclave.search.memory.kernels_query import advance_graph, number_offset
+from conclave.search.memory.kernels_tree import owner_shard
 
-_SHARD_BITS = MOST_SHARDS.bit_length() - 1
+_SHARD_BITS = MAX_SHARDS.bit_length() - 1
 _LOW = 0xFFFFFFFF
 
 
@@ -21,8 +21,8 @@ _LOW = 0xFFFFFFFF
 def log_labels(shard: Shard, parent: int, count: int, edges: int) -> None:
     """Log the labels of a batch that starts at ``parent``. Logging stops if the log is full."""
     first = shard.transitions
-    if max(first + edges, parent + count) > shard.log_room:
-        shard.log_room = 0
+    if max(first + edges, parent + count) > shard.log_capacity:
+        shard.log_capacity = 0
         return
     for k in range(count):
         shard.log_ends[parent + k] = first + shard.parents[k]
@@ -33,12 +33,12 @@ def log_labels(shard: Shard, parent: int, count: int, edges: int) -> None:
 @outline
 def log_owners(control: Control, shard: Shard, edges: int, records_end: int) -> None:
     """Log the shard of each successor of a batch. Logging stops if an edge was skipped."""
-    stride = record_size(control)
+    stride = successor_bytes(control)
     if records_end != shard.successors + edges * stride:
-        shard.log_room = 0
+        shard.log_capacity = 0
         return
     for k in range(edges):
-        owner = owner_of(Record(shard.successors + k * stride).share, control.shard_count)
+        owner = owner_shard(SuccessorRecord(shard.successors + k * stride).hash_sum, control.shard_count)
         shard.log[shard.transitions + k] |= Word(owner)
 
 
@@ -46,11 +46,11 @@ def log_owners(control: Control, shard: Shard, edges: int, records_end: int) -> 
 def log_targets(shard: Shard) -> None:
     """Log the IDs of this round's successors. Overwrites the queue lengths."""
     log = shard.log
-    for owner in range(MOST_SHARDS):
+    for owner in range(MAX_SHARDS):
         shard.lengths[owner] = 0
     for edge in range(shard.logged, shard.transitions):
-        owner = int(log[edge]) & (MOST_SHARDS - 1)
-        log[edge] |= Queued(shard.queues[owner] + Queued.bytes * shard.lengths[owner]).kind << _SHARD_BITS
+        owner = int(log[edge]) & (MAX_SHARDS - 1)
+        log[edge] |= QueueEntry(shard.queues[owner] + QueueEntry.bytes * shard.lengths[owner]).kind << _SHARD_BITS
         shard.lengths[owner] += 1
     shard.logged = shard.transitions
 
@@ -65,13 +65,13 @@ def link_from_log(control: Control, graph: Graph, level: int, index: int, begin:
     graph.offsets[0] = 0
     for state in range(begin, end):
         graph.offsets[state - begin + 1] = shard.log_ends[state] - first
-    if graph.offsets[end - begin] > graph.room:
+    if graph.offsets[end - begin] > graph.capacity:
         return 1
     for k in range(graph.offsets[end - begin]):
         entry = shard.log[first + k]
-        owner = int(entry) & (MOST_SHARDS - 1)
+        owner = int(entry) & (MAX_SHARDS - 1)
         state = int(entry & _LOW) >> _SHARD_BITS
         graph.labels[k] = int(entry >> 32)
-        graph.targets[k] = state + shift_of(graph, level, owner, state, control.shard_count)
-    go_behind(graph, end - begin, graph.offsets[end - begin])
+        graph.targets[k] = state + number_offset(graph, level, owner, state, control.shard_count)
+    advance_graph(graph, end - begin, graph.offsets[end - begin])
     return 0

@@ -8,15 +8,15 @@ the speed of the threads. A barrier separates the phases, and the last thread to
 from __future__ import annotations
 
 from conclave.native.kernels.kernel_language import Word, address_of, export, kernel
-from conclave.native.kernels.kernel_machine import add_shared, call_plain, load_shared, relax, store_shared
+from conclave.native.kernels.kernel_machine import call_plain, fetch_add, load_acquire, spin_hint, store_release
 from conclave.native.kernels.structs import (
     ABORTED,
     ABSORB,
-    ALL_FOUND,
-    CROWDED,
+    ALL_VIOLATED,
     EXPAND,
     FAILED,
     FINISHED,
+    NEEDS_CAPACITY,
     PAUSED,
     RUNNING,
     TO_ABSORB,
@@ -41,16 +41,16 @@ def run(control: Control) -> int:
     threads = control.threads
     while True:
         if control.phase == EXPAND:
-            expand_some(control)
-            if arrive(control, threads):
+            expand_shards(control)
+            if enter_barrier(control, threads):
                 control.reason = after_expansion(control)
-                release(control, threads)
+                release_barrier(control, threads)
         else:
-            absorb_some(control)
-            if arrive(control, threads):
+            absorb_shards(control)
+            if enter_barrier(control, threads):
                 control.reason = after_absorption(control)
-                release(control, threads)
-        if load_shared(address_of(control.abort)) != 0:
+                release_barrier(control, threads)
+        if load_acquire(address_of(control.abort)) != 0:
             return ABORTED
         reason = control.reason
         if reason != RUNNING:
@@ -61,54 +61,54 @@ def run(control: Control) -> int:
 def absorb_all(control: Control) -> int:
     """Store the queued states on one thread, and end the round."""
     control.next_shard = 0
-    absorb_some(control)
+    absorb_shards(control)
     return end_round(control)
 
 
 @kernel
-def expand_some(control: Control) -> None:
+def expand_shards(control: Control) -> None:
     """Claim shards and expand them until none is left."""
-    index = add_shared(address_of(control.next_shard), 1)
+    index = fetch_add(address_of(control.next_shard), 1)
     while index < control.shard_count:
-        if control.shards[index].done == TO_EXPAND:
+        if control.shards[index].stage == TO_EXPAND:
             expand(control, index)
-        index = add_shared(address_of(control.next_shard), 1)
+        index = fetch_add(address_of(control.next_shard), 1)
 
 
 @kernel
-def absorb_some(control: Control) -> None:
+def absorb_shards(control: Control) -> None:
     """Claim shards and drain their queues until none is left."""
-    index = add_shared(address_of(control.next_shard), 1)
+    index = fetch_add(address_of(control.next_shard), 1)
     while index < control.shard_count:
-        if control.shards[index].done == TO_ABSORB:
+        if control.shards[index].stage == TO_ABSORB:
             absorb(control, index)
-        index = add_shared(address_of(control.next_shard), 1)
+        index = fetch_add(address_of(control.next_shard), 1)
 
 
 @kernel
-def arrive(control: Control, threads: int) -> bool:
+def enter_barrier(control: Control, threads: int) -> bool:
     """Return True at once in the last thread to arrive. The others wait until it releases them, and return False."""
     if threads == 1:
         return True
-    generation = load_shared(address_of(control.generation))
-    if add_shared(address_of(control.arrived), 1) == threads - 1:
+    generation = load_acquire(address_of(control.generation))
+    if fetch_add(address_of(control.arrived), 1) == threads - 1:
         return True
     spins = 0
-    while load_shared(address_of(control.generation)) == generation and load_shared(address_of(control.abort)) == 0:
+    while load_acquire(address_of(control.generation)) == generation and load_acquire(address_of(control.abort)) == 0:
         spins += 1
         if spins > SPINS:
-            call_plain(control.give_way)
+            call_plain(control.sched_yield)
         else:
-            relax()
+            spin_hint()
     return False
 
 
 @kernel
-def release(control: Control, threads: int) -> None:
+def release_barrier(control: Control, threads: int) -> None:
     control.next_shard = 0
     if threads > 1:
         control.arrived = 0
-        store_shared(address_of(control.generation), control.generation + 1)
+        store_release(address_of(control.generation), control.generation + 1)
 
 
 @kernel
@@ -116,10 +116,10 @@ def after_expansion(control: Control) -> int:
     """Switch to the second phase if expansion is complete and the queued states fit. Return the status code."""
     shards = control.shard_count
     for k in range(shards):
-        if control.shards[k].is_crowded != 0:
-            return CROWDED
+        if control.shards[k].needs_capacity != 0:
+            return NEEDS_CAPACITY
     for k in range(shards):
-        if control.shards[k].done == TO_EXPAND:
+        if control.shards[k].stage == TO_EXPAND:
             return PAUSED
     control.phase = ABSORB
     total = 0
@@ -128,10 +128,10 @@ def after_expansion(control: Control) -> int:
         for source in range(shards):
             states += control.shards[source].lengths[k]
         if states > control.shards[k].capacity:
-            return CROWDED
+            return NEEDS_CAPACITY
         total += states
-    if total > control.room or control.rounds >= control.most_rounds:
-        return CROWDED
+    if total > control.capacity or control.rounds >= control.max_rounds:
+        return NEEDS_CAPACITY
     return RUNNING
 
 
@@ -149,15 +149,15 @@ def end_round(control: Control) -> int:
     for k in range(shards):
         shard = control.shards[k]
         states += shard.states
-        shard.done = TO_EXPAND
+        shard.stage = TO_EXPAND
         shard.begin = shard.expanded
-        if shard.log_room != 0:
+        if shard.log_capacity != 0:
             log_targets(shard)
         for target in range(shards):
             shard.lengths[target] = 0
         unexpanded += shard.level_end - shard.expanded
-    queue = max(states >> ROUND_SHIFT, control.least_queue)
-    control.queue = min(queue, control.most_queue)
+    queue = max(states >> ROUND_SHIFT, control.min_queue)
+    control.queue = min(queue, control.max_queue)
     return unexpanded
 
 
@@ -173,38 +173,38 @@ def after_absorption(control: Control) -> int:
         failed |= shard.error >= 0
     if failed:
         return FAILED
-    if control.parts != 0:
-        if unexpanded == 0 or transitions >= control.exchange_after or is_full(control):
+    if control.partitions != 0:
+        if unexpanded == 0 or transitions >= control.exchange_after or is_outgoing_full(control):
             return TO_EXCHANGE
     elif unexpanded == 0 and begin_level(control) == 0:
         return FINISHED
-    if transitions >= control.decided_after and all_is_decided(control):
-        return ALL_FOUND
+    if transitions >= control.decided_after and all_violated(control):
+        return ALL_VIOLATED
     if transitions >= control.budget:
         return PAUSED
     return RUNNING
 
 
 @kernel
-def is_full(control: Control) -> bool:
+def is_outgoing_full(control: Control) -> bool:
     """Return whether a shard has filled its buffer of rows for other partitions."""
     longest = 0
     for k in range(control.shard_count):
         longest = max(longest, control.shards[k].row_count)
-    return longest >= control.most_rows
+    return longest >= control.max_rows
 
 
 @kernel
-def all_is_decided(control: Control) -> bool:
+def all_violated(control: Control) -> bool:
     """Return whether there are properties to decide and all of them are violated."""
-    checks = control.questions
-    parts = checks.parts
+    checks = control.checks
+    parts = checks.partitions
     requested = Word(0)
     for part in range(parts):
         undecided = checks.masks[parts * TO_DECIDE + part]
         requested |= undecided
         for k in range(control.shard_count):
-            undecided &= ~control.shards[k].violations[part].found
+            undecided &= ~control.shards[k].violations[part].violated
         if undecided != 0:
             return False
     return requested != 0
@@ -217,7 +217,7 @@ def begin_level(control: Control) -> int:
     count = 0
     for k in range(shards):
         count += control.shards[k].states - control.shards[k].level_end
-    if count == 0 and control.parts == 0:
+    if count == 0 and control.partitions == 0:
         return 0
     depth = control.depth + 1
     control.depth = depth
@@ -225,13 +225,13 @@ def begin_level(control: Control) -> int:
         shard = control.shards[k]
         control.levels[depth * shards + k] = shard.level_end
         shard.level_end = shard.states
-        keep_counts(shard, control.rules + 1)
+        snapshot_counts(shard, control.rules + 1)
     return count
 
 
 @kernel
-def keep_counts(shard: Shard, rules: int) -> None:
-    snapshot = shard.mark
+def snapshot_counts(shard: Shard, rules: int) -> None:
+    snapshot = shard.snapshot
     snapshot[0] = shard.transitions
     snapshot[1] = shard.terminal
     snapshot[2] = shard.quiescent

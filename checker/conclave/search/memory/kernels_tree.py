@@ -16,38 +16,38 @@ from __future__ import annotations
 from conclave.native.kernels.fields import Structs
 from conclave.native.kernels.kernel_language import Longs, Word, inline, kernel
 from conclave.native.kernels.kernel_machine import (
-    copy_some,
-    differ,
+    compare_eight,
+    copy_masked,
     load,
     load_byte,
-    load_packed,
+    load_unaligned,
     prefetch,
     store,
-    store_packed,
+    store_unaligned,
     trailing_zeros,
 )
-from conclave.native.kernels.structs import Job, Node, Record, Scratch, Stock, Tree
+from conclave.native.kernels.structs import IdRange, Lookup, Scratch, SuccessorRecord, Tree, TreeNode
 from conclave.search.memory.kernels_rows import (
-    ask_for_row,
     children_at,
-    entry_of,
-    first_of,
     hash_of_word,
     hash_of_words,
+    home_entry,
     intern,
     intern_pair,
+    lane_mask,
     likely_entry,
-    row_of,
+    prefetch_row,
+    row_address,
 )
 
 
 @inline
-def mask_of_roots(nibbles: int) -> Word:
+def root_mask(nibbles: int) -> Word:
     return 0xFFFFFFFFFFFFFFFF >> Word(64 - 4 * nibbles)
 
 
 @inline
-def place_of_root(roots: int, nibbles: int, k: int) -> tuple[int, int]:
+def root_position(roots: int, nibbles: int, k: int) -> tuple[int, int]:
     """Return the byte address and the bit offset of the ``k``-th root.
 
     The offset is 4 only for an odd number of nibbles, that is, at most 60 bits, so one load always suffices.
@@ -58,40 +58,40 @@ def place_of_root(roots: int, nibbles: int, k: int) -> tuple[int, int]:
 @inline
 def root_at(roots: int, nibbles: int, k: int) -> Word:
     """Load the ``k``-th root. Seven bytes after the last one must be readable."""
-    address, shift = place_of_root(roots, nibbles, k)
-    return load_packed(address) >> Word(shift) & mask_of_roots(nibbles)
+    address, shift = root_position(roots, nibbles, k)
+    return load_unaligned(address) >> Word(shift) & root_mask(nibbles)
 
 
 @inline
 def store_root(roots: int, nibbles: int, k: int, root: Word) -> None:
     """Append the ``k``-th root, zeroing the bits after it."""
-    address, shift = place_of_root(roots, nibbles, k)
+    address, shift = root_position(roots, nibbles, k)
     if shift == 0:  # reading a new page before writing it would cost an extra page fault
-        store_packed(address, root)
+        store_unaligned(address, root)
     else:
-        store_packed(address, root << 4 | Word(load_byte(address) & 15))
+        store_unaligned(address, root << 4 | Word(load_byte(address) & 15))
 
 
 @inline
 def replace_root(roots: int, nibbles: int, k: int, root: Word) -> None:
     """Overwrite the ``k``-th root, preserving its neighbors."""
-    address, shift = place_of_root(roots, nibbles, k)
-    neighbors = load_packed(address) & ~(mask_of_roots(nibbles) << Word(shift))
-    store_packed(address, root << Word(shift) | neighbors)
+    address, shift = root_position(roots, nibbles, k)
+    neighbors = load_unaligned(address) & ~(root_mask(nibbles) << Word(shift))
+    store_unaligned(address, root << Word(shift) | neighbors)
 
 
 # The row IDs of a state are followed by a cache: for each leaf, 1 + the ID of the row that was last decompressed.
 
 
 @inline
-def size_of_numbers(tree: Tree) -> int:
+def row_ids_bytes(tree: Tree) -> int:
     return 16 * tree.node_count
 
 
 @kernel
-def name_nodes(tree: Tree, roots: int, begin: int, count: int, out: int) -> None:
+def unpack_roots(tree: Tree, roots: int, begin: int, count: int, out: int) -> None:
     """Write the row IDs of all tree nodes for ``count`` states from ``begin`` on, and prefetch the rows."""
-    size = size_of_numbers(tree)
+    size = row_ids_bytes(tree)
     root_size = tree.root_nibbles
     for k in range(tree.top_count):
         top = tree.tops[k]
@@ -99,7 +99,7 @@ def name_nodes(tree: Tree, roots: int, begin: int, count: int, out: int) -> None
         for i in range(count):
             row_ids = Longs(out + size * i)
             row_ids[top] = int(root_at(roots, root_size, begin + i) >> node.shift & node.mask)
-            ask_for_row(node, row_ids[top])
+            prefetch_row(node, row_ids[top])
     pair = tree.node_count - 1
     while pair >= tree.leaves:
         node = tree.nodes[pair]
@@ -110,24 +110,24 @@ def name_nodes(tree: Tree, roots: int, begin: int, count: int, out: int) -> None
             left_row, right_row = children_at(node, row_ids[pair])
             row_ids[left] = left_row
             row_ids[right] = right_row
-            ask_for_row(tree.nodes[left], left_row)
-            ask_for_row(tree.nodes[right], right_row)
+            prefetch_row(tree.nodes[left], left_row)
+            prefetch_row(tree.nodes[right], right_row)
         pair -= 1
 
 
 @kernel
-def restore(tree: Tree, row_ids: Longs, state: int) -> None:
+def decompress(tree: Tree, row_ids: Longs, state: int) -> None:
     """Write the words of a state from its row IDs. Scattered leaves that are already in place are skipped."""
     nodes = tree.node_count
     for leaf in range(tree.leaves):
         node = tree.nodes[leaf]
         row_id = row_ids[leaf]
-        row = row_of(node, row_id)
+        row = row_address(node, row_id)
         width = node.width
         if int(node.scattered) == 0:
             target = state + node.offset
             for k in range(0, width, 8):
-                copy_some(target + 8 * k, row + 8 * k, first_of(width - k))
+                copy_masked(target + 8 * k, row + 8 * k, lane_mask(width - k))
         elif row_ids[nodes + leaf] != row_id + 1:
             row_ids[nodes + leaf] = row_id + 1
             scattered = node.scattered
@@ -136,7 +136,7 @@ def restore(tree: Tree, row_ids: Longs, state: int) -> None:
 
 
 @inline
-def words_of(node: Node, state: int, target: int) -> int:
+def leaf_words(node: TreeNode, state: int, target: int) -> int:
     """Return the address of a leaf's words in a state. Scattered words are gathered at ``target``."""
     scattered = node.scattered
     if int(scattered) == 0:
@@ -147,7 +147,7 @@ def words_of(node: Node, state: int, target: int) -> int:
 
 
 @inline
-def root_of(tree: Tree, row_ids: Longs) -> Word:
+def pack_root(tree: Tree, row_ids: Longs) -> Word:
     root = Word(0)
     for k in range(tree.top_count):
         top = tree.tops[k]
@@ -156,13 +156,13 @@ def root_of(tree: Tree, row_ids: Longs) -> Word:
 
 
 @inline
-def children_of(node: Node, row_ids: Longs) -> Word:
+def children_of(node: TreeNode, row_ids: Longs) -> Word:
     """Return the row IDs of a pair's children as one word."""
     return Word(row_ids[node.left]) << 32 | Word(row_ids[node.right])
 
 
 @inline
-def owner_of(hash_sum: int, shards: int) -> int:
+def owner_shard(hash_sum: int, shards: int) -> int:
     return hash_sum & (shards - 1)
 
 
@@ -171,8 +171,8 @@ def owner_of(hash_sum: int, shards: int) -> int:
 
 
 @inline
-def numbers_in(record: Record) -> Longs:
-    return Longs(int(record) + Record.bytes)
+def row_ids_of(record: SuccessorRecord) -> Longs:
+    return Longs(int(record) + SuccessorRecord.bytes)
 
 
 @inline
@@ -180,58 +180,60 @@ def changed_leaves(tree: Tree, words: int, state: int, parent: int) -> Word:
     """Return a mask of the leaves in which two states differ."""
     changed = Word(0)
     for k in range(0, words, 8):
-        changed |= tree.changes[(k << 5) + int(differ(state + 8 * k, parent + 8 * k))]
+        changed |= tree.changes[(k << 5) + int(compare_eight(state + 8 * k, parent + 8 * k))]
     return changed
 
 
 @inline
-def leaf_jobs(tree: Tree, changed: Word, state: int, record: Record, gathered: int, lookups: int) -> tuple[int, int]:
+def queue_leaf_lookups(
+    tree: Tree, changed: Word, state: int, record: SuccessorRecord, gathered: int, lookups: int
+) -> tuple[int, int]:
     """Append a lookup for each changed leaf. Return the new ends of ``lookups`` and ``gathered``."""
     while changed != 0:
         leaf = trailing_zeros(changed)
         changed &= changed - 1
-        lookup = Job(lookups)
+        lookup = Lookup(lookups)
         lookup.node = tree.nodes[leaf]
-        lookup.number = Longs(int(numbers_in(record)) + 8 * leaf)
-        words = words_of(lookup.node, state, gathered)
+        lookup.result = Longs(int(row_ids_of(record)) + 8 * leaf)
+        words = leaf_words(lookup.node, state, gathered)
         lookup.content = Word(words)
         lookup.entry = int(record)
         if words == gathered:
             gathered += 8 * lookup.node.width
-        lookups += Job.bytes
+        lookups += Lookup.bytes
     return lookups, gathered
 
 
 @kernel
-def do_leaf_jobs(lookups: int, end: int, id_ranges: Structs[Stock]) -> None:
+def intern_leaves(lookups: int, end: int, id_ranges: Structs[IdRange]) -> None:
     """Perform the lookups of leaves, store their row IDs, and update the hash sums."""
-    for at in range(lookups, end, Job.bytes):
-        lookup = Job(at)
+    for at in range(lookups, end, Lookup.bytes):
+        lookup = Lookup(at)
         node = lookup.node
         lookup.hashed = hash_of_words(int(lookup.content), node)
-        entry = entry_of(lookup.hashed, node)
+        entry = home_entry(lookup.hashed, node)
         prefetch(entry)
-        Record(lookup.entry).share += int(lookup.hashed) - node.shares[lookup.number[0]]
+        SuccessorRecord(lookup.entry).hash_sum += int(lookup.hashed) - node.hash_bytes[lookup.result[0]]
         lookup.entry = entry
-    ask_for_rows(lookups, end)
-    for at in range(lookups, end, Job.bytes):
-        lookup = Job(at)
-        lookup.number[0] = intern(int(lookup.content), lookup.hashed, lookup.node, lookup.entry, id_ranges)
+    prefetch_rows(lookups, end)
+    for at in range(lookups, end, Lookup.bytes):
+        lookup = Lookup(at)
+        lookup.result[0] = intern(int(lookup.content), lookup.hashed, lookup.node, lookup.entry, id_ranges)
 
 
 @inline
-def ask_for_rows(lookups: int, end: int) -> None:
+def prefetch_rows(lookups: int, end: int) -> None:
     """Prefetch the row that each lookup will probably compare."""
-    for at in range(lookups, end, Job.bytes):
-        lookup = Job(at)
+    for at in range(lookups, end, Lookup.bytes):
+        lookup = Lookup(at)
         entry, row = likely_entry(lookup.hashed, lookup.node, lookup.entry)
         lookup.entry = entry
-        ask_for_row(lookup.node, row)
+        prefetch_row(lookup.node, row)
 
 
 @kernel
-def do_pair_jobs(
-    tree: Tree, records: int, records_end: int, stride: int, lookups: int, id_ranges: Structs[Stock]
+def intern_pairs(
+    tree: Tree, records: int, records_end: int, stride: int, lookups: int, id_ranges: Structs[IdRange]
 ) -> None:
     """Intern the changed pairs of all successors, bottom up, one tree node at a time."""
     for pair in range(tree.leaves, tree.node_count):
@@ -239,28 +241,28 @@ def do_pair_jobs(
         members = node.members
         end = lookups
         for at in range(records, records_end, stride):
-            lookup = Job(end)
-            row_ids = numbers_in(Record(at))
-            lookup.number = Longs(int(row_ids) + 8 * pair)
+            lookup = Lookup(end)
+            row_ids = row_ids_of(SuccessorRecord(at))
+            lookup.result = Longs(int(row_ids) + 8 * pair)
             lookup.node = node
             lookup.content = children_of(node, row_ids)
             lookup.hashed = hash_of_word(lookup.content)
-            lookup.entry = entry_of(lookup.hashed, node)
+            lookup.entry = home_entry(lookup.hashed, node)
             prefetch(lookup.entry)
-            end += Job.bytes * int(Record(at).changed & members != 0)
-        ask_for_rows(lookups, end)
-        for at in range(lookups, end, Job.bytes):
-            lookup = Job(at)
-            lookup.number[0] = intern_pair(lookup.content, lookup.hashed, node, lookup.entry, id_ranges)
+            end += Lookup.bytes * int(SuccessorRecord(at).changed & members != 0)
+        prefetch_rows(lookups, end)
+        for at in range(lookups, end, Lookup.bytes):
+            lookup = Lookup(at)
+            lookup.result[0] = intern_pair(lookup.content, lookup.hashed, node, lookup.entry, id_ranges)
 
 
 @inline
-def record_at(tree: Tree, scratch: Scratch, k: int) -> Record:
-    return Record(scratch.successors + k * (Record.bytes + 8 * tree.node_count))
+def record_at(tree: Tree, scratch: Scratch, k: int) -> SuccessorRecord:
+    return SuccessorRecord(scratch.successors + k * (SuccessorRecord.bytes + 8 * tree.node_count))
 
 
 @kernel
-def compress_apart(tree: Tree, scratch: Scratch, states: int, second: int, count: int) -> None:
+def compress_unrelated(tree: Tree, scratch: Scratch, states: int, second: int, count: int) -> None:
     """Compress up to one batch of states without the help of a parent, and write their records.
 
     ``states`` and ``second`` are the addresses of the first two, which determine the stride. Seven words after each
@@ -270,24 +272,24 @@ def compress_apart(tree: Tree, scratch: Scratch, states: int, second: int, count
     end = scratch.jobs
     base_sum = 0  # cancels what intern_leaves subtracts for the old row ID 0
     for leaf in range(tree.leaves):
-        base_sum += tree.nodes[leaf].shares[0]
+        base_sum += tree.nodes[leaf].hash_bytes[0]
     for k in range(count):
         state = states + (second - states) * k
         record = record_at(tree, scratch, k)
         if tree.leaves == 0:
             record.root = load(state)
-            record.share = int(hash_of_word(load(state)))
+            record.hash_sum = int(hash_of_word(load(state)))
         else:
-            record.share = base_sum
+            record.hash_sum = base_sum
             record.changed = 0xFFFFFFFFFFFFFFFF >> Word(64 - tree.leaves)
             for node in range(tree.node_count):
-                numbers_in(record)[node] = 0
-            end, gathered = leaf_jobs(tree, record.changed, state, record, gathered, end)
+                row_ids_of(record)[node] = 0
+            end, gathered = queue_leaf_lookups(tree, record.changed, state, record, gathered, end)
     if tree.leaves > 0:
         stride = int(record_at(tree, scratch, 1)) - scratch.successors
         last = scratch.successors + stride * count
-        do_leaf_jobs(scratch.jobs, end, scratch.stocks)
-        do_pair_jobs(tree, scratch.successors, last, stride, scratch.jobs, scratch.stocks)
+        intern_leaves(scratch.jobs, end, scratch.stocks)
+        intern_pairs(tree, scratch.successors, last, stride, scratch.jobs, scratch.stocks)
         for k in range(count):
             record = record_at(tree, scratch, k)
-            record.root = root_of(tree, numbers_in(record))
+            record.root = pack_root(tree, row_ids_of(record))

@@ -13,24 +13,24 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.cores import usable_cores
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.native.kernels import structs
 from conclave.runs.memory_limit import searchable_memory
-from conclave.search.memory.buckets import MOST_IN_A_SHARD, Buckets
+from conclave.search.memory.allocation import release, reserve
+from conclave.search.memory.buckets import MAX_SHARD_STATES, Buckets
+from conclave.search.memory.checks import PropertyChecks
 from conclave.search.memory.edge_log import EdgeLog
-from conclave.search.memory.growth import Chore, done, refill
-from conclave.search.memory.label_kinds import Kinds
-from conclave.search.memory.memory import release, reserve
+from conclave.search.memory.growth import Maintenance, rehash, run_to_end
+from conclave.search.memory.label_kinds import LabelKinds
 from conclave.search.memory.numbering import Numbering
-from conclave.search.memory.questions import Questions
-from conclave.search.memory.scratch import Scratch, bytes_of_queues, bytes_of_scratch
-from conclave.search.memory.shape import plain_shape
+from conclave.search.memory.scratch import ScratchBuffers, queue_bytes, scratch_bytes
 from conclave.search.memory.shard import Shard
-from conclave.search.memory.team import Team
-from conclave.search.memory.tree import Tree
-from conclave.search.memory.tree_migration import make_room, reshape
-from conclave.search.memory.tree_tuning import MOST_NODES, TO_COME
-from conclave.search.search import Search, Status
+from conclave.search.memory.thread_pool import ThreadPool
+from conclave.search.memory.tree import CompressionTree
+from conclave.search.memory.tree_migration import ensure_capacity, reshape
+from conclave.search.memory.tree_shape import default_shape
+from conclave.search.memory.tree_tuning import MAX_TUNED_NODES, PLANNED_GROWTH
+from conclave.search.search import Search, SearchStatus
 
 if TYPE_CHECKING:
     from conclave.search.memory.search_problem import SearchProblem
@@ -39,17 +39,17 @@ if TYPE_CHECKING:
 SHARDS = 8
 """Number of hash partitions, a power of two. It is fixed, so that results do not depend on the thread count."""
 
-QUEUE = 4096
-MOST_QUEUE = 1 << 15
+MIN_QUEUE = 4096
+MAX_QUEUE = 1 << 15
 """Approximate number of successors per shard and round: at the start, and in a long search."""
 
 _SLICE = 0.05
 """Seconds in native code between two checks of the clock."""
 
-_LONGEST = 0.25
+_MAX_SLICE = 0.25
 """Seconds after which the kernels pause even in the middle of a round."""
 
-FOR_ALL_THREADS = 5_000
+PARALLEL_FROM = 5_000
 """Below this many states, one thread does all the work, since synchronization would dominate."""
 
 RESHAPE_EARLY = 200_000
@@ -62,7 +62,7 @@ WASTE_EARLY = 12
 WASTE = 2
 """Dictionary bytes per state above which another shape is considered, early in a search and later."""
 
-COMMUTING_AFTER = 2_000
+SLEEP_SETS_AFTER = 2_000
 """Transitions after which it pays to compute sleep sets."""
 
 
@@ -98,32 +98,32 @@ class MemorySearch(Search):
         self.words = words = problem.words
         self.fanout = problem.fanout
         self.limit = min(memory_limit, searchable_memory() or memory_limit)
-        self.team = Team(max(1, min(threads or usable_cores(), SHARDS)))
+        self.pool = ThreadPool(max(1, min(threads or usable_cores(), SHARDS)))
         self._situation_of = np.ascontiguousarray(problem.situation_of, np.uint8)
-        self._kinds = Kinds(problem.rule_start)
+        self._kinds = LabelKinds(problem.rule_start)
         self._footprints = footprints
-        self._relevant = np.zeros(words + structs.EIGHT, np.uint64)
+        self._relevant = np.zeros(words + structs.LANES, np.uint64)
         if problem.always:
             self._relevant[:words] = ~np.uint64(0) if problem.relevant is None else problem.relevant
-        self._status = Status.RUNNING
+        self._status = SearchStatus.RUNNING
         self._rate = 1e6
         self._numbering: Numbering | None = None
-        self.tree = Tree(self.kernels, plain_shape(words), self.limit)
-        self._most_nodes = max(MOST_NODES, self.tree.shape.nodes)
+        self.tree = CompressionTree(self.kernels, default_shape(words), self.limit)
+        self._max_nodes = max(MAX_TUNED_NODES, self.tree.shape.nodes)
         self._reshape_at = RESHAPE_EARLY
-        self._chore: Chore | None = None  # must finish before the search continues
-        self._given = [0] * SHARDS  # by shard: the restored states, which have no record of their round
+        self._maintenance: Maintenance | None = None  # must finish before the search continues
+        self._restored = [0] * SHARDS  # by shard: the restored states, which have no record of their round
         always, quiescent, terminal = problem.always, problem.quiescent, problem.terminal
         to_decide = always | quiescent | terminal if decided_after is not None else 0
-        self._questions = Questions(problem.check, always, quiescent, terminal, to_decide)
+        self._checks = PropertyChecks(problem.check, always, quiescent, terminal, to_decide)
         self._reserve(len(problem.situation_of))
-        self._describe(problem.step)
+        self._init_control(problem.step)
         self.control.decided_after = decided_after or 0
         self._seed(np.ascontiguousarray(problem.initial, np.uint64).reshape(-1, words))
 
     # Progress
 
-    def note_transitions(self) -> None:
+    def log_transitions(self) -> None:
         """Log transitions for the state graph until an edge is skipped or memory runs low. Call it before
         ``advance``.
         """
@@ -138,45 +138,45 @@ class MemorySearch(Search):
         if log is not None:
             log.close()
 
-    def advance(self, seconds: float) -> Status:
+    def advance(self, seconds: float) -> SearchStatus:
         """Explore for about ``seconds``, without holding the GIL, and return the status."""
         end = time.perf_counter() + seconds
-        while self._status is Status.RUNNING:
+        while self._status is SearchStatus.RUNNING:
             start = time.perf_counter()
             if start >= end:
                 break
-            if self._chore is not None:
-                self._go_on_with(self._chore, end)
+            if self._maintenance is not None:
+                self._continue_maintenance(self._maintenance, end)
             elif any(shard.capacity < shard.states for shard in self.shards):  # an interrupt struck during reallocation
-                self._settle(structs.CROWDED)
+                self._handle_return(structs.NEEDS_CAPACITY)
             elif any(shard.filled < shard.states for shard in self.shards):
-                refill(self, end)
+                rehash(self, end)
             elif self.states >= self._reshape_at:
                 is_early = self.states < RESHAPE_AT
-                self._chore = reshape(self, WASTE_EARLY if is_early else WASTE, is_early)
-                self._reshape_at = max(TO_COME * self.states, RESHAPE_AT)
+                self._maintenance = reshape(self, WASTE_EARLY if is_early else WASTE, is_early)
+                self._reshape_at = max(PLANNED_GROWTH * self.states, RESHAPE_AT)
             else:
                 self._explore(start, end)
         return self._status
 
     @property
-    def is_making_room(self) -> bool:
-        return self._chore is not None or any(shard.filled < shard.states for shard in self.shards)
+    def is_resizing(self) -> bool:
+        return self._maintenance is not None or any(shard.filled < shard.states for shard in self.shards)
 
     @property
     def all_in_memory(self) -> MemorySearch:
         return self
 
     @property
-    def nearest(self) -> MemorySearch:
+    def unreduced(self) -> MemorySearch:
         return self
 
-    def go_over_to(self, step: int, check: int) -> None:
+    def replace_code(self, step: int, check: int) -> None:
         self.control.step = step
-        self._questions.fields.check = check
+        self._checks.fields.check = check
 
     @property
-    def status(self) -> Status:
+    def status(self) -> SearchStatus:
         return self._status
 
     @property
@@ -220,8 +220,8 @@ class MemorySearch(Search):
         rounds = self.control.rounds * 8 * SHARDS * (SHARDS + 1)
         levels = (self.depth + 2) * 8 * SHARDS
         skips = self.skip_bytes * self.frontier
-        queues = SHARDS * bytes_of_queues(self.control.queue)
-        stored = self._fixed + self.tree.memory + self.tree.shape.root_nibbles * self.states // 2
+        queues = SHARDS * queue_bytes(self.control.queue)
+        stored = self._buffer_bytes + self.tree.memory + self.tree.shape.root_nibbles * self.states // 2
         return stored + skips + queues + self.buckets.memory + rounds + levels
 
     @property
@@ -245,9 +245,9 @@ class MemorySearch(Search):
         failed = [(k, shard.fields.error) for k, shard in enumerate(self.shards)]
         return min((numbering.number(k, state) for k, state in failed if state >= 0), default=-1)
 
-    def new_scratch(self) -> Scratch:
+    def new_scratch(self) -> ScratchBuffers:
         """Allocate the buffers with which another thread can query this search."""
-        return Scratch.alone(self.words, self._most_nodes, self.fanout)
+        return ScratchBuffers.standalone(self.words, self._max_nodes, self.fanout)
 
     # Queries
 
@@ -268,19 +268,19 @@ class MemorySearch(Search):
         return int(self.numbering().starts[1].sum())
 
     def state(self, index: int) -> NDArray[np.uint64]:
-        return self._read(*self.numbering().place(index))
+        return self._read(*self.numbering().locate(index))
 
     def level(self, index: int) -> int:
         return self.numbering().level(index)
 
     def path(self, index: int) -> tuple[NDArray[np.uint64], NDArray[np.uint32]]:
-        shard, state = self.numbering().place(index)
+        shard, state = self.numbering().locate(index)
         states, labels = [self._read(shard, state)], []
         after_initial = self.numbering().starts[1]
         while state >= after_initial[shard]:
-            keep_going()
+            check_deadlines()
             label = np.zeros(1, np.int64)
-            for source, begin, end in self._origins(shard, state):
+            for source, begin, end in self._parent_ranges(shard, state):
                 state = self.kernels.find_parent(
                     self.control, self.scratch.fields, source, begin, end, states[-1], label
                 )
@@ -304,17 +304,17 @@ class MemorySearch(Search):
         self.kernels.read_state(self.control, self.scratch.fields, shard, state, words)
         return words
 
-    def _origins(self, shard: int, state: int) -> Iterator[tuple[int, int, int]]:
+    def _parent_ranges(self, shard: int, state: int) -> Iterator[tuple[int, int, int]]:
         """Yield the ranges (shard, begin, end) that may contain the parent of a state."""
-        if state >= self._given[shard]:
-            yield self._origin(shard, state)
+        if state >= self._restored[shard]:
+            yield self._parent_range(shard, state)
             return
         starts = self.numbering().starts[:-1]
         level = bisect_right(starts[:, shard], state) - 2
         for source in range(SHARDS):
             yield source, int(starts[level, source]), int(starts[level + 1, source])
 
-    def _origin(self, shard: int, state: int) -> tuple[int, int, int]:
+    def _parent_range(self, shard: int, state: int) -> tuple[int, int, int]:
         """Return the range (shard, begin, end) whose expansion first reached a state, from the records of rounds."""
         rounds = self.control.rounds
         records = self._records[: rounds * SHARDS * (SHARDS + 1)].reshape(rounds, SHARDS, SHARDS + 1)
@@ -326,7 +326,7 @@ class MemorySearch(Search):
 
     def _reserve(self, rules: int) -> None:
         """Reserve address space for the most states that can fit in the memory limit."""
-        max_states = min(SHARDS * MOST_IN_A_SHARD, max(1 << 12, self.limit // 8))
+        max_states = min(SHARDS * MAX_SHARD_STATES, max(1 << 12, self.limit // 8))
         states_per_round = 1
         if searchable_memory() is not None:  # address space is limited: leave some for everything else
             max_states = min(max_states, max(1 << 12, self.limit // 42))
@@ -338,12 +338,12 @@ class MemorySearch(Search):
                     Shard(
                         structs.Shard(memory),
                         self.words,
-                        self._most_nodes,
+                        self._max_nodes,
                         self.fanout,
                         rules,
-                        self._questions.parts,
+                        self._checks.parts,
                         max_states,
-                        MOST_QUEUE,
+                        MAX_QUEUE,
                     )
                     for memory in self._shard_memory
                 ]
@@ -358,13 +358,13 @@ class MemorySearch(Search):
                 if max_states < 1 << 16:
                     raise
                 max_states //= 2
-        self.most, self.most_rounds = max_states, max_states // states_per_round
+        self.max_states, self.max_rounds = max_states, max_states // states_per_round
         self.buckets = Buckets(self.limit)
         self.scratch = self.new_scratch()
-        per_shard = bytes_of_scratch(self.words, self.tree.shape.nodes, self.fanout)
-        self._fixed = self._kinds.of.nbytes + SHARDS * per_shard
+        per_shard = scratch_bytes(self.words, self.tree.shape.nodes, self.fanout)
+        self._buffer_bytes = self._kinds.by_label.nbytes + SHARDS * per_shard
 
-    def _describe(self, step: int) -> None:
+    def _init_control(self, step: int) -> None:
         libc = ctypes.CDLL(None)
         sched_yield, clock = (
             ctypes.cast(function, ctypes.c_void_p).value or 0 for function in (libc.sched_yield, libc.clock_gettime)
@@ -372,24 +372,24 @@ class MemorySearch(Search):
         self.control = structs.Control(reserve(structs.Control.size, np.int64))  # aligned to a cache line
         self.control.set(
             step=step,
-            questions=self._questions.fields,
+            checks=self._checks.fields,
             words=self.words,
             fanout=self.fanout,
             rules=self._situation_of.size,
-            kind_of=self._kinds.of,
-            below=self._kinds.below,
+            kind_of=self._kinds.by_label,
+            sleep_sets=self._kinds.sleep_sets,
             situation_of=self._situation_of,
             relevant=self._relevant,
             checked_words=int(np.max(np.flatnonzero(self._relevant), initial=-1)) + 1,
-            tree=self.tree.description,
+            tree=self.tree.fields,
             shards=self._shard_memory,
             shard_count=SHARDS,
             levels=self._levels,
             records=self._records,
-            queue=QUEUE,
-            least_queue=QUEUE,
-            most_queue=MOST_QUEUE,
-            give_way=sched_yield,
+            queue=MIN_QUEUE,
+            min_queue=MIN_QUEUE,
+            max_queue=MAX_QUEUE,
+            sched_yield=sched_yield,
             clock=clock,
             clock_id=time.CLOCK_MONOTONIC,
             threads=1,
@@ -406,7 +406,7 @@ class MemorySearch(Search):
         for block in blocks:
             self._store(block)
         self.begin_level()
-        self._given = [shard.states for shard in self.shards]
+        self._restored = [shard.states for shard in self.shards]
 
     def leave_level(self) -> None:
         """Mark the current level as expanded."""
@@ -416,16 +416,16 @@ class MemorySearch(Search):
     def _store(self, states: NDArray[np.uint64]) -> None:
         """Add states to the next level. Each row may end with the kind of the incoming step."""
         count, width = states.shape
-        buffer = np.zeros(min(count, MOST_QUEUE) * width + structs.EIGHT, np.uint64)
+        buffer = np.zeros(min(count, MAX_QUEUE) * width + structs.LANES, np.uint64)
         stored = 0
         while stored < count:
-            self._seed_room(count)
-            chunk = states[stored : stored + MOST_QUEUE]
+            self._require_capacity(count)
+            chunk = states[stored : stored + MAX_QUEUE]
             buffer[: chunk.size] = chunk.ravel()
             stored += self.kernels.seed(self.control, buffer, len(chunk), width)
             for shard in self.shards:
-                shard.fields.done = structs.TO_ABSORB
-            self._seed_room(count)
+                shard.fields.stage = structs.TO_ABSORB
+            self._require_capacity(count)
             self.kernels.absorb_all(self.control)
             for shard in self.shards:
                 shard.filled = shard.states
@@ -433,82 +433,82 @@ class MemorySearch(Search):
     def begin_level(self) -> None:
         """Make the newest states the current level."""
         self.kernels.begin_level(self.control)
-        done(make_room(self))
+        run_to_end(ensure_capacity(self))
 
-    def _seed_room(self, count: int) -> None:
-        if not done(make_room(self)):
+    def _require_capacity(self, count: int) -> None:
+        if not run_to_end(ensure_capacity(self)):
             raise MemoryError(f"{count} states to begin with do not fit into {self.limit >> 20} MB")
         while any(shard.filled < shard.states for shard in self.shards):
-            refill(self, float("inf"))
+            rehash(self, float("inf"))
 
     @property
-    def workers(self) -> int:
-        return self.team.size if self.states >= FOR_ALL_THREADS else 1
+    def useful_threads(self) -> int:
+        return self.pool.size if self.states >= PARALLEL_FROM else 1
 
     def _explore(self, start: float, end: float) -> None:
         """Run the kernels until the time ``end``, or until maintenance is needed."""
         before = self.transitions
-        if self._footprints is not None and before >= COMMUTING_AFTER:
-            self._let_commute(self._footprints())
+        if self._footprints is not None and before >= SLEEP_SETS_AFTER:
+            self._enable_sleep_sets(self._footprints())
         budget = before + max(1000, int(self._rate * min(_SLICE, end - start)))
-        self.control.budget = budget if self._footprints is None else min(budget, COMMUTING_AFTER)
-        reason = self._run()
+        self.control.budget = budget if self._footprints is None else min(budget, SLEEP_SETS_AFTER)
+        reason = self._run_kernels()
         if reason == structs.PAUSED:
             self._rate = (self.transitions - before + 1) / max(time.perf_counter() - start, 1e-6)
-        if self.log is not None and (not self.log.is_whole or self.memory > self.limit // 2):
+        if self.log is not None and (not self.log.is_complete or self.memory > self.limit // 2):
             self.drop_log()
-        self._forget_skips()
-        self._settle(reason)
+        self._release_sleep_sets()
+        self._handle_return(reason)
 
-    def _go_on_with(self, task: Chore, end: float) -> None:
+    def _continue_maintenance(self, task: Maintenance, end: float) -> None:
         """Run ``task`` until the time ``end``. If an interrupt abandons it, it restarts when it is next needed."""
-        self._chore = None
+        self._maintenance = None
         while True:
             try:
                 next(task)
             except StopIteration as outcome:
                 if not outcome.value:
-                    self._status = Status.OUT_OF_MEMORY
+                    self._status = SearchStatus.OUT_OF_MEMORY
                 return
             if time.perf_counter() >= end:
                 break
-        self._chore = task
+        self._maintenance = task
 
-    def _run(self) -> int:
-        threads = self.workers
+    def _run_kernels(self) -> int:
+        threads = self.useful_threads
         self.control.threads = threads
         self.control.abort = self.control.arrived = self.control.next_shard = 0
-        self.control.until = time.clock_gettime_ns(time.CLOCK_MONOTONIC) + int(_LONGEST * 1e9)
+        self.control.pause_at = time.clock_gettime_ns(time.CLOCK_MONOTONIC) + int(_MAX_SLICE * 1e9)
         try:
-            return self.team.run(threads, lambda thread: self.kernels.run(self.control))
+            return self.pool.run(threads, lambda thread: self.kernels.run(self.control))
         except BaseException:
             self.control.abort = 1
-            self.team.wait()
+            self.pool.wait()
             raise
         finally:
-            self.control.until = 0
+            self.control.pause_at = 0
             for shard in self.shards:
                 shard.filled = shard.states
 
-    def _let_commute(self, footprints: Sequence[Footprint]) -> None:
+    def _enable_sleep_sets(self, footprints: Sequence[Footprint]) -> None:
         self._kinds.learn(footprints)  # all existing sleep sets are empty, so their size may change
         self.control.skip_bytes = self._kinds.skip_bytes
         self._footprints = None
 
-    def _forget_skips(self) -> None:
+    def _release_sleep_sets(self) -> None:
         """Free the sleep sets of expanded states."""
         for shard in self.shards:
             expanded = shard.fields.expanded
-            release(shard.skips, self.skip_bytes * shard.forgotten, self.skip_bytes * expanded)
-            shard.forgotten = expanded
+            release(shard.skips, self.skip_bytes * shard.released, self.skip_bytes * expanded)
+            shard.released = expanded
 
-    def _settle(self, reason: int) -> None:
+    def _handle_return(self, reason: int) -> None:
         final = {
-            structs.FINISHED: Status.DONE,
-            structs.FAILED: Status.MODEL_ERROR,
-            structs.ALL_FOUND: Status.DECIDED,
-            structs.TO_EXCHANGE: Status.WAITING,
+            structs.FINISHED: SearchStatus.DONE,
+            structs.FAILED: SearchStatus.MODEL_ERROR,
+            structs.ALL_VIOLATED: SearchStatus.DECIDED,
+            structs.TO_EXCHANGE: SearchStatus.WAITING,
         }
-        if reason == structs.CROWDED:
-            self._chore = make_room(self)
+        if reason == structs.NEEDS_CAPACITY:
+            self._maintenance = ensure_capacity(self)
         self._status = final.get(reason, self._status)

@@ -75,5 +75,5 @@ class SearchProblem:
 
         search = MemorySearch(self, memory, decided_after, threads, footprints)
         if for_graph:
-            search.note_transitions()
+            search.log_transitions()
         return search

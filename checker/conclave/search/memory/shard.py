@@ -10,12 +10,12 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.native.kernels import structs
-from conclave.search.memory.label_kinds import MOST_SKIP_BYTES
-from conclave.search.memory.memory import reserve
-from conclave.search.memory.questions import Violations
-from conclave.search.memory.scratch import Scratch
+from conclave.search.memory.allocation import reserve
+from conclave.search.memory.checks import FirstViolations
+from conclave.search.memory.label_kinds import MAX_SKIP_BYTES
+from conclave.search.memory.scratch import ScratchBuffers
 
-_AHEAD = 16
+_PADDING = 16
 """Elements after the last root or sleep set that kernels may read but do not use."""
 
 
@@ -37,17 +37,19 @@ class Shard:
         queue: int,
     ) -> None:
         self.fields = fields
-        self.roots: NDArray[np.uint64] = reserve(max_states + _AHEAD, np.uint64)
-        self.skips: NDArray[np.uint8] = reserve(MOST_SKIP_BYTES * max_states + _AHEAD, np.uint8, huge=False)
-        self.violations = Violations(parts)
+        self.roots: NDArray[np.uint64] = reserve(max_states + _PADDING, np.uint64)
+        self.skips: NDArray[np.uint8] = reserve(MAX_SKIP_BYTES * max_states + _PADDING, np.uint8, huge=False)
+        self.violations = FirstViolations(parts)
         counts: NDArray[np.int64] = reserve(3 * (rules + 1), np.int64)  # shares no cache line with other shards
         self.taken, self.enabled, self.fresh = counts.reshape(3, -1)
-        self.scratch = Scratch(fields, words, nodes, fanout, queue)
-        self.mark = np.zeros(3 + 3 * (rules + 1), np.int64)
+        self.scratch = ScratchBuffers(fields, words, nodes, fanout, queue)
+        self.snapshot = np.zeros(3 + 3 * (rules + 1), np.int64)
         """At the start of the level: transitions, terminal and quiescent states, then taken, enabled and fresh."""
-        fields.set(roots=self.roots, skips=self.skips, violations=self.violations.rows, mark=self.mark, error=-1)
+        fields.set(
+            roots=self.roots, skips=self.skips, violations=self.violations.rows, snapshot=self.snapshot, error=-1
+        )
         fields.set(taken=self.taken, enabled=self.enabled, fresh=self.fresh)
-        self.forgotten = 0
+        self.released = 0
         """Number of states whose sleep sets have been freed."""
         self.filled = 0
         """Number of states in the buckets: all, except during rehashing; -1 if the buckets must be cleared first."""
@@ -60,7 +62,7 @@ class Shard:
     def capacity(self) -> int:
         return self.fields.capacity
 
-    def renew_roots(self, roots: NDArray[np.uint64]) -> None:
+    def replace_roots(self, roots: NDArray[np.uint64]) -> None:
         self.roots = roots
         self.fields.set(roots=roots)
 
@@ -76,15 +78,15 @@ class Shard:
             view[:] = roots[begin : begin + view.size]
             begin += view.size
 
-    def give_up_buckets(self) -> None:
+    def drop_buckets(self) -> None:
         self.filled = -1
-        self.fields.capacity = self.fields.total = 0
+        self.fields.capacity = self.fields.bucket_count = 0
 
-    def soil_buckets(self) -> None:
+    def invalidate_buckets(self) -> None:
         """Mark the buckets to be cleared and rebuilt."""
-        self.fields.soiled = self.fields.buckets + structs.LINE * self.fields.total
+        self.fields.dirty_end = self.fields.buckets + structs.CACHE_LINE * self.fields.bucket_count
         self.filled = -1
 
-    def take_buckets(self, address: int, count: int, capacity: int, slots: int, dirty_end: int) -> None:
+    def assign_buckets(self, address: int, count: int, capacity: int, slots: int, dirty_end: int) -> None:
         """Use ``count`` buckets at ``address``, which may hold stale data up to ``dirty_end``."""
-        self.fields.set(soiled=dirty_end, buckets=address, total=count, slots=slots, capacity=capacity)
+        self.fields.set(dirty_end=dirty_end, buckets=address, bucket_count=count, slots=slots, capacity=capacity)

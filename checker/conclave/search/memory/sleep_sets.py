@@ -29,12 +29,12 @@ from math import inf
 
 import numpy as np
 
-from conclave.base.deadline import keep_going
-from conclave.compiler.expr import Expr, Kind, Op, all_below, cell_of
+from conclave.base.deadline import check_deadlines
+from conclave.compiler.expr import Expr, Op, Sort, cell_of, subterms
 from conclave.compiler.system import Instance, TransitionSystem
-from conclave.native.kernels.structs import MOST_GROUPS
+from conclave.native.kernels.structs import MAX_GROUPS
 
-MOST_TOLD_APART = 256
+MAX_FOOTPRINTS = 256
 """Beyond this number, adjacent footprints are merged, since grouping takes quadratic time."""
 
 
@@ -53,12 +53,12 @@ class Footprint:
     pushes: int = 0
     pops: int = 0
 
-    def may_go_first(self, other: Footprint) -> bool:
+    def left_commutes(self, other: Footprint) -> bool:
         """Return whether these steps left-commute with those of ``other``."""
         shared = self.writes & (other.reads | other.writes) | other.writes & (self.reads | self.writes)
         return not shared & ~(self.pushes & other.pops)
 
-    def with_(self, other: Footprint) -> Footprint:
+    def merge(self, other: Footprint) -> Footprint:
         """Return a footprint that covers these labels and the following ones of ``other``."""
         no_push = (self.reads | self.writes) & ~self.pushes | (other.reads | other.writes) & ~other.pushes
         no_pop = (self.reads | self.writes) & ~self.pops | (other.reads | other.writes) & ~other.pops
@@ -73,7 +73,7 @@ class Footprint:
 
 
 @dataclass(frozen=True)
-class Commuting:
+class SleepSetGroups:
     """An ordered grouping of footprints. Groups that occur in some sleep set have the lowest numbers.
 
     group: the group of each footprint.
@@ -81,7 +81,7 @@ class Commuting:
     """
 
     group: tuple[int, ...]
-    below: tuple[int, ...]
+    sleep_sets: tuple[int, ...]
 
 
 def footprints_of(system: TransitionSystem) -> list[Footprint]:
@@ -94,18 +94,20 @@ def footprints_of(system: TransitionSystem) -> list[Footprint]:
 
 
 def _footprint(instance: Instance, first: int, count: int) -> Footprint:
-    keep_going()
+    check_deadlines()
     conditions = [instance.guard, *([] if instance.message_code is None else [instance.message_code])]
-    all_terms = all_below([*conditions, instance.fault, *instance.updates.values()])
-    queues = {cell: update for cell, update in instance.updates.items() if update.kind is Kind.FIFO}
+    all_terms = subterms([*conditions, instance.error, *instance.updates.values()])
+    queues = {cell: update for cell, update in instance.updates.items() if update.kind is Sort.FIFO}
     popped = {cell for cell, update in queues.items() if update.op is Op.POP and cell_of(update.args[0]) == cell}
-    other_exprs = [*conditions, instance.fault, *(u for cell, u in instance.updates.items() if cell not in popped)]
-    pops = _mask(popped & _demanded(instance.guard) - _looked_into(other_exprs, all_terms)) if popped else 0
+    other_exprs = [*conditions, instance.error, *(u for cell, u in instance.updates.items() if cell not in popped)]
+    pops = (
+        _mask(popped & _required_nonempty(instance.guard) - _inspected_queues(other_exprs, all_terms)) if popped else 0
+    )
     pushes = _only_pushed(queues, [*conditions, *(u for cell, u in instance.updates.items() if cell not in queues)])
-    return Footprint(first, count, _cells(all_terms), _mask(instance.updates), pushes, pops)
+    return Footprint(first, count, _cell_mask(all_terms), _mask(instance.updates), pushes, pops)
 
 
-def _cells(expressions: Iterable[Expr]) -> int:
+def _cell_mask(expressions: Iterable[Expr]) -> int:
     return _mask({cell for expr in expressions if not expr.args and (cell := cell_of(expr)) is not None})
 
 
@@ -115,15 +117,15 @@ def _mask(cells: Iterable[int]) -> int:
 
 def _only_pushed(queues: Mapping[int, Expr], other_exprs: Sequence[Expr]) -> int:
     """Return a mask of the queues that a step only appends to. ``other_exprs`` are its guard and other updates."""
-    appended = {cell: _what_is_pushed(cell, update) for cell, update in queues.items()}
+    appended = {cell: _pushed_terms(cell, update) for cell, update in queues.items()}
     pushed = _mask(cell for cell, exprs in appended.items() if exprs is not None)
     if not pushed:
         return 0
     inspected = [expr for cell, exprs in appended.items() for expr in ([queues[cell]] if exprs is None else exprs)]
-    return pushed & ~_cells(all_below([*other_exprs, *inspected]))
+    return pushed & ~_cell_mask(subterms([*other_exprs, *inspected]))
 
 
-def _what_is_pushed(cell: int, update: Expr) -> list[Expr] | None:
+def _pushed_terms(cell: int, update: Expr) -> list[Expr] | None:
     """Return the messages that ``update`` appends and their conditions, or None if it does more than append."""
     terms: list[Expr] = []
     stack = [update]
@@ -140,12 +142,12 @@ def _what_is_pushed(cell: int, update: Expr) -> list[Expr] | None:
     return terms
 
 
-def _demanded(guard: Expr) -> set[int]:
+def _required_nonempty(guard: Expr) -> set[int]:
     conditions = guard.args if guard.op is Op.AND else (guard,)
-    return {queue for condition in conditions if (queue := _not_empty(condition)) is not None}
+    return {queue for condition in conditions if (queue := _nonempty_queue(condition)) is not None}
 
 
-def _not_empty(condition: Expr) -> int | None:
+def _nonempty_queue(condition: Expr) -> int | None:
     """Return the cell q if ``condition`` has the form ``0 < length(q)``."""
     if condition.op is Op.LT and _is_zero(condition.args[0]) and condition.args[1].op is Op.LENGTH:
         return cell_of(condition.args[1].args[0])
@@ -156,7 +158,7 @@ def _is_zero(expr: Expr) -> bool:
     return expr.is_const and expr.data == 0
 
 
-def _looked_into(roots: Iterable[Expr], subterms: Iterable[Expr]) -> set[int]:
+def _inspected_queues(roots: Iterable[Expr], subterms: Iterable[Expr]) -> set[int]:
     """Return the queues of which ``roots`` use more than the head and whether they are empty.
 
     subterms: all subterms of ``roots``, and the new values of the popped queues.
@@ -178,7 +180,7 @@ def _is_harmless(expr: Expr, k: int) -> bool:
     if expr.op is Op.LENGTH or expr.op is Op.POP:
         return expr.args[0].op is Op.FIFO_CELL
     is_head = k == 0 and expr.op is Op.ITEM and expr.args[0].op is Op.FIFO_CELL and _is_zero(expr.args[1])
-    return is_head or _not_empty(expr) is not None
+    return is_head or _nonempty_queue(expr) is not None
 
 
 def _queue_in(expr: Expr) -> int | None:
@@ -187,19 +189,19 @@ def _queue_in(expr: Expr) -> int | None:
     return cell_of(queue) if queue.op is Op.FIFO_CELL else None
 
 
-def commuting(footprints: Sequence[Footprint]) -> Commuting:
+def group_footprints(footprints: Sequence[Footprint]) -> SleepSetGroups:
     """Form at most ``MAX_GROUPS`` groups, in an order that lets many edges be skipped.
 
     Sleep sets are stored for many states, so groups are numbered to keep the masks short.
     """
-    size = max(1, -(-len(footprints) // MOST_TOLD_APART))
-    merged = [reduce(Footprint.with_, footprints[k : k + size]) for k in range(0, len(footprints), size)]
+    size = max(1, -(-len(footprints) // MAX_FOOTPRINTS))
+    merged = [reduce(Footprint.merge, footprints[k : k + size]) for k in range(0, len(footprints), size)]
     before = [
-        _mask(j for j, earlier in enumerate(merged) if j != k and earlier.may_go_first(footprint))
+        _mask(j for j, earlier in enumerate(merged) if j != k and earlier.left_commutes(footprint))
         for k, footprint in enumerate(merged)
     ]
-    groups = _order(_grouped(before, _transposed(before)))
-    sleep_sets = [[j for j in range(k) if groups[j].may_go_first(later)] for k, later in enumerate(groups)]
+    groups = _order(_cluster(before, _transpose(before)))
+    sleep_sets = [[j for j in range(k) if groups[j].left_commutes(later)] for k, later in enumerate(groups)]
     in_masks = set(chain.from_iterable(sleep_sets))
     positions = sorted(range(len(groups)), key=lambda k: (k not in in_masks, k))
     number = {position: k for k, position in enumerate(positions)}
@@ -208,10 +210,10 @@ def commuting(footprints: Sequence[Footprint]) -> Commuting:
         for member in _bits(chosen.members):
             group[member] = number[position]
     by_footprint = tuple(group[k // size] for k in range(len(footprints)))
-    return Commuting(by_footprint, tuple(_mask(number[j] for j in sleep_sets[position]) for position in positions))
+    return SleepSetGroups(by_footprint, tuple(_mask(number[j] for j in sleep_sets[position]) for position in positions))
 
 
-def _transposed(masks: Sequence[int]) -> list[int]:
+def _transpose(masks: Sequence[int]) -> list[int]:
     """Transpose a square bit matrix."""
     return [_mask(j for j, mask in enumerate(masks) if mask >> k & 1) for k in range(len(masks))]
 
@@ -233,10 +235,10 @@ class _Group:
     before: int
     after: int
 
-    def may_go_first(self, other: _Group) -> bool:
+    def left_commutes(self, other: _Group) -> bool:
         return not other.members & ~self.after
 
-    def with_(self, other: _Group) -> _Group:
+    def merge(self, other: _Group) -> _Group:
         return _Group(self.members | other.members, self.before & other.before, self.after & other.after)
 
     def loss(self, other: _Group) -> int:
@@ -244,15 +246,15 @@ class _Group:
         return (self.before ^ other.before).bit_count() + (self.after ^ other.after).bit_count()
 
 
-def _grouped(before: Sequence[int], after: Sequence[int]) -> list[_Group]:
+def _cluster(before: Sequence[int], after: Sequence[int]) -> list[_Group]:
     """Greedily merge the two groups with the smallest loss until at most ``MAX_GROUPS`` remain."""
     groups = [_Group(1 << k, *masks) for k, masks in enumerate(zip(before, after, strict=True))]
-    if len(groups) <= MOST_GROUPS:
+    if len(groups) <= MAX_GROUPS:
         return groups
     losses = np.array([_losses(groups, k) for k in range(len(groups))])
-    while len(groups) > MOST_GROUPS:
+    while len(groups) > MAX_GROUPS:
         j, k = divmod(int(losses.argmin()), len(groups))
-        groups[k] = groups[k].with_(groups[j])
+        groups[k] = groups[k].merge(groups[j])
         losses[k] = losses[:, k] = _losses(groups, k)
         losses = np.delete(np.delete(losses, j, 0), j, 1)
         del groups[j]
@@ -261,7 +263,7 @@ def _grouped(before: Sequence[int], after: Sequence[int]) -> list[_Group]:
 
 def _losses(groups: Sequence[_Group], k: int) -> list[float]:
     """Return the loss of merging group ``k`` with each group; infinite for itself."""
-    keep_going()
+    check_deadlines()
     return [inf if j == k else groups[k].loss(group) for j, group in enumerate(groups)]
 
 
@@ -271,8 +273,8 @@ def _order(groups: Sequence[_Group]) -> list[_Group]:
     A greedy pass builds the order backward from chains in which each group left-commutes with all that follow. Local
     search then moves each group to its best position until nothing improves.
     """
-    before = [_mask(j for j, earlier in enumerate(groups) if earlier.may_go_first(group)) for group in groups]
-    after = _transposed(before)
+    before = [_mask(j for j, earlier in enumerate(groups) if earlier.left_commutes(group)) for group in groups]
+    after = _transpose(before)
     remaining = (1 << len(groups)) - 1
     order: list[int] = []
     while remaining:
@@ -287,13 +289,13 @@ def _order(groups: Sequence[_Group]) -> list[_Group]:
         moved = False
         for position in range(len(order)):
             k = order.pop(position)
-            better = _best_place(order, position, before[k], after[k])
+            better = _best_position(order, position, before[k], after[k])
             order.insert(better, k)
             moved |= better != position
     return [groups[k] for k in order]
 
 
-def _best_place(order: Sequence[int], current: int, before: int, after: int) -> int:
+def _best_position(order: Sequence[int], current: int, before: int, after: int) -> int:
     """Return the position that follows most of ``before`` and precedes most of ``after``. Ties favor ``current``."""
     gains = [0]
     for group in order:

@@ -15,8 +15,8 @@ from numpy.typing import NDArray
 from conclave.base.cores import usable_cores
 from conclave.native.kernels import structs
 from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.memory.scratch import Scratch
-from conclave.search.search import Status
+from conclave.search.memory.scratch import ScratchBuffers
+from conclave.search.search import SearchStatus
 
 _CHUNK = 1 << 15
 """Maximum number of states per task. Python can handle signals between tasks."""
@@ -38,7 +38,7 @@ class StateGraph:
 
 
 @dataclass(frozen=True)
-class _Part:
+class _StateRange:
     """A range of IDs in one level and shard. ``first`` is the global number of its first state."""
 
     level: int
@@ -48,11 +48,11 @@ class _Part:
     first: int
 
     @property
-    def place(self) -> tuple[int, int, int]:
+    def span(self) -> tuple[int, int, int]:
         return self.shard, self.begin, self.end
 
 
-_Room = tuple[NDArray[np.int64], NDArray[np.uint32], NDArray[np.uint32]]
+_EdgeArrays = tuple[NDArray[np.int64], NDArray[np.uint32], NDArray[np.uint32]]
 """Offsets, targets and labels."""
 
 
@@ -76,11 +76,11 @@ def build_graph(
     states = search.states if levels is None else int(numbering.starts[levels + 1].sum())
     starts, shifts = np.ascontiguousarray(numbering.starts), np.ascontiguousarray(numbering.shifts)
 
-    has_log = search.log is not None and search.log.is_whole and search.status is Status.DONE
+    has_log = search.log is not None and search.log.is_complete and search.status is SearchStatus.DONE
     max_edges = min(transitions, _CHUNK * search.fanout)
-    buffers: dict[int, _Room] = {}  # one per scratch, reused, since fresh pages are expensive
+    buffers: dict[int, _EdgeArrays] = {}  # one per scratch, reused, since fresh pages are expensive
 
-    def link(scratch: Scratch, chunks: Sequence[_Part]) -> list[_Room]:
+    def link(scratch: ScratchBuffers, chunks: Sequence[_StateRange]) -> list[_EdgeArrays]:
         buffer = buffers.get(id(scratch))
         if buffer is None:
             buffer = buffers[id(scratch)] = (
@@ -90,13 +90,13 @@ def build_graph(
             )
         offsets, targets, labels = buffer
         graph = structs.Graph.new(starts=starts, shifts=shifts)
-        graph.set(offsets=offsets, targets=targets, labels=labels, room=targets.size)
+        graph.set(offsets=offsets, targets=targets, labels=labels, capacity=targets.size)
         results = []
         for chunk in chunks:
             if (
-                search.kernels.link_from_log(search.control, graph, chunk.level, *chunk.place)
+                search.kernels.link_from_log(search.control, graph, chunk.level, *chunk.span)
                 if has_log
-                else search.kernels.link(search.control, scratch.fields, graph, chunk.level, *chunk.place)
+                else search.kernels.link(search.control, scratch.fields, graph, chunk.level, *chunk.span)
             ):
                 raise RuntimeError("the steps of a state differ from those that the search saw")
             ends, edges = chunk.end - chunk.begin + 1, int(offsets[chunk.end - chunk.begin])
@@ -108,7 +108,7 @@ def build_graph(
     targets = np.empty(transitions, np.uint32)
     labels = np.empty(transitions, np.uint32)
     total = 0
-    for chunks, results in _in_order(search, link, threads, levels):
+    for chunks, results in _map_ranges(search, link, threads, levels):
         for chunk, (new_offsets, new_targets, new_labels) in zip(chunks, results, strict=True):
             if total + new_targets.size > transitions:
                 raise RuntimeError("there are more steps than the search saw")
@@ -127,9 +127,9 @@ def build_graph(
 
 def has_expanded(search: MemorySearch, levels: int | None) -> bool:
     """Return whether the first ``levels`` levels, or all if None, are expanded and can be looked up."""
-    if search.status is Status.DONE:
+    if search.status is SearchStatus.DONE:
         return True
-    return levels is not None and levels <= search.depth and not search.is_making_room
+    return levels is not None and levels <= search.depth and not search.is_resizing
 
 
 def evaluate(
@@ -138,13 +138,13 @@ def evaluate(
     """Evaluate one part of the check function at ``address`` in every state, or in the first ``levels`` levels."""
     masks = np.empty(search.states if levels is None else int(search.numbering().starts[levels].sum()), np.uint64)
 
-    def evaluate_ranges(scratch: Scratch, chunks: Sequence[_Part]) -> None:
+    def evaluate_ranges(scratch: ScratchBuffers, chunks: Sequence[_StateRange]) -> None:
         start = masks.ctypes.data
         for chunk in chunks:
             target = start + 8 * chunk.first
-            search.kernels.evaluate_states(search.control, scratch.fields, address, part, *chunk.place, target)
+            search.kernels.evaluate_states(search.control, scratch.fields, address, part, *chunk.span, target)
 
-    for _ in _in_order(search, evaluate_ranges, threads, levels):
+    for _ in _map_ranges(search, evaluate_ranges, threads, levels):
         pass
     return masks
 
@@ -160,19 +160,19 @@ def weigh(
     weights = np.empty(int(offsets[-1]), np.min_scalar_type(max_weight))
     offsets = np.ascontiguousarray(offsets, np.int64)
 
-    def weigh_ranges(scratch: Scratch, chunks: Sequence[_Part]) -> None:
+    def weigh_ranges(scratch: ScratchBuffers, chunks: Sequence[_StateRange]) -> None:
         target, size, start = weights.ctypes.data, weights.itemsize, offsets.ctypes.data
         for chunk in chunks:
             first_offset = start + 8 * chunk.first
             if (
                 search.kernels.weigh_states(
-                    search.control, scratch.fields, address, *chunk.place, first_offset, target, size
+                    search.control, scratch.fields, address, *chunk.span, first_offset, target, size
                 )
                 >= 0
             ):
                 raise RuntimeError("the weighed steps of a state differ from those of the graph")
 
-    for _ in _in_order(search, weigh_ranges, threads):
+    for _ in _map_ranges(search, weigh_ranges, threads):
         pass
     return weights
 
@@ -180,25 +180,28 @@ def weigh(
 T = TypeVar("T")
 
 
-def _in_order(
-    search: MemorySearch, work: Callable[[Scratch, Sequence[_Part]], T], threads: int | None, levels: int | None = None
-) -> Iterator[tuple[Sequence[_Part], T]]:
+def _map_ranges(
+    search: MemorySearch,
+    work: Callable[[ScratchBuffers, Sequence[_StateRange]], T],
+    threads: int | None,
+    levels: int | None = None,
+) -> Iterator[tuple[Sequence[_StateRange], T]]:
     """Apply ``work`` to all states on several threads, and yield the results in the order of the states."""
     count = min(threads or usable_cores(), -(-search.states // _CHUNK))
     search.control.threads = max(count, 1)
     search.tree.grow(
-        (search.fanout + structs.LOOK_UPS) * max(count, 1), sys.maxsize, is_named=False
+        (search.fanout + structs.LOOKUPS) * max(count, 1), sys.maxsize, must_fit_root=False
     )  # no row will be added
     if count <= 1:
-        for chunks in _some_at_once(search, levels):
+        for chunks in _batches(search, levels):
             yield chunks, work(search.scratch, chunks)
         return
     # Twice as many as threads, so that none idles while the caller processes a result.
     scratches = [search.new_scratch() for _ in range(2 * count)]
-    pending: deque[tuple[Sequence[_Part], Future[T]]] = deque()
+    pending: deque[tuple[Sequence[_StateRange], Future[T]]] = deque()
     with ThreadPoolExecutor(count) as pool:
         try:
-            for k, chunks in enumerate(_some_at_once(search, levels)):
+            for k, chunks in enumerate(_batches(search, levels)):
                 if len(pending) == len(scratches):
                     oldest, future = pending.popleft()  # its buffers are free from here on
                     yield oldest, future.result()
@@ -210,11 +213,11 @@ def _in_order(
             pool.shutdown(wait=True, cancel_futures=True)
 
 
-def _some_at_once(search: MemorySearch, levels: int | None) -> Iterator[Sequence[_Part]]:
+def _batches(search: MemorySearch, levels: int | None) -> Iterator[Sequence[_StateRange]]:
     """Group consecutive ranges into batches that are worth a task."""
-    batch: list[_Part] = []
+    batch: list[_StateRange] = []
     states = 0
-    for chunk in _parts(search, levels):
+    for chunk in _ranges(search, levels):
         size = chunk.end - chunk.begin
         if batch and states + size > _CHUNK:
             yield batch
@@ -225,11 +228,11 @@ def _some_at_once(search: MemorySearch, levels: int | None) -> Iterator[Sequence
         yield batch
 
 
-def _parts(search: MemorySearch, levels: int | None) -> Iterator[_Part]:
+def _ranges(search: MemorySearch, levels: int | None) -> Iterator[_StateRange]:
     """Yield the states in the order of their numbers, in ranges of at most ``_CHUNK``."""
     numbering = search.numbering()
     for level, starts in enumerate(numbering.starts[:-1].tolist()[:levels]):
         for shard, start in enumerate(starts):
             end, shift = int(numbering.starts[level + 1, shard]), int(numbering.shifts[level, shard])
             for begin in range(start, end, _CHUNK):
-                yield _Part(level, shard, begin, min(begin + _CHUNK, end), begin + shift)
+                yield _StateRange(level, shard, begin, min(begin + _CHUNK, end), begin + shift)

@@ -11,12 +11,12 @@ from numpy.typing import NDArray
 from conclave.base.deadline import uninterrupted
 from conclave.native.kernels import structs
 from conclave.native.kernels.load_kernels import Kernels
-from conclave.search.memory.memory import HUGE, reserve
-from conclave.search.memory.shape import NUMBER_BITS, ROOT_BITS, Shape
+from conclave.search.memory.allocation import HUGE_PAGE, reserve
+from conclave.search.memory.tree_shape import MAX_ID_BITS, ROOT_BITS, TreeShape
 
-_FILL = 3 / 4
+_MAX_LOAD = 3 / 4
 
-_LEAST_ENTRIES = 1 << 13
+_MIN_ENTRIES = 1 << 13
 
 GROWTH = 1.2
 """Maximum growth factor of a table that fills a huge page."""
@@ -24,12 +24,12 @@ GROWTH = 1.2
 _PAIR_BYTES = 4
 """Initial size of a pair row."""
 
-_ONE_IN = 8
+_SPARE_DIVISOR = 8
 """A table takes at most the free memory divided by this for capacity that is not needed yet."""
 
-_ENTRY = (1 << 32) - 1
+_ENTRY_MASK = (1 << 32) - 1
 
-_PART = 1 << 23
+_REHASH_CHUNK = 1 << 23
 """Entries rehashed between two chances to handle an interrupt."""
 
 
@@ -37,21 +37,21 @@ _SEED = b"\x14"
 """Seed of the word hashes, which do not depend on the shape."""
 
 
-class Tree:
+class CompressionTree:
     """The dictionaries of all tree nodes, each with up to ``limit`` bytes of rows. Raises ``MemoryError``."""
 
-    def __init__(self, kernels: Kernels, shape: Shape, limit: int) -> None:
+    def __init__(self, kernels: Kernels, shape: TreeShape, limit: int) -> None:
         self._kernels = kernels
         self.shape = shape
-        memory = reserve(max(shape.nodes, 1) * structs.Node.size, np.int64)  # aligned to a cache line
-        self._memory: NDArray[np.int64] = memory.reshape(-1, structs.Node.size)
-        self.nodes = [structs.Node(self._memory[node]) for node in range(shape.nodes)]
+        memory = reserve(max(shape.nodes, 1) * structs.TreeNode.size, np.int64)  # aligned to a cache line
+        self._memory: NDArray[np.int64] = memory.reshape(-1, structs.TreeNode.size)
+        self.nodes = [structs.TreeNode(self._memory[node]) for node in range(shape.nodes)]
         self._tops = np.array([node for node, _ in shape.tops], np.int64)
         random = hashlib.shake_256(_SEED).digest(16 * shape.words)  # importing NumPy's generators is slow
-        self._of_words = np.frombuffer(random, np.uint64).reshape(2, -1) | np.uint64(1)
+        self._word_salts = np.frombuffer(random, np.uint64).reshape(2, -1) | np.uint64(1)
         self._salts: list[NDArray[np.uint64]] = []
         self._rows: list[NDArray[np.uint64]] = []
-        self._shares: list[NDArray[np.uint8]] = []
+        self._hash_bytes: list[NDArray[np.uint8]] = []
         self._tables: list[NDArray[np.uint32]] = []
         self._scattered: list[NDArray[np.int64]] = []
         members = [1 << leaf for leaf in range(len(shape.leaves))]
@@ -65,9 +65,9 @@ class Tree:
                 if words != tuple(range(words[0], words[0] + len(words))):
                     fields.set(scattered=self._scattered[node])
                 fields.stride = 8 * len(words)
-                fields.reach = 8 * max(len(words), structs.EIGHT) - 8
-                self._shares.append(reserve(max(limit // 8, 1 << 16), np.uint8))
-                fields.set(shares=self._shares[node])
+                fields.reach = 8 * max(len(words), structs.LANES) - 8
+                self._hash_bytes.append(reserve(max(limit // 8, 1 << 16), np.uint8))
+                fields.set(hash_bytes=self._hash_bytes[node])
             else:
                 left, right = shape.pairs[node - len(shape.leaves)]
                 members.append(members[left] | members[right])
@@ -77,10 +77,10 @@ class Tree:
                 fields.reach = 7
             self._rows.append(reserve(max(limit // 8, 1 << 16), np.uint64))
             fields.set(rows=self._rows[node])
-            self._tables.append(reserve(_LEAST_ENTRIES, np.uint32))
-            _describe_table(fields, self._tables[node])
-        self._describe()
-        self.share_root(shape.tops)
+            self._tables.append(reserve(_MIN_ENTRIES, np.uint32))
+            _attach_table(fields, self._tables[node])
+        self._init_struct()
+        self.set_root_layout(shape.tops)
 
     @property
     def memory(self) -> int:
@@ -90,7 +90,7 @@ class Tree:
         """Return whether the root lacks the bits for ``headroom`` more rows in some dictionary."""
         return any(self.nodes[node].count + headroom > 1 << bits for node, bits in self.shape.tops)
 
-    def shared(self, headroom: int, growth: float = 1) -> tuple[tuple[int, int], ...] | None:
+    def plan_root(self, headroom: int, growth: float = 1) -> tuple[tuple[int, int], ...] | None:
         """Return the smallest root layout for ``growth`` times the current rows plus ``headroom``.
 
         Return None if that needs too many bits, or if states are their own roots.
@@ -99,20 +99,20 @@ class Tree:
             return None
         needed = {node: int(growth * self.nodes[node].count + headroom).bit_length() for node, _ in self.shape.tops}
         spare = -sum(needed.values()) % 4
-        if sum(needed.values()) > ROOT_BITS or max(needed.values()) > NUMBER_BITS:
+        if sum(needed.values()) > ROOT_BITS or max(needed.values()) > MAX_ID_BITS:
             return None
         by_size = sorted(needed, key=lambda node: -self.nodes[node].count)
         for k, node in enumerate(by_size):
-            extra = min(NUMBER_BITS - needed[node], -(-spare // (len(by_size) - k)))
+            extra = min(MAX_ID_BITS - needed[node], -(-spare // (len(by_size) - k)))
             needed[node] += extra
             spare -= extra
         return tuple((node, needed[node]) for node, _ in self.shape.tops)
 
-    def share_root(self, tops: tuple[tuple[int, int], ...]) -> NDArray[np.uint64]:
+    def set_root_layout(self, tops: tuple[tuple[int, int], ...]) -> NDArray[np.uint64]:
         """Switch to a root layout. Return, for each top, its old shift, its old mask and its new shift."""
         moves = np.zeros((len(tops), 3), np.uint64)
         self.shape = replace(self.shape, tops=tops)
-        self.description.root_nibbles = self.shape.root_nibbles
+        self.fields.root_nibbles = self.shape.root_nibbles
         shift = 0
         for k, (node, bits) in enumerate(tops):
             fields = self.nodes[node]
@@ -122,7 +122,7 @@ class Tree:
             shift += bits
         return moves
 
-    def grow(self, headroom: int, free: int, factor: float = 1, slack: int = 0, is_named: bool = True) -> bool:
+    def grow(self, headroom: int, free: int, factor: float = 1, slack: int = 0, must_fit_root: bool = True) -> bool:
         """Make space for ``headroom`` more rows in every dictionary. Return False if that takes over ``free`` bytes.
 
         factor: how much a full table grows if memory is plentiful.
@@ -132,29 +132,29 @@ class Tree:
         for node, old in enumerate(self._tables):
             rows = self.nodes[node].count + headroom + slack
             if rows > _capacity(old.size):
-                growth = factor if old.nbytes < HUGE else min(factor, GROWTH)
-                min_entries = int(rows / _FILL + 1)
-                entries = max(min_entries, min(int(growth * old.size), min_entries + free // _ONE_IN // 4))
+                growth = factor if old.nbytes < HUGE_PAGE else min(factor, GROWTH)
+                min_entries = int(rows / _MAX_LOAD + 1)
+                entries = max(min_entries, min(int(growth * old.size), min_entries + free // _SPARE_DIVISOR // 4))
                 free -= 4 * entries
-                if entries >> NUMBER_BITS or free < 0:
+                if entries >> MAX_ID_BITS or free < 0:
                     return False
                 self._grow_table(node, entries)
         for pair, nodes in enumerate(self.shape.pairs, len(self.shape.leaves)):
             free -= self._widen(pair, nodes, headroom + slack, free)
-        return free >= 0 and self._set_limits(headroom, free, is_named)
+        return free >= 0 and self._set_limits(headroom, free, must_fit_root)
 
     def _grow_table(self, node: int, entries: int) -> None:
         """Rehash a node into a table of ``entries`` entries. An interrupt leaves the old table in place."""
         fields, old = self.nodes[node], self._tables[node]
         table: NDArray[np.uint32] = reserve(entries, np.uint32, dense=True)
         larger = fields.copy()
-        _describe_table(larger, table)
-        for begin in range(0, old.size, _PART):
-            end = min(begin + _PART, old.size)
+        _attach_table(larger, table)
+        for begin in range(0, old.size, _REHASH_CHUNK):
+            end = min(begin + _REHASH_CHUNK, old.size)
             self._kernels.grow_table(fields, larger, begin, end)
         with uninterrupted():
             self._tables[node] = table
-            _describe_table(fields, table)
+            _attach_table(fields, table)
 
     def _bits_of(self, pair: int) -> tuple[int, int]:
         """Return the widths of the two IDs in a pair row."""
@@ -175,11 +175,11 @@ class Tree:
         wider = max(stride, -(-(left_needs + right_needs) // 8))
         extra = (wider - stride) * self.nodes[pair].count
         if extra <= free:
-            new_split = min(right_needs + (8 * wider - left_needs - right_needs) // 2, NUMBER_BITS)
+            new_split = min(right_needs + (8 * wider - left_needs - right_needs) // 2, MAX_ID_BITS)
             moves = np.array([(0, (1 << split) - 1, 0), (split, (1 << left_bits) - 1, new_split)], np.uint64)
             rows, count = self._rows[pair], self.nodes[pair].count
             with uninterrupted():
-                self._kernels.rename(rows, 2 * stride, count, moves, len(moves), 2 * wider)
+                self._kernels.repack(rows, 2 * stride, count, moves, len(moves), 2 * wider)
                 fields.stride, fields.split = wider, new_split
         return extra
 
@@ -192,8 +192,8 @@ class Tree:
             bits.update(zip(nodes, self._bits_of(pair), strict=True))
         for node in range(self.shape.nodes):
             fields = self.nodes[node]
-            rows = 8 * (self._rows[node].size - 2 * structs.EIGHT) // fields.stride
-            addressable = 1 << bits.get(node, NUMBER_BITS)
+            rows = 8 * (self._rows[node].size - 2 * structs.LANES) // fields.stride
+            addressable = 1 << bits.get(node, MAX_ID_BITS)
             limit = min(_capacity(fields.entries), rows, addressable, fields.count + affordable)
             fields.limit = limit
             if limit < fields.count + headroom:
@@ -202,26 +202,26 @@ class Tree:
 
     def _salt(self, words: tuple[int, ...]) -> NDArray[np.uint64]:
         """Return two random words for each word of a leaf, in alternating blocks of eight."""
-        groups = -(-len(words) // structs.EIGHT)
-        salt = np.zeros((groups, 2, structs.EIGHT), np.uint64)
+        groups = -(-len(words) // structs.LANES)
+        salt = np.zeros((groups, 2, structs.LANES), np.uint64)
         for k, word in enumerate(words):
-            salt[k // structs.EIGHT, :, k % structs.EIGHT] = self._of_words[:, word]
+            salt[k // structs.LANES, :, k % structs.LANES] = self._word_salts[:, word]
         return salt
 
     def _changes(self) -> NDArray[np.uint64]:
         """Return the table that maps a block of eight words, and a mask of its changed words, to the changed leaves."""
         leaf_of = {word: leaf for leaf, words in enumerate(self.shape.leaves) for word in words}
-        groups = -(-len(leaf_of) // structs.EIGHT)
-        changes = np.zeros((groups, 1 << structs.EIGHT), np.uint64)
-        masks = np.arange(1 << structs.EIGHT)
+        groups = -(-len(leaf_of) // structs.LANES)
+        changes = np.zeros((groups, 1 << structs.LANES), np.uint64)
+        masks = np.arange(1 << structs.LANES)
         for word, leaf in leaf_of.items():
-            group, bit = divmod(word, structs.EIGHT)
+            group, bit = divmod(word, structs.LANES)
             changes[group, masks >> bit & 1 == 1] |= np.uint64(1 << leaf)
         return changes
 
-    def _describe(self) -> None:
+    def _init_struct(self) -> None:
         self._change_masks = self._changes()
-        self.description = structs.Tree.new(
+        self.fields = structs.Tree.new(
             leaves=len(self.shape.leaves),
             nodes=self._memory,
             node_count=self.shape.nodes,
@@ -231,16 +231,16 @@ class Tree:
         )
 
 
-def _row_bytes(node: structs.Node) -> int:
+def _row_bytes(node: structs.TreeNode) -> int:
     """Return the size of a row, including a leaf's hash byte but not its table entry."""
     return node.stride + (node.width > 0)
 
 
-def _describe_table(fields: structs.Node, table: NDArray[np.uint32]) -> None:
+def _attach_table(fields: structs.TreeNode, table: NDArray[np.uint32]) -> None:
     rows = _capacity(table.size)
-    tags = _ENTRY >> rows.bit_length() << rows.bit_length()
+    tags = _ENTRY_MASK >> rows.bit_length() << rows.bit_length()
     fields.set(table=table, entries=table.size, limit=rows, tags=tags)
 
 
 def _capacity(entries: int) -> int:
-    return int(entries * _FILL)
+    return int(entries * _MAX_LOAD)

@@ -9,115 +9,117 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import uninterrupted
 from conclave.native.kernels import structs
-from conclave.search.memory.growth import Chore, grow, growth_of, rows_of_a_batch
-from conclave.search.memory.memory import reserve, trim
-from conclave.search.memory.shape import ROOT_BITS, Shape, nibbles_of_root, plain_shape
-from conclave.search.memory.tree import Tree
-from conclave.search.memory.tree_tuning import TreeSample, best_shape, cost_of
+from conclave.search.memory.allocation import reserve, trim
+from conclave.search.memory.growth import Maintenance, grow, growth_factor, row_headroom
+from conclave.search.memory.tree import CompressionTree
+from conclave.search.memory.tree_shape import ROOT_BITS, TreeShape, default_shape, nibbles_of_root
+from conclave.search.memory.tree_tuning import TreeSample, best_shape, estimate_cost
 
 if TYPE_CHECKING:
     from conclave.search.memory.memory_search import MemorySearch
 
-WORTHWHILE = 0.85
-SAMPLE = 1 << 17
-PART = 24
+MAX_COST_RATIO = 0.85
+MAX_SAMPLE = 1 << 17
+SAMPLE_DIVISOR = 24
 """A sample holds at least one in this many states. How often values repeat in it predicts the number of rows."""
 
-USUAL_SAMPLE = 1 << 13
-LEAST_SAMPLE = 1000
-STRETCH = 1 << 17
+DEFAULT_SAMPLE = 1 << 13
+MIN_SAMPLE = 1000
+MIGRATION_CHUNK = 1 << 17
 """States of a shard that are migrated between two checks of memory."""
 
-STRETCH_ROOM = 1 << 10
+MIGRATION_SLACK = 1 << 10
 """Spare rows allocated in each dictionary before each chunk."""
 
-_QUEUED = ROOT_BITS // 4
+_QUEUED_NIBBLES = ROOT_BITS // 4
 """Size of a root in a queue."""
 
-GROWTH = 1.25
+ROOT_GROWTH = 1.25
 """Roots are sized for this multiple of the current rows, if there are enough bits."""
 
 
-def reshape(search: MemorySearch, waste: int, is_early: bool) -> Chore:
+def reshape(search: MemorySearch, waste: int, is_early: bool) -> Maintenance:
     """Migrate to a clearly better shape, if the dictionaries take at least ``waste`` bytes per state.
 
     is_early: the search may still turn out small, so shrinking the roots is not worth the time.
     """
     states, free = search.states, search.limit - search.memory
     if search.tree.memory >= waste * states and free >= (waste + ROOT_BITS // 8) * states:
-        sample = _sample(search, rows_of_a_batch(search))
+        sample = _sample(search, row_headroom(search))
         shape = best_shape(sample)
-        if cost_of(sample, shape) < WORTHWHILE * cost_of(sample, search.tree.shape):
-            yield from replant(search, shape)
+        if estimate_cost(sample, shape) < MAX_COST_RATIO * estimate_cost(sample, search.tree.shape):
+            yield from migrate(search, shape)
     if not is_early:
         narrow_roots(search)
         trim()  # memory freed by the samples and by the compiler
     return True
 
 
-def make_room(search: MemorySearch) -> Chore:
+def ensure_capacity(search: MemorySearch) -> Maintenance:
     """Prepare for the next round: reshape the tree if necessary, then grow. Return False if memory runs out."""
-    rows = rows_of_a_batch(search)
-    return (yield from make_names(search, rows)) and grow(search, rows)
+    rows = row_headroom(search)
+    return (yield from _ensure_root_bits(search, rows)) and grow(search, rows)
 
 
-def make_names(search: MemorySearch, headroom: int) -> Chore:
+def _ensure_root_bits(search: MemorySearch, headroom: int) -> Maintenance:
     """Make the roots able to address ``headroom`` more rows. Return False if memory runs out."""
-    if not search.tree.is_too_narrow(headroom) or share_root(search, headroom):
+    if not search.tree.is_too_narrow(headroom) or widen_roots(search, headroom):
         return True
-    if search.states >= LEAST_SAMPLE and (yield from replant(search, best_shape(_sample(search, headroom)), headroom)):
+    if search.states >= MIN_SAMPLE and (yield from migrate(search, best_shape(_sample(search, headroom)), headroom)):
         return True
-    return (yield from replant(search, plain_shape(search.words), headroom))
+    return (yield from migrate(search, default_shape(search.words), headroom))
 
 
-def share_root(search: MemorySearch, headroom: int) -> bool:
+def widen_roots(search: MemorySearch, headroom: int) -> bool:
     """Redistribute the root bits for ``headroom`` more rows. Return False if bits or memory run out."""
     free = max(0, search.limit - search.memory)
-    for growth in (GROWTH, 1):
-        tops = search.tree.shared(headroom, growth)
+    for growth in (ROOT_GROWTH, 1):
+        tops = search.tree.plan_root(headroom, growth)
         if tops is not None and (nibbles_of_root(tops) - search.tree.shape.root_nibbles) * search.states // 2 <= free:
-            _rename(search, tops)
+            _repack_roots(search, tops)
             return True
     return False
 
 
 def narrow_roots(search: MemorySearch) -> None:
     """Shrink the roots if fewer nibbles will suffice for a while."""
-    tops = search.tree.shared(rows_of_a_batch(search), GROWTH)
+    tops = search.tree.plan_root(row_headroom(search), ROOT_GROWTH)
     if tops is not None and nibbles_of_root(tops) < search.tree.shape.root_nibbles:
-        _rename(search, tops)
+        _repack_roots(search, tops)
 
 
-def _rename(search: MemorySearch, tops: tuple[tuple[int, int], ...]) -> None:
+def _repack_roots(search: MemorySearch, tops: tuple[tuple[int, int], ...]) -> None:
     """Convert all stored and queued roots to the layout ``tops``."""
     with uninterrupted():
         before = search.tree.shape.root_nibbles
-        moves = search.tree.share_root(tops)
+        moves = search.tree.set_root_layout(tops)
         after = search.tree.shape.root_nibbles
         layout = moves, len(tops)
-        threads = search.workers
+        threads = search.useful_threads
 
         def work(thread: int) -> int:
             for shard in search.shards[thread::threads]:
-                search.kernels.rename(shard.roots, before, shard.states, *layout, after)
+                search.kernels.repack(shard.roots, before, shard.states, *layout, after)
                 queued, views = shard.queued(len(search.shards))
-                search.kernels.rename(queued, _QUEUED, queued.size, *layout, _QUEUED)
+                search.kernels.repack(queued, _QUEUED_NIBBLES, queued.size, *layout, _QUEUED_NIBBLES)
                 shard.requeue(views, queued)
             return 0
 
-        search.team.run(threads, work)
+        search.pool.run(threads, work)
         for shard in search.shards:
-            shard.soil_buckets()
+            shard.invalidate_buckets()
 
 
 def _sample(search: MemorySearch, headroom: int) -> TreeSample:
     """Sample the states, using at most half of the free memory."""
     fitting = (search.limit - search.memory) // (4 * 8 * search.words)
-    count = min(max(USUAL_SAMPLE, search.states // PART), SAMPLE, search.states, max(fitting, LEAST_SAMPLE))
-    return TreeSample(some_states(search, count), search.states, headroom)
+    count = min(
+        max(DEFAULT_SAMPLE, search.states // SAMPLE_DIVISOR), MAX_SAMPLE, search.states, max(fitting, MIN_SAMPLE)
+    )
+    return TreeSample(random_states(search, count), search.states, headroom)
 
 
-def some_states(search: MemorySearch, count: int) -> NDArray[np.uint64]:
+def random_states(search: MemorySearch, count: int) -> NDArray[np.uint64]:
     """Return the words of ``count`` states, chosen with a fixed seed."""
     random = np.random.Generator(np.random.PCG64(7))
     chosen = np.sort(random.integers(0, search.states, count))
@@ -132,68 +134,68 @@ def some_states(search: MemorySearch, count: int) -> NDArray[np.uint64]:
     return states
 
 
-def replant(search: MemorySearch, shape: Shape, headroom: int = 0) -> Chore:
+def migrate(search: MemorySearch, shape: TreeShape, headroom: int = 0) -> Maintenance:
     """Recompress all states in a tree of another shape. The search must not advance meanwhile.
 
     Return False, and change nothing, if both trees do not fit in memory together, or if the new root cannot address all
     rows plus ``headroom``.
     """
     free = search.limit - search.memory - shape.root_nibbles * search.states // 2
-    threads = search.workers
+    threads = search.useful_threads
     try:
-        tree = Tree(search.kernels, shape, search.limit)
+        tree = CompressionTree(search.kernels, shape, search.limit)
         scratches = [search.new_scratch() for _ in range(threads)]
     except MemoryError:  # no address space
         return False
     queues = [shard.queued(len(search.shards)) for shard in search.shards]
-    old_roots = [*(shard.roots for shard in search.shards), *(_packed(search, roots) for roots, _ in queues)]
+    old_roots = [*(shard.roots for shard in search.shards), *(_pack_roots(search, roots) for roots, _ in queues)]
     counts = [*(shard.states for shard in search.shards), *(roots.size for roots, _ in queues)]
     new_roots: list[NDArray[np.uint64]] = [reserve(old.size, np.uint64) for old in old_roots]
     done = [0] * len(old_roots)
-    rows = headroom + (structs.BATCH + structs.STOCK) * threads
+    rows = headroom + (structs.BATCH + structs.ID_BLOCK) * threads
 
     def work(thread: int) -> int:
         for k in range(thread, len(old_roots), threads):
-            stop = min(done[k] + STRETCH, counts[k])
-            arguments = (old_roots[k], done[k], stop, tree.description, new_roots[k])
-            done[k] = search.kernels.replant(search.control, scratches[thread].fields, *arguments)
+            stop = min(done[k] + MIGRATION_CHUNK, counts[k])
+            arguments = (old_roots[k], done[k], stop, tree.fields, new_roots[k])
+            done[k] = search.kernels.recompress(search.control, scratches[thread].fields, *arguments)
         return 0
 
     while any(done[k] < counts[k] for k in range(len(old_roots))):
-        if tree.is_too_narrow(rows) or not tree.grow(rows, free - tree.memory, growth_of(search), STRETCH_ROOM):
+        if tree.is_too_narrow(rows) or not tree.grow(rows, free - tree.memory, growth_factor(search), MIGRATION_SLACK):
             return False
         search.control.threads = threads
-        search.team.run(threads, work)
+        search.pool.run(threads, work)
         yield
     if tree.is_too_narrow(headroom):
         return False
     with uninterrupted():
         search.tree = tree
-        search.control.set(tree=tree.description)
-        search.scratch.forget()
+        search.control.set(tree=tree.fields)
+        search.scratch.invalidate()
         for k, shard in enumerate(search.shards):
-            shard.scratch.forget()
-            shard.renew_roots(new_roots[k])
+            shard.scratch.invalidate()
+            shard.replace_roots(new_roots[k])
             roots, views = queues[k]
-            shard.requeue(views, _unpacked(search, new_roots[len(search.shards) + k], roots.size))
-            shard.soil_buckets()
+            shard.requeue(views, _unpack_roots(search, new_roots[len(search.shards) + k], roots.size))
+            shard.invalidate_buckets()
     return True
 
 
-def _packed(search: MemorySearch, roots: NDArray[np.uint64]) -> NDArray[np.uint64]:
+def _pack_roots(search: MemorySearch, roots: NDArray[np.uint64]) -> NDArray[np.uint64]:
     """Pack one-word roots to the tree's root size, with one word of padding."""
     packed = np.append(roots, np.uint64(0))
-    _resize(search, packed, roots.size, _QUEUED, search.tree.shape.root_nibbles)
+    _resize(search, packed, roots.size, _QUEUED_NIBBLES, search.tree.shape.root_nibbles)
     return packed
 
 
-def _unpacked(search: MemorySearch, packed: NDArray[np.uint64], count: int) -> NDArray[np.uint64]:
+def _unpack_roots(search: MemorySearch, packed: NDArray[np.uint64], count: int) -> NDArray[np.uint64]:
     roots = packed[: count + 1].copy()
-    _resize(search, roots, count, search.tree.shape.root_nibbles, _QUEUED)
+    _resize(search, roots, count, search.tree.shape.root_nibbles, _QUEUED_NIBBLES)
     return roots[:count]
 
 
 def _resize(search: MemorySearch, roots: NDArray[np.uint64], count: int, before: int, after: int) -> None:
     """Change the size of packed roots from ``before`` to ``after`` nibbles."""
     identity = np.array([0, -1, 0], np.int64)  # a move that keeps all bits in place
-    search.kernels.rename(roots, before, count, identity, 1, after)
+    search.kernels.repack(roots, before, count, identity, 1, after)

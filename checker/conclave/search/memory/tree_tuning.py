@@ -15,22 +15,22 @@ from math import log, log2
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.search.memory.shape import NUMBER_BITS, ROOT_BITS, Shape
+from conclave.search.memory.tree_shape import MAX_ID_BITS, ROOT_BITS, TreeShape
 
-MOST_LEAVES = 6
+MAX_TUNED_LEAVES = 6
 
-MOST_NODES = 2 * MOST_LEAVES - 1
+MAX_TUNED_NODES = 2 * MAX_TUNED_LEAVES - 1
 
-MOST_APART = 64
+MAX_CLUSTERS = 64
 """Maximum number of initial clusters, since merging takes at least quadratic time."""
 
-_ENTRY = 6
+_ENTRY_BYTES = 6
 """Approximate table space per row, including free entries."""
 
-_SHARE = 1
+_HASH_BYTES = 1
 """Size of the stored hash of a leaf row."""
 
-TO_COME = 8
+PLANNED_GROWTH = 8
 """The shape is chosen for this multiple of the current states."""
 
 _SPARE_BITS = 1
@@ -44,7 +44,7 @@ class TreeSample:
 
     def __init__(self, states: NDArray[np.uint64], total: int, headroom: int = 0) -> None:
         """``states`` is a sample of ``total`` states. Roots must address at least ``headroom`` more rows."""
-        self.room = headroom
+        self.headroom = headroom
         random = np.random.Generator(np.random.PCG64(3))
         factors = random.integers(0, 1 << 64, (2, states.shape[1]), np.uint64) | np.uint64(1)
         self.states, self.words = states.shape
@@ -52,29 +52,29 @@ class TreeSample:
         for word, hashes in enumerate(self._hashes):
             mixed = (states[:, word] ^ factors[0, word]) * factors[1, word]
             hashes[:] = (mixed ^ mixed >> np.uint64(29)) * factors[0, word]
-        self._joined: dict[tuple[Part, Part, bool], Part] = {}
-        self.scale = total * TO_COME / self.states
+        self._merged: dict[tuple[WordCluster, WordCluster, bool], WordCluster] = {}
+        self.scale = total * PLANNED_GROWTH / self.states
         """Ratio of the planned number of states to the sample size."""
 
-    def part(self, words: Sequence[int]) -> Part:
+    def cluster(self, words: Sequence[int]) -> WordCluster:
         """Estimate the rows of a leaf with these words, extrapolating their growth within the sample."""
         hashes = self._hashes[list(words)].sum(axis=0, dtype=np.uint64)
-        rows = _different(hashes)
-        growth = log2(rows / _different(hashes[: self.states // 8])) / 3 if rows > 1 else 0.0
-        return Part(tuple(words), rows * self.scale ** min(growth, 1.0), self.room)
+        rows = _count_distinct(hashes)
+        growth = log2(rows / _count_distinct(hashes[: self.states // 8])) / 3 if rows > 1 else 0.0
+        return WordCluster(tuple(words), rows * self.scale ** min(growth, 1.0), self.headroom)
 
-    def joined(self, a: Part, b: Part, as_leaf: bool) -> Part:
+    def merge(self, a: WordCluster, b: WordCluster, as_leaf: bool) -> WordCluster:
         """Merge two clusters into a leaf, or into a pair if that is allowed and smaller."""
         key = (a, b, as_leaf)
-        if key not in self._joined:
-            leaf = self.part(a.words + b.words)
-            pair = Part(leaf.words, leaf.rows, self.room, (a, b))
+        if key not in self._merged:
+            leaf = self.cluster(a.words + b.words)
+            pair = WordCluster(leaf.words, leaf.rows, self.headroom, (a, b))
             both_leaves = a.pair is None and b.pair is None
-            self._joined[key] = leaf if as_leaf or (both_leaves and leaf.cost <= pair.cost) else pair
-        return self._joined[key]
+            self._merged[key] = leaf if as_leaf or (both_leaves and leaf.cost <= pair.cost) else pair
+        return self._merged[key]
 
 
-def _different(hashes: NDArray[np.uint64]) -> int:
+def _count_distinct(hashes: NDArray[np.uint64]) -> int:
     """Estimate the number of distinct hashes by linear counting.
 
     K.-Y. Whang, B. T. Vander-Zanden and H. M. Taylor, *A Linear-Time Probabilistic Counting Algorithm for Database
@@ -88,76 +88,78 @@ def _different(hashes: NDArray[np.uint64]) -> int:
 
 
 @dataclass(frozen=True)
-class Part:
+class WordCluster:
     """A candidate tree node: its words, their estimated number of distinct values and, for a pair, its children."""
 
     words: tuple[int, ...]
     rows: float
-    room: int = 0
-    pair: tuple[Part, Part] | None = None
+    headroom: int = 0
+    pair: tuple[WordCluster, WordCluster] | None = None
 
     @property
     def bits(self) -> int:
         """Width of a row ID, with some bits to spare."""
-        return min(NUMBER_BITS, int(log2(self.rows * (1 << _SPARE_BITS) + self.room) + 1) if self.rows > 1 else 0)
+        return min(MAX_ID_BITS, int(log2(self.rows * (1 << _SPARE_BITS) + self.headroom) + 1) if self.rows > 1 else 0)
 
     @cached_property
     def cost(self) -> float:
         """Bytes of the rows in this subtree."""
         if self.pair is None:
-            return self.rows * (_ENTRY + _SHARE + 8 * len(self.words))
+            return self.rows * (_ENTRY_BYTES + _HASH_BYTES + 8 * len(self.words))
         width = -(-(self.pair[0].bits + self.pair[1].bits) // 8)
-        return self.rows * (_ENTRY + width) + self.pair[0].cost + self.pair[1].cost
+        return self.rows * (_ENTRY_BYTES + width) + self.pair[0].cost + self.pair[1].cost
 
 
-def cost_of(sample: TreeSample, shape: Shape) -> float:
+def estimate_cost(sample: TreeSample, shape: TreeShape) -> float:
     """Estimate the bytes of all rows in a tree of this shape."""
-    clusters = [sample.part(leaf) for leaf in shape.leaves]
+    clusters = [sample.cluster(leaf) for leaf in shape.leaves]
     for left, right in shape.pairs:
         words = clusters[left].words + clusters[right].words
-        clusters.append(Part(words, sample.part(words).rows, sample.room, (clusters[left], clusters[right])))
+        clusters.append(
+            WordCluster(words, sample.cluster(words).rows, sample.headroom, (clusters[left], clusters[right]))
+        )
     return sum(clusters[node].cost for node, _ in shape.tops)
 
 
-def best_shape(sample: TreeSample) -> Shape:
+def best_shape(sample: TreeSample) -> TreeShape:
     """Return the shape with the fewest leaves whose estimated cost is close to the best."""
-    singletons = [sample.part((word,)) for word in range(sample.words)]
+    singletons = [sample.cluster((word,)) for word in range(sample.words)]
     constant = [cluster for cluster in singletons if cluster.rows <= 1]
     varying = [cluster.words[0] for cluster in singletons if cluster.rows > 1]
-    size = max(1, -(-len(varying) // MOST_APART))
-    clusters = [sample.part(varying[k : k + size]) for k in range(0, len(varying), size)]
+    size = max(1, -(-len(varying) // MAX_CLUSTERS))
+    clusters = [sample.cluster(varying[k : k + size]) for k in range(0, len(varying), size)]
     clusters.sort(key=lambda cluster: cluster.rows)
     if len(clusters) < 2:
         clusters = singletons
         constant = []
-    while len(clusters) > MOST_LEAVES:
-        clusters = _cheapest(clusters, sample, leaves_only=True)
-    candidates = [_nameable(clusters, sample)]
+    while len(clusters) > MAX_TUNED_LEAVES:
+        clusters = _merge_cheapest(clusters, sample, leaves_only=True)
+    candidates = [_fit_root(clusters, sample)]
     while len(clusters) > 2:
-        clusters = _cheapest(clusters, sample, leaves_only=True)
-        candidates.append(_nameable(clusters, sample))
+        clusters = _merge_cheapest(clusters, sample, leaves_only=True)
+        candidates.append(_fit_root(clusters, sample))
     max_cost = min(map(_cost, candidates)) + SLACK * sample.scale * sample.states
     best = next(candidate for candidate in reversed(candidates) if _cost(candidate) <= max_cost)
     return _shape_of(best, [word for cluster in constant for word in cluster.words])
 
 
-def _nameable(clusters: Sequence[Part], sample: TreeSample) -> Sequence[Part]:
+def _fit_root(clusters: Sequence[WordCluster], sample: TreeSample) -> Sequence[WordCluster]:
     """Merge clusters until their row IDs fit in a root."""
     while sum(cluster.bits for cluster in clusters) > ROOT_BITS:
-        clusters = _cheapest(clusters, sample, leaves_only=False)
+        clusters = _merge_cheapest(clusters, sample, leaves_only=False)
     return clusters
 
 
-def _cost(clusters: Sequence[Part]) -> float:
+def _cost(clusters: Sequence[WordCluster]) -> float:
     return sum(cluster.cost for cluster in clusters)
 
 
-def _cheapest(clusters: Sequence[Part], sample: TreeSample, leaves_only: bool) -> list[Part]:
+def _merge_cheapest(clusters: Sequence[WordCluster], sample: TreeSample, leaves_only: bool) -> list[WordCluster]:
     """Merge the two clusters with the lowest cost per root bit saved."""
-    best: tuple[float, int, Part, Part, Part] | None = None
+    best: tuple[float, int, WordCluster, WordCluster, WordCluster] | None = None
     for i, a in enumerate(clusters):
         for j, b in enumerate(clusters[:i]):
-            merged = sample.joined(a, b, leaves_only)
+            merged = sample.merge(a, b, leaves_only)
             saved = a.bits + b.bits - merged.bits
             price = max(merged.cost - a.cost - b.cost, 0.0) / max(saved, 0.25)
             if best is None or (price, i * len(clusters) + j) < best[:2]:
@@ -167,12 +169,12 @@ def _cheapest(clusters: Sequence[Part], sample: TreeSample, leaves_only: bool) -
     return [*(cluster for cluster in clusters if cluster not in replaced), merged]
 
 
-def _shape_of(clusters: Sequence[Part], constant: Sequence[int]) -> Shape:
+def _shape_of(clusters: Sequence[WordCluster], constant: Sequence[int]) -> TreeShape:
     """Convert clusters to a shape. The ``constant`` words join the leaf with the fewest rows."""
-    leaves: list[Part] = []
-    pairs: list[tuple[Part, Part]] = []
+    leaves: list[WordCluster] = []
+    pairs: list[tuple[WordCluster, WordCluster]] = []
 
-    def visit(cluster: Part) -> None:
+    def visit(cluster: WordCluster) -> None:
         if cluster.pair is None:
             leaves.append(cluster)
         else:
@@ -191,8 +193,8 @@ def _shape_of(clusters: Sequence[Part], constant: Sequence[int]) -> Shape:
     spare = ROOT_BITS - sum(cluster.bits for cluster in clusters)
     tops: list[tuple[int, int]] = []
     for cluster in clusters:
-        extra = min(NUMBER_BITS - cluster.bits, spare // (len(clusters) - len(tops)))
+        extra = min(MAX_ID_BITS - cluster.bits, spare // (len(clusters) - len(tops)))
         spare -= extra
         tops.append((number[cluster.words], cluster.bits + extra))
     numbered = tuple((number[left.words], number[right.words]) for left, right in pairs)
-    return Shape(tuple(map(tuple, leaf_words)), numbered, tuple(tops))
+    return TreeShape(tuple(map(tuple, leaf_words)), numbered, tuple(tops))

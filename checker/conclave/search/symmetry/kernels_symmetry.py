@@ -7,16 +7,16 @@ least state encountered is the representative.
 
 from __future__ import annotations
 
-from conclave.native.kernels.fields import Struct, on_a_line
+from conclave.native.kernels.fields import Struct, cache_padded
 from conclave.native.kernels.kernel_language import Halves, Longs, Word, Words, address_of, export, kernel
-from conclave.native.kernels.kernel_machine import add_shared, call_check, call_step, load
-from conclave.native.kernels.structs import EVERY_STATE, GROUP_BITS, STUCK, Control, Scratch
-from conclave.search.memory.kernels_look import bring_state
-from conclave.search.memory.kernels_parts import copy_words
+from conclave.native.kernels.kernel_machine import call_check, call_step, fetch_add, load
+from conclave.native.kernels.structs import EVERY_STATE, GROUP_BITS, TERMINAL, Control, Scratch
+from conclave.search.memory.kernels_partitions import copy_words
+from conclave.search.memory.kernels_query import load_state
 
 _LOW = 0xFFFFFFFF
-_MANY = 8  # for fewer permutations, the atomic counter would cost more than trying them
-SAME_NAMES = 0xFEDCBA9876543210
+_MIN_COUNTED = 8  # for fewer permutations, the atomic counter would cost more than trying them
+IDENTITY = 0xFEDCBA9876543210
 
 
 class Symmetry(Struct, lines=True):
@@ -33,18 +33,18 @@ class Symmetry(Struct, lines=True):
     moves: Longs  # the concatenated cycles of adjacent swaps
     steps: Longs  # for a ring: addresses of the functions that walk through the group, then 0
     reached: Words  # by step of that walk: the original names of the nodes
-    orders: int = on_a_line()  # permutations tried to break large ties
+    tried: int = cache_padded()  # permutations tried to break large ties
 
 
 @kernel
-def canonical(symmetry: Symmetry, state: int, buffer: int) -> tuple[int, Word]:
+def canonicalize(symmetry: Symmetry, state: int, buffer: int) -> tuple[int, Word]:
     """Canonicalize a state in place. Return the size of its stabilizer and the nodes' old names, four bits each.
 
     buffer: space for one state and one word per node.
     """
     words = symmetry.words
     nodes = symmetry.nodes
-    names = Word(SAME_NAMES)
+    names = Word(IDENTITY)
     stabilizer = 1
     if symmetry.keys != 0:
         keys = Words(buffer + 8 * words)
@@ -62,8 +62,8 @@ def canonical(symmetry: Symmetry, state: int, buffer: int) -> tuple[int, Word]:
                 key = keys[i]
                 keys[i] = keys[smallest]
                 keys[smallest] = key
-                names = exchanged(names, i, smallest)
-        stabilizer, names = in_all_orders(symmetry, state, buffer, names)
+                names = swap_names(names, i, smallest)
+        stabilizer, names = break_ties(symmetry, state, buffer, names)
         return stabilizer, names
     best = -1
     step = 0
@@ -84,7 +84,7 @@ def canonical(symmetry: Symmetry, state: int, buffer: int) -> tuple[int, Word]:
 
 
 @kernel
-def in_all_orders(symmetry: Symmetry, state: int, buffer: int, names: Word) -> tuple[int, Word]:
+def break_ties(symmetry: Symmetry, state: int, buffer: int, names: Word) -> tuple[int, Word]:
     """Permute each run of sorted nodes with equal keys to minimize the state. Return as ``canonicalize`` does."""
     words = symmetry.words
     nodes = symmetry.nodes
@@ -138,7 +138,7 @@ def in_all_orders(symmetry: Symmetry, state: int, buffer: int, names: Word) -> t
             j = following[j]
         call_check(symmetry.exchanges[j * nodes + following[j]], buffer, buffer)
         tried += 1
-        current = exchanged(current, j, following[j])
+        current = swap_names(current, j, following[j])
         if position + 1 == symmetry.rounds[count + 1] - symmetry.rounds[count]:
             keys[i] = Word(0)  # the cycle is complete: carry into the next run
             i += 1
@@ -152,13 +152,13 @@ def in_all_orders(symmetry: Symmetry, state: int, buffer: int, names: Word) -> t
             matches = 1
             names = current
             copy_words(buffer, state, words)
-    if tried > _MANY:
-        add_shared(address_of(symmetry.orders), tried)
+    if tried > _MIN_COUNTED:
+        fetch_add(address_of(symmetry.tried), tried)
     return stabilizer * matches, names
 
 
 @kernel
-def exchanged(names: Word, i: int, j: int) -> Word:
+def swap_names(names: Word, i: int, j: int) -> Word:
     difference = (names >> Word(4 * i) ^ names >> Word(4 * j)) & 15
     return names ^ (difference << Word(4 * i) | difference << Word(4 * j))
 
@@ -175,10 +175,10 @@ def compare(lhs: int, rhs: int, words: int) -> int:
 
 
 @export
-def bring_to_canonical(symmetry: Symmetry, states: int, count: int, names: Words, buffer: int) -> int:
+def canonicalize_states(symmetry: Symmetry, states: int, count: int, names: Words, buffer: int) -> int:
     """Canonicalize states in place, and write the old names of their nodes."""
     for k in range(count):
-        _, old_names = canonical(symmetry, states + 8 * symmetry.words * k, buffer)
+        _, old_names = canonicalize(symmetry, states + 8 * symmetry.words * k, buffer)
         names[k] = old_names
     return 0
 
@@ -189,7 +189,7 @@ def names_step(symmetry: Symmetry, state: int, out: int, names: Halves, skip: Wo
     count = call_step(symmetry.step, state, out, int(names), 0, kinds)
     size = 8 * symmetry.words
     for k in range(count):
-        _, old_names = canonical(symmetry, out + size * k, out + size * count)
+        _, old_names = canonicalize(symmetry, out + size * k, out + size * count)
         names[k] = int(old_names)
     return count
 
@@ -202,7 +202,7 @@ def canonical_step(symmetry: Symmetry, state: int, out: int, labels: int, skip: 
         count = (result & _LOW) - (result >> 32)
         size = 8 * symmetry.words
         for k in range(count):
-            canonical(symmetry, out + size * k, out + size * count)
+            canonicalize(symmetry, out + size * k, out + size * count)
     return result
 
 
@@ -218,12 +218,12 @@ def weigh_orbits(
     kind_of = control.kind_of
     labels = scratch.labels
     for state in range(begin, end):
-        current = bring_state(control, scratch, index, state)
-        stabilizer, _ = canonical(symmetry, current, scratch.out)
+        current = load_state(control, scratch, index, state)
+        stabilizer, _ = canonicalize(symmetry, current, scratch.out)
         weight = symmetry.orbits[stabilizer]
         counts[0] += weight
         edges = call_step(symmetry.step, current, scratch.out, int(labels), 0, int(kind_of))
-        situation = STUCK
+        situation = TERMINAL
         last = -1
         for k in range(edges):
             rule = kind_of[labels[k]] >> GROUP_BITS
@@ -234,7 +234,7 @@ def weigh_orbits(
             situation = min(situation, control.situation_of[rule])
         if situation != EVERY_STATE and edges >= 0:
             counts[1] += weight
-            if situation == STUCK:
+            if situation == TERMINAL:
                 counts[2] += weight
     return 0
 
@@ -245,7 +245,7 @@ def count_orbits(
 ) -> int:
     """Add the orbit sizes of a range of representatives to ``counts[0]``."""
     for state in range(begin, end):
-        current = bring_state(control, scratch, index, state)
-        stabilizer, _ = canonical(symmetry, current, scratch.out)
+        current = load_state(control, scratch, index, state)
+        stabilizer, _ = canonicalize(symmetry, current, scratch.out)
         counts[0] += symmetry.orbits[stabilizer]
     return 0

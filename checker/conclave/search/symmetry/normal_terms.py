@@ -10,10 +10,10 @@ import builtins
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from conclave.compiler.expr import Expr, Kind, Op, Terms
-from conclave.compiler.rebuild import rebuilt
+from conclave.compiler.expr import Expr, Op, Sort, Terms
+from conclave.compiler.substitution import substitute
 
-_SORTED = frozenset({Op.AND, Op.OR, Op.MUL, Op.EQ})
+_COMMUTATIVE = frozenset({Op.AND, Op.OR, Op.MUL, Op.EQ})
 
 
 class NormalTerms(Terms):
@@ -26,14 +26,14 @@ class NormalTerms(Terms):
 
     def rebuild(self, root: Expr, cells: Mapping[builtins.int, Expr], cache: dict[Expr, Expr]) -> Expr:
         """Normalize ``root`` with ``cells`` substituted. ``cache`` must belong to this substitution."""
-        return rebuilt(self, root, cells, cache)
+        return substitute(self, root, cells, cache)
 
     # The order of arguments.
 
     def _make(
-        self, op: Op, kind: Kind, args: tuple[Expr, ...], data: Any, low: builtins.int, high: builtins.int
+        self, op: Op, kind: Sort, args: tuple[Expr, ...], data: Any, low: builtins.int, high: builtins.int
     ) -> Expr:
-        if op in _SORTED and not args[-1].is_const:
+        if op in _COMMUTATIVE and not args[-1].is_const:
             args = tuple(sorted(args, key=_number))
         return super()._make(op, kind, args, data, low, high)
 
@@ -54,7 +54,7 @@ class NormalTerms(Terms):
         parts.sort(key=_number)
         total = parts[0] if parts else self.int(0)
         for part in parts[1:]:
-            total = self._make(Op.ADD, Kind.INT, (total, part), None, total.low + part.low, total.high + part.high)
+            total = self._make(Op.ADD, Sort.INT, (total, part), None, total.low + part.low, total.high + part.high)
         return super().add(total, self.int(constant)) if constant else total
 
     # Tables: picks among constants.
@@ -68,13 +68,13 @@ class NormalTerms(Terms):
             last = len(items) - 1
             return self.pick(index.args[0], [items[min(max(item.data, 0), last)] for item in index.args[1:]])
         if index.op is Op.ITE and all(item.is_const for item in items):
-            return self._of_choice(index, (*items,), lambda part: self.pick(part, items))
-        if len(items) == 2 and items[0].kind is Kind.INT and all(item.is_const for item in items):
+            return self._distribute(index, (*items,), lambda part: self.pick(part, items))
+        if len(items) == 2 and items[0].kind is Sort.INT and all(item.is_const for item in items):
             if items[0] is items[1]:
                 return items[0]
             if (items[0].data, items[1].data) != (0, 1):
                 low, high = sorted((items[0].data, items[1].data))
-                return self._make(Op.PICK, Kind.INT, (index, *items), None, low, high)
+                return self._make(Op.PICK, Sort.INT, (index, *items), None, low, high)
         return super().pick(index, items)
 
     def narrow(self, a: Expr, low: builtins.int, high: builtins.int) -> Expr:
@@ -83,7 +83,7 @@ class NormalTerms(Terms):
 
     def eq(self, a: Expr, b: Expr) -> Expr:
         """Compare a table by its index, and masks bit by bit."""
-        if a.kind is Kind.INT:
+        if a.kind is Sort.INT:
             if a.is_const:
                 a, b = b, a
             if _is_table(a):
@@ -95,14 +95,14 @@ class NormalTerms(Terms):
                     return self.eq(a.args[0], b.args[0])
             if (a.op is Op.CONCAT or b.op is Op.CONCAT) and a.low >= 0 and b.low >= 0:
                 width = max(a.high, b.high).bit_length()
-                return self.and_(*(self._same(self._bit(a, k), self._bit(b, k)) for k in range(width)))
+                return self.and_(*(self._iff(self._bit(a, k), self._bit(b, k)) for k in range(width)))
             if b.is_const and a.op is Op.ITE:
-                return self._of_choice(a, ("eq", b), lambda part: self.eq(part, b))
+                return self._distribute(a, ("eq", b), lambda part: self.eq(part, b))
             if b.is_const and a.high == a.low + 1 == b.data:
                 return self.not_(self.eq(a, self.int(a.low)))
         return super().eq(a, b)
 
-    def _same(self, a: Expr, b: Expr) -> Expr:
+    def _iff(self, a: Expr, b: Expr) -> Expr:
         return self.eq(self.truth(a), self.truth(b))
 
     # Masks: concatenations of bits.
@@ -110,20 +110,20 @@ class NormalTerms(Terms):
     def _bit(self, mask: Expr, k: builtins.int) -> Expr:
         return self.extract(mask, k, 1)
 
-    def _by_bit(self, operation: Callable[..., Expr], *masks: Expr) -> Expr:
+    def _bitwise(self, operation: Callable[..., Expr], *masks: Expr) -> Expr:
         """Apply a Boolean operation to masks bit by bit."""
         width = max(mask.high for mask in masks).bit_length()
         bits = [operation(*(self.truth(self._bit(mask, k)) for mask in masks)) for k in range(width)]
         return self.concat([(self.number(bit), 1) for bit in bits])
 
     def bitand(self, a: Expr, b: Expr) -> Expr:
-        return self._by_bit(self.and_, a, b)
+        return self._bitwise(self.and_, a, b)
 
     def bitor(self, a: Expr, b: Expr) -> Expr:
-        return self._by_bit(self.or_, a, b)
+        return self._bitwise(self.or_, a, b)
 
     def bitxor(self, a: Expr, b: Expr) -> Expr:
-        return self._by_bit(lambda x, y: self.not_(self.eq(x, y)), a, b)
+        return self._bitwise(lambda x, y: self.not_(self.eq(x, y)), a, b)
 
     def bit(self, place: Expr) -> Expr:
         if place.is_const or place.low < 0:
@@ -141,7 +141,7 @@ class NormalTerms(Terms):
         if _is_table(a) and min(item.data for item in a.args[1:]) >= 0:
             return self.pick(a.args[0], [Terms.extract(self, item, shift, width) for item in a.args[1:]])
         if a.op is Op.ITE:
-            return self._of_choice(a, (shift, width), lambda part: self.extract(part, shift, width))
+            return self._distribute(a, (shift, width), lambda part: self.extract(part, shift, width))
         return self.int(0) if a.low >= 0 and a.high >> shift == 0 else super().extract(a, shift, width)
 
     def concat(self, parts: Sequence[tuple[Expr, builtins.int]]) -> Expr:
@@ -161,23 +161,23 @@ class NormalTerms(Terms):
     def ite(self, condition: Expr, a: Expr, b: Expr) -> Expr:
         """Normalize a conditional: min and max get sorted operands, and masks are selected field by field."""
         if condition.op in (Op.LT, Op.LE) and {a, b} == set(condition.args):
-            return self._extreme(a is condition.args[0], a, b)
-        if a.kind is Kind.INT and not (a.is_const or b.is_const):
-            (a_base, a_offset), (b_base, b_offset) = _summands(a), _summands(b)
+            return self._min_or_max(a is condition.args[0], a, b)
+        if a.kind is Sort.INT and not (a.is_const or b.is_const):
+            (a_base, a_offset), (b_base, b_offset) = _split_constant(a), _split_constant(b)
             if a_base is b_base and a_offset != b_offset:
                 return self.add(a_base, self.ite(condition, self.int(a_offset), self.int(b_offset)))
-        if a.kind is Kind.INT and a is not b and not condition.is_const:
+        if a.kind is Sort.INT and a is not b and not condition.is_const:
             if a.op is Op.CONCAT or b.op is Op.CONCAT:
                 widths = (a if a.op is Op.CONCAT else b).data
                 if min(a.low, b.low) >= 0 and max(a.high, b.high) < 1 << sum(widths):
-                    return self._by_part(condition, a, b, widths)
+                    return self._ite_by_field(condition, a, b, widths)
             if condition.op is Op.EQ and (a.is_const, b.is_const, condition.args[1].is_const) == (True, True, True):
                 bit = condition.args[0]  # ``0 if bit == 0 else 1`` is the bit itself
                 if (bit.low, bit.high, condition.args[1].data, a.data, b.data) == (0, 1, 0, 0, 1):
                     return bit
         return super().ite(condition, a, b)
 
-    def _extreme(self, is_min: builtins.bool, *operands: Expr) -> Expr:
+    def _min_or_max(self, is_min: builtins.bool, *operands: Expr) -> Expr:
         """Build a minimum or maximum, flattening nested ones."""
         parts = {part for operand in operands for part in self._extremes.get((is_min, operand), (operand,))}
         result, *rest = ordered = sorted(parts, key=_number)
@@ -186,7 +186,7 @@ class NormalTerms(Terms):
         self._extremes[is_min, result] = ordered
         return result
 
-    def _of_choice(self, choice: Expr, key: tuple[Any, ...], apply: Callable[[Expr], Expr]) -> Expr:
+    def _distribute(self, choice: Expr, key: tuple[Any, ...], apply: Callable[[Expr], Expr]) -> Expr:
         """Apply a function to both branches of a conditional, memoized under ``key``."""
         result = self._choices.get((choice, *key))
         if result is None:
@@ -194,7 +194,7 @@ class NormalTerms(Terms):
             result = self._choices[(choice, *key)] = self.ite(condition, apply(a), apply(b))
         return result
 
-    def _by_part(self, condition: Expr, a: Expr, b: Expr, widths: Sequence[builtins.int]) -> Expr:
+    def _ite_by_field(self, condition: Expr, a: Expr, b: Expr, widths: Sequence[builtins.int]) -> Expr:
         parts, offset = [], 0
         for width in widths:
             parts.append((self.ite(condition, self.extract(a, offset, width), self.extract(b, offset, width)), width))
@@ -206,7 +206,7 @@ def _number(expr: Expr) -> int:
     return expr.number
 
 
-def _summands(expr: Expr) -> tuple[Expr, int]:
+def _split_constant(expr: Expr) -> tuple[Expr, int]:
     """Split ``x + c`` into x and the constant c, which may be 0."""
     return (expr.args[0], expr.args[1].data) if expr.op is Op.ADD and expr.args[1].is_const else (expr, 0)
 

@@ -15,30 +15,30 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.expr import Expr, TooLarge, cells_in
 from conclave.compiler.system import Instance, Predicate, TransitionSystem
 from conclave.language.domains import Domain
 from conclave.language.model import InitialKind
-from conclave.search.symmetry.group import Order
+from conclave.search.symmetry.group import Permutation
 from conclave.search.symmetry.normal_terms import NormalTerms
-from conclave.search.symmetry.renaming import Cells, Renaming, Unknown, cells_of
+from conclave.search.symmetry.renaming import Cells, Renaming, UnsupportedType, cells_of
 
 if TYPE_CHECKING:
-    from conclave.search.symmetry.same_steps import SameSteps, SeenStep
+    from conclave.search.symmetry.step_matching import StepMatcher, StepSummary
 
 
 @dataclass(frozen=True)
-class Proved:
+class ProvedSymmetry:
     """The permuted cells, the cache of terms rebuilt over them, and the image of each instance."""
 
     renamed: Cells
-    known: dict[Expr, Expr]
+    cache: dict[Expr, Expr]
     images: tuple[int, ...]
 
 
-class Prover:
+class SymmetryProver:
     """Proves symmetries of ``system``, whose nodes are the values of the domain ``node``.
 
     is_refuted: a quick test that may reject a permutation before a proof is attempted.
@@ -48,21 +48,21 @@ class Prover:
         self,
         system: TransitionSystem,
         node: Domain[Any],
-        is_refuted: Callable[[Order], bool] = lambda permutation: False,
+        is_refuted: Callable[[Permutation], bool] = lambda permutation: False,
     ) -> None:
         self._is_refuted = is_refuted
         self.system, self.node = system, node
         self._terms = NormalTerms()
         self._cells = cells_of(self._terms, system)
-        self._known: dict[Expr, Expr] = {}
-        self.proved: dict[tuple[int, ...], Proved] = {}
+        self._cache: dict[Expr, Expr] = {}
+        self.proved: dict[tuple[int, ...], ProvedSymmetry] = {}
 
     @cached_property
-    def _same(self) -> SameSteps:
+    def _matcher(self) -> StepMatcher:
         """Created lazily, so that Z3 is not loaded if all permutations are refuted at once."""
-        from conclave.search.symmetry.same_steps import SameSteps
+        from conclave.search.symmetry.step_matching import StepMatcher
 
-        return SameSteps(self.system, self._terms)
+        return StepMatcher(self.system, self._terms)
 
     def is_symmetry(self, permutation: Sequence[int]) -> bool:
         """Return whether renaming each node k to ``permutation[k]`` is provably a symmetry."""
@@ -70,53 +70,54 @@ class Prover:
         try:
             renaming = Renaming(self._terms, self.node, permutation)
             constant_checks = (
-                self._keeps_constants(renaming.state(system, self._cells, [name])) for name in self._known_names
+                self._preserves_constants(renaming.state(system, self._cells, [name]))
+                for name in self._constant_variables
             )
             if not all(constant_checks) or self._is_refuted(tuple(permutation)):
                 return False  # the cheap checks come first
             renamed = renaming.state(system, self._cells, system.places)
-            if not (self._keeps_constants(renamed) and self._keeps_initial(renamed)):
+            if not (self._preserves_constants(renamed) and self._preserves_initial(renamed)):
                 return False
             cache: dict[Expr, Expr] = {}
             predicates = [*system.predicates, *([system.start] if system.start is not None else [])]
-            if not all(self._keeps(predicate, renamed, cache) for predicate in predicates):
+            if not all(self._preserves(predicate, renamed, cache) for predicate in predicates):
                 return False
-            before = [self._then_renamed(renaming, renamed, instance) for instance in system.instances]
-            after = [self._of_renamed(renamed, cache, instance) for instance in system.instances]
-            images = self._same.images(before, after, renamed)
-        except (Unknown, TooLarge, RecursionError):
+            before = [self._step_then_permute(renaming, renamed, instance) for instance in system.instances]
+            after = [self._permute_then_step(renamed, cache, instance) for instance in system.instances]
+            images = self._matcher.images(before, after, renamed)
+        except (UnsupportedType, TooLarge, RecursionError):
             return False
         if images is None:
             return False
-        self.proved[tuple(permutation)] = Proved(renamed, cache, tuple(images))
+        self.proved[tuple(permutation)] = ProvedSymmetry(renamed, cache, tuple(images))
         return True
 
     @cached_property
-    def _known_names(self) -> list[str]:
+    def _constant_variables(self) -> list[str]:
         """The constant variables, smallest first: most permutations already fail on the nodes' identifiers."""
         system = self.system
         names = [name for name, (_, numbers) in system.places.items() if system.constants.keys() >= {*numbers}]
         return sorted(names, key=lambda name: len(system.places[name][1]))
 
-    def becomes(self, source: Predicate, target: Predicate, permutation: Sequence[int]) -> bool:
+    def maps_to(self, source: Predicate, target: Predicate, permutation: Sequence[int]) -> bool:
         """Return whether ``target`` in the permuted state equals ``source`` in the original, for a proved symmetry."""
         proved, terms = self.proved[tuple(permutation)], self._terms
         pairs = [
-            (self._as_it_is(original), terms.rebuild(image, proved.renamed, proved.known))
-            for original, image in ((source.fault, target.fault), (source.value, target.value))
+            (self._normalize(original), terms.rebuild(image, proved.renamed, proved.cache))
+            for original, image in ((source.error, target.error), (source.value, target.value))
         ]
-        return self._same.are_equal(pairs)
+        return self._matcher.are_equal(pairs)
 
     # States.
 
-    def _keeps_constants(self, renamed: Cells) -> bool:
+    def _preserves_constants(self, renamed: Cells) -> bool:
         numbers = [number for number in self.system.constants if number in renamed]
         if cells_in(renamed[number] for number in numbers):
             return False
         values = evaluate([renamed[number] for number in numbers], ())
         return all(self.system.constants[number] == value for number, value in zip(numbers, values, strict=True))
 
-    def _keeps_initial(self, renamed: Cells) -> bool:
+    def _preserves_initial(self, renamed: Cells) -> bool:
         """Return whether the initial values of each variable are closed under the permutation.
 
         Only listed values need a check: "any value" and "all orders" are always closed.
@@ -127,29 +128,29 @@ class Prover:
                 value_type, numbers = self.system.places[name]
                 listed = set(values.listed)
                 for value in listed:
-                    keep_going()
+                    check_deadlines()
                     for number, leaf in zip(numbers, value_type.split(value), strict=True):
                         cells[number] = leaf
                     if value_type.join(evaluate([renamed[number] for number in numbers], cells)) not in listed:
                         return False
         return True
 
-    def _keeps(self, predicate: Predicate, renamed: Cells, cache: dict[Expr, Expr]) -> bool:
-        error, value = self._as_it_is(predicate.fault), self._as_it_is(predicate.value)
-        return self._same.are_equal(
-            [(error, self._terms.rebuild(predicate.fault, renamed, cache))]
-        ) and self._same.are_equal(
+    def _preserves(self, predicate: Predicate, renamed: Cells, cache: dict[Expr, Expr]) -> bool:
+        error, value = self._normalize(predicate.error), self._normalize(predicate.value)
+        return self._matcher.are_equal(
+            [(error, self._terms.rebuild(predicate.error, renamed, cache))]
+        ) and self._matcher.are_equal(
             [(value, self._terms.rebuild(predicate.value, renamed, cache))], self._terms.not_(error)
         )
 
     # Steps.
 
-    def _as_it_is(self, expr: Expr) -> Expr:
-        return self._terms.rebuild(expr, self._cells, self._known)
+    def _normalize(self, expr: Expr) -> Expr:
+        return self._terms.rebuild(expr, self._cells, self._cache)
 
-    def _then_renamed(self, renaming: Renaming, renamed: Cells, instance: Instance) -> SeenStep:
+    def _step_then_permute(self, renaming: Renaming, renamed: Cells, instance: Instance) -> StepSummary:
         cells = dict(self._cells)
-        cells.update((number, self._as_it_is(expr)) for number, expr in instance.updates.items())
+        cells.update((number, self._normalize(expr)) for number, expr in instance.updates.items())
         names = dict.fromkeys(self.system.cells[number].variable for number in instance.updates)
         after = _changed(renaming.state(self.system, cells, names), renamed)
         message = instance.message_code
@@ -157,31 +158,31 @@ class Prover:
             network = self.system.rules[instance.rule].network
             assert network is not None
             declared, links = self.system.model.declared_variables[network], self.system.model.networks[network]
-            message = renaming.message(declared, links.carries, self._as_it_is(message))
-        return _seen(instance, self._as_it_is, message, after)
+            message = renaming.message(declared, links.carries, self._normalize(message))
+        return _summarize(instance, self._normalize, message, after)
 
-    def _of_renamed(self, renamed: Cells, cache: dict[Expr, Expr], instance: Instance) -> SeenStep:
+    def _permute_then_step(self, renamed: Cells, cache: dict[Expr, Expr], instance: Instance) -> StepSummary:
 
         def rebuilt(expr: Expr) -> Expr:
             return self._terms.rebuild(expr, renamed, cache)
 
         after = _changed({number: rebuilt(expr) for number, expr in instance.updates.items()}, renamed)
         message = None if instance.message_code is None else rebuilt(instance.message_code)
-        return _seen(instance, rebuilt, message, after)
+        return _summarize(instance, rebuilt, message, after)
 
 
-def _seen(
+def _summarize(
     instance: Instance, rebuild: Callable[[Expr], Expr], message: Expr | None, after: tuple[tuple[int, Expr], ...]
-) -> SeenStep:
-    from conclave.search.symmetry.same_steps import SeenStep
+) -> StepSummary:
+    from conclave.search.symmetry.step_matching import StepSummary
 
     observables = [
         instance.guard,
-        instance.fault,
+        instance.error,
         instance.sends,
-        *([] if instance.raises is None else [instance.raises]),
+        *([] if instance.advances is None else [instance.advances]),
     ]
-    return SeenStep(
+    return StepSummary(
         instance.rule, tuple(map(rebuild, observables)), message, after, (instance.rule, instance.arguments)
     )
 

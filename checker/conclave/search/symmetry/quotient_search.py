@@ -8,16 +8,16 @@ from __future__ import annotations
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.deadline import keep_going
+from conclave.base.deadline import check_deadlines
 from conclave.native.successors import Words, successors
 from conclave.search.memory.memory_search import SHARDS, MemorySearch
-from conclave.search.search import Search, Status
+from conclave.search.search import Search, SearchStatus
 from conclave.search.symmetry.native_symmetry import NativeSymmetry
-from conclave.search.symmetry.proof import Prover
+from conclave.search.symmetry.proof import SymmetryProver
 
-ORDERS_PER_TRANSITION = 4
+PERMUTATIONS_PER_TRANSITION = 4
 """Trying this many permutations takes about as long as exploring one transition."""
-FREE_ORDERS = 10_000_000
+FREE_PERMUTATIONS = 10_000_000
 """An allowance of about half a second for the first levels, where ties are most common and savings smallest."""
 
 
@@ -30,7 +30,7 @@ class QuotientSearch(Search):
     def __init__(
         self,
         symmetry: NativeSymmetry,
-        prover: Prover,
+        prover: SymmetryProver,
         quotient: MemorySearch,
         initial: NDArray[np.uint64],
         before: MemorySearch | None = None,
@@ -40,12 +40,12 @@ class QuotientSearch(Search):
         self.runs = ConcreteRuns(symmetry, quotient, initial)
         self._paths: dict[tuple[int, int], tuple[NDArray[np.uint64], NDArray[np.uint32]]] = {}
         self._rules = quotient.control.rules
-        self._expanded = np.zeros((SHARDS, 3 + 2 * (self._rules + 1)), np.int64)
+        self._statistics = np.zeros((SHARDS, 3 + 2 * (self._rules + 1)), np.int64)
         """By shard, the counts of ``weigh_orbits``."""
-        self._found = np.zeros((SHARDS, 1), np.int64)
+        self._state_counts = np.zeros((SHARDS, 1), np.int64)
         self._weighed = [(0, 0)] * SHARDS
         """By shard, how many expanded and how many stored representatives have been counted."""
-        self._scratches = [quotient.new_scratch() for _ in range(quotient.team.size)]
+        self._scratches = [quotient.new_scratch() for _ in range(quotient.pool.size)]
 
     # Progress.
 
@@ -54,51 +54,51 @@ class QuotientSearch(Search):
         return self.quotient
 
     @property
-    def nearest(self) -> MemorySearch | None:
+    def unreduced(self) -> MemorySearch | None:
         return self.before
 
-    def advance(self, seconds: float) -> Status:
+    def advance(self, seconds: float) -> SearchStatus:
         status = self.quotient.advance(seconds)
-        if not self.is_making_room:
+        if not self.is_resizing:
             self._weigh()
         return status
 
     @property
     def costs_more_than_it_saves(self) -> bool:
         """Whether canonicalization has taken longer than an unreduced search would to get this far."""
-        return self.symmetry.fields.orders > FREE_ORDERS + ORDERS_PER_TRANSITION * self.transitions
+        return self.symmetry.fields.tried > FREE_PERMUTATIONS + PERMUTATIONS_PER_TRANSITION * self.transitions
 
-    def go_over_to(self, step: int, check: int) -> None:
+    def replace_code(self, step: int, check: int) -> None:
         self.symmetry.fields.step = step
-        self.quotient.go_over_to(self.symmetry.step, check)
+        self.quotient.replace_code(self.symmetry.step, check)
 
     def _weigh(self) -> None:
         """Add the orbits of the representatives that were stored or expanded since the last call."""
         search, symmetry = self.quotient, self.symmetry.fields
-        threads = search.workers
+        threads = search.useful_threads
 
         def weigh(thread: int) -> int:
             scratch, kernels = self._scratches[thread].fields, search.kernels
             for k in range(thread, SHARDS, threads):
                 (expanded, stored), shard = self._weighed[k], search.shards[k]
                 current = shard.fields.expanded, shard.states
-                kernels.weigh_orbits(search.control, scratch, symmetry, k, expanded, current[0], self._expanded[k])
-                kernels.count_orbits(search.control, scratch, symmetry, k, stored, current[1], self._found[k])
+                kernels.weigh_orbits(search.control, scratch, symmetry, k, expanded, current[0], self._statistics[k])
+                kernels.count_orbits(search.control, scratch, symmetry, k, stored, current[1], self._state_counts[k])
                 self._weighed[k] = current
             return 0
 
-        search.team.run(threads, weigh)
+        search.pool.run(threads, weigh)
 
     @property
-    def is_making_room(self) -> bool:
-        return self.quotient.is_making_room
+    def is_resizing(self) -> bool:
+        return self.quotient.is_resizing
 
     @property
     def is_out_of_numbers(self) -> bool:
         return self.quotient.is_out_of_numbers
 
     @property
-    def status(self) -> Status:
+    def status(self) -> SearchStatus:
         return self.quotient.status
 
     @property
@@ -113,7 +113,7 @@ class QuotientSearch(Search):
 
     @property
     def states(self) -> int:
-        return int(self._found.sum())
+        return int(self._state_counts.sum())
 
     @property
     def frontier(self) -> int:
@@ -148,10 +148,10 @@ class QuotientSearch(Search):
         return self.quotient.fresh
 
     def _total(self, column: int) -> int:
-        return int(self._expanded[:, column].sum())
+        return int(self._statistics[:, column].sum())
 
     def _by_rule(self, table: int) -> NDArray[np.int64]:
-        totals = self._expanded.sum(axis=0)[3:]
+        totals = self._statistics.sum(axis=0)[3:]
         counts: NDArray[np.int64] = totals[table * self._rules : (table + 1) * self._rules]
         return counts
 
@@ -176,10 +176,10 @@ class QuotientSearch(Search):
 
     def path(self, index: int) -> tuple[NDArray[np.uint64], NDArray[np.uint32]]:
         """Return a shortest path through concrete states."""
-        location = self.quotient.numbering().place(index)  # stable, unlike the number
+        location = self.quotient.numbering().locate(index)  # stable, unlike the number
         if location not in self._paths:
             representatives, _ = self.quotient.path(index)
-            self._paths[location] = self.runs.through(representatives)
+            self._paths[location] = self.runs.lift(representatives)
         return self._paths[location]
 
 
@@ -192,14 +192,14 @@ class ConcreteRuns:
     def __init__(self, symmetry: NativeSymmetry, quotient: MemorySearch, initial: Words) -> None:
         self._symmetry, self._quotient, self._initial = symmetry, quotient, initial
 
-    def through(self, representatives: Words) -> tuple[Words, NDArray[np.uint32]]:
+    def lift(self, representatives: Words) -> tuple[Words, NDArray[np.uint32]]:
         """Return the states and labels of a concrete run through the orbits of ``representatives``."""
-        start = self._place(self._initial, representatives[0])
+        start = self._index_in_orbit(self._initial, representatives[0])
         states, labels = [self._initial[start]], []
         for representative in representatives[1:]:
-            keep_going()
+            check_deadlines()
             successors, edge_labels = self.successors(states[-1])
-            index = self._place(successors, representative)
+            index = self._index_in_orbit(successors, representative)
             states.append(successors[index].copy())
             labels.append(int(edge_labels[index]))
         return np.stack(states), np.array(labels, np.uint32)
@@ -211,6 +211,6 @@ class ConcreteRuns:
         assert expansion is not None, "a state that was searched has no step that goes wrong"
         return expansion
 
-    def _place(self, states: Words, representative: Words) -> int:
+    def _index_in_orbit(self, states: Words, representative: Words) -> int:
         """Return the index of the first state that is in the orbit of ``representative``."""
-        return int(np.flatnonzero((self._symmetry.canonical(states)[0] == representative).all(axis=1))[0])
+        return int(np.flatnonzero((self._symmetry.canonicalize(states)[0] == representative).all(axis=1))[0])

@@ -16,13 +16,13 @@ from conclave.compiler.symbolic_values import Value, leaf_expr
 from conclave.compiler.system import TransitionSystem
 from conclave.language import domains, types
 from conclave.language.data_types import LiteralType, WideSetType
-from conclave.language.domains import Domain, is_same
-from conclave.language.ever_sent import SaidType
+from conclave.language.domains import Domain, is_same_domain
+from conclave.language.ever_sent import SentSetType
 from conclave.language.network import Network
 from conclave.language.types import FifoLeaf, Type
 
 
-class Unknown(Exception):
+class UnsupportedType(Exception):
     """The effect of a permutation on this type is not defined."""
 
 
@@ -43,7 +43,7 @@ class Renaming:
         permutation: Sequence[int],
         simplify: Callable[[Expr], Expr] = lambda expr: expr,
     ) -> None:
-        self.terms, self.node, self.to, self._shorten = terms, node, tuple(permutation), simplify
+        self.terms, self.node, self.permutation, self._simplify = terms, node, tuple(permutation), simplify
 
     def state(self, system: TransitionSystem, cells: Mapping[int, Expr], names: Iterable[str]) -> Cells:
         """Return the cells of the variables ``names`` after the renaming, in terms of ``cells``."""
@@ -62,20 +62,24 @@ class Renaming:
     def leaves(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
         """Rename the leaves of a symbolic value."""
         terms = self.terms
-        if not speaks_of(declared, self.node):
+        if not mentions_nodes(declared, self.node):
             return list(leaves)
         if isinstance(declared, domains.Variable | domains.Uniform):
             return self.leaves(declared.of, value_type, leaves)
         if isinstance(declared, Network):
-            ends = [self.end(declared, value_type.domain, k) for k in range(value_type.domain.size)]
-            return _moved(
+            ends = [self.endpoint_index(declared, value_type.domain, k) for k in range(value_type.domain.size)]
+            return _permute_entries(
                 ends,
                 leaves,
-                lambda row: _moved(ends, row, lambda link: self._link(declared.carries, value_type.of.of, link)),
+                lambda row: _permute_entries(
+                    ends, row, lambda link: self._link(declared.carries, value_type.element_type.element_type, link)
+                ),
             )
         if isinstance(value_type, types.MapType):
-            images = [self.place(declared.domain, value_type.domain, k) for k in range(value_type.domain.size)]
-            return _moved(images, leaves, lambda entry: self.leaves(declared.of, value_type.of, entry))
+            images = [self.image_index(declared.domain, value_type.domain, k) for k in range(value_type.domain.size)]
+            return _permute_entries(
+                images, leaves, lambda entry: self.leaves(declared.of, value_type.element_type, entry)
+            )
         if isinstance(value_type, types.FifoType | types.BagType):
             return self._messages(declared.of, value_type, leaves)
         if isinstance(value_type, types.RecordType):
@@ -84,126 +88,142 @@ class Renaming:
             )
             return [leaf for field, field_type, a, b in fields for leaf in self.leaves(field, field_type, leaves[a:b])]
         if isinstance(value_type, types.SetType):
-            images = [self.place(declared.of, value_type.of, k) for k in range(value_type.of.size)]
+            images = [
+                self.image_index(declared.of, value_type.element_type, k) for k in range(value_type.element_type.size)
+            ]
             if images == sorted(images):
                 return list(leaves)
             if isinstance(value_type, WideSetType):
-                return _moved(images, leaves, list)
+                return _permute_entries(images, leaves, list)
             bits = [(terms.extract(leaves[0], images.index(k), 1), 1) for k in range(len(images))]
-            return [self._shorten(terms.concat(bits))]
+            return [self._simplify(terms.concat(bits))]
         if value_type.is_scalar:
-            images = [self.place(declared, value_type, k) for k in range(value_type.size)]
+            images = [self.image_index(declared, value_type, k) for k in range(value_type.size)]
             if images == sorted(images):
                 return list(leaves)
             low = value_type.leaves[0].low
             return [terms.pick(terms.sub(leaves[0], terms.int(low)), [terms.int(low + image) for image in images])]
         if isinstance(value_type, types.OptionalType):  # None has the leaves of the first value
-            inner = self.leaves(declared.of, value_type.of, leaves[1:])
+            inner = self.leaves(declared.of, value_type.element_type, leaves[1:])
             return [leaves[0], *(terms.ite(leaves[0], a, b) for a, b in zip(inner, leaves[1:], strict=True))]
-        raise Unknown(str(value_type))
+        raise UnsupportedType(str(value_type))
 
     def value(self, declared: Any, value_type: Any, value: Any) -> Any:
         """Rename a concrete value, in agreement with ``leaves``."""
-        if not speaks_of(declared, self.node):
+        if not mentions_nodes(declared, self.node):
             return value
         if isinstance(declared, domains.Variable | domains.Uniform):
             return self.value(declared.of, value_type, value)
         if isinstance(declared, Network):
-            ends = [self.end(declared, value_type.domain, k) for k in range(value_type.domain.size)]
-            return _put(
+            ends = [self.endpoint_index(declared, value_type.domain, k) for k in range(value_type.domain.size)]
+            return _permute_values(
                 ends,
-                [_put(ends, [self._sent(declared.carries, value_type.of.of, link) for link in row]) for row in value],
+                [
+                    _permute_values(
+                        ends,
+                        [
+                            self._concrete_messages(declared.carries, value_type.element_type.element_type, link)
+                            for link in row
+                        ],
+                    )
+                    for row in value
+                ],
             )
         if isinstance(value_type, types.MapType):
-            images = [self.place(declared.domain, value_type.domain, k) for k in range(value_type.domain.size)]
-            return _put(images, [self.value(declared.of, value_type.of, entry) for entry in value])
+            images = [self.image_index(declared.domain, value_type.domain, k) for k in range(value_type.domain.size)]
+            return _permute_values(images, [self.value(declared.of, value_type.element_type, entry) for entry in value])
         if isinstance(value_type, types.FifoType | types.BagType):
-            return self._sent(declared.of, value_type, value)
+            return self._concrete_messages(declared.of, value_type, value)
         if isinstance(value_type, types.RecordType):
             fields = zip(declared.fields.values(), value_type.types, value, strict=True)
             return tuple(self.value(field, field_type, item) for field, field_type, item in fields)
         if isinstance(value_type, types.SetType):
             return frozenset(
-                value_type.of.at(self.place(declared.of, value_type.of, value_type.of.index(element)))
+                value_type.element_type.at(
+                    self.image_index(declared.of, value_type.element_type, value_type.element_type.index(element))
+                )
                 for element in value
             )
         if value_type.is_scalar:
-            return value_type.at(self.place(declared, value_type, value_type.index(value)))
+            return value_type.at(self.image_index(declared, value_type, value_type.index(value)))
         if isinstance(value_type, types.OptionalType):
-            return None if value is None else self.value(declared.of, value_type.of, value)
-        raise Unknown(str(value_type))
+            return None if value is None else self.value(declared.of, value_type.element_type, value)
+        raise UnsupportedType(str(value_type))
 
-    def _sent(self, declared: Any, value_type: Any, value: Any) -> Any:
+    def _concrete_messages(self, declared: Any, value_type: Any, value: Any) -> Any:
         """Rename the concrete contents of a link, queue or bag."""
-        if isinstance(value_type, SaidType):
+        if isinstance(value_type, SentSetType):
             renamed = {
-                value_type.domain.at(self.place(declared, value_type.domain, value_type.domain.index(message)))
+                value_type.domain.at(self.image_index(declared, value_type.domain, value_type.domain.index(message)))
                 for message in value
             }
             return tuple(message for message in value_type.keys if message in renamed)
-        elements = tuple(self.value(declared, value_type.of, element) for element in value)
+        elements = tuple(self.value(declared, value_type.element_type, element) for element in value)
         return value_type.canonical(elements) if isinstance(value_type, types.BagType) else elements
 
-    def place(self, declared: Any, value_type: Any, index: int) -> int:
+    def image_index(self, declared: Any, value_type: Any, index: int) -> int:
         """Return the index of the image of the value at ``index`` of an enumerable type."""
-        if is_same(declared, self.node):
-            return self.to[index]
+        if is_same_domain(declared, self.node):
+            return self.permutation[index]
         if isinstance(value_type, types.OptionalType):
-            return 0 if index == 0 else 1 + self.place(declared.of, value_type.of, index - 1)
+            return 0 if index == 0 else 1 + self.image_index(declared.of, value_type.element_type, index - 1)
         if isinstance(value_type, types.RecordType):
             fields = zip(declared.fields.values(), value_type.types, value_type.at(index), strict=True)
             return int(
                 value_type.index(
                     tuple(
-                        field_type.at(self.place(field, field_type, field_type.index(value)))
+                        field_type.at(self.image_index(field, field_type, field_type.index(value)))
                         for field, field_type, value in fields
                     )
                 )
             )
         if isinstance(value_type, types.IntType | types.BoolType | types.EnumType | types.CounterType | LiteralType):
             return index
-        raise Unknown(str(value_type))
+        raise UnsupportedType(str(value_type))
 
-    def end(self, network: Network[Any, Any], value_type: Any, index: int) -> int:
+    def endpoint_index(self, network: Network[Any, Any], value_type: Any, index: int) -> int:
         """Return the image of a link endpoint. Other parties are numbered after the nodes and stay fixed."""
         if len(network.ends) == 1:
-            return self.place(network.ends[0], value_type, index)
+            return self.image_index(network.ends[0], value_type, index)
         if value_type.least != 0:
-            raise Unknown(str(value_type))
+            raise UnsupportedType(str(value_type))
         return (
-            self.to[index] if index < len(self.to) and any(is_same(end, self.node) for end in network.ends) else index
+            self.permutation[index]
+            if index < len(self.permutation) and any(is_same_domain(end, self.node) for end in network.ends)
+            else index
         )
 
     def _link(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
         """Rename the symbolic contents of a link."""
-        if not isinstance(value_type, SaidType):
+        if not isinstance(value_type, SentSetType):
             return self._messages(declared, value_type, leaves)
         if not value_type.domain.is_numbered:
-            raise Unknown(str(value_type))
+            raise UnsupportedType(str(value_type))
         images = [
-            value_type.domain.at(self.place(declared, value_type.domain, value_type.domain.index(message)))
+            value_type.domain.at(self.image_index(declared, value_type.domain, value_type.domain.index(message)))
             for message in value_type.keys
         ]
-        return _moved([value_type.keys.index(message) for message in images], leaves, list)
+        return _permute_entries([value_type.keys.index(message) for message in images], leaves, list)
 
     def _messages(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
         """Rename every element of a symbolic queue or bag."""
         terms = self.terms
         if isinstance(value_type, types.BagType):
-            contents = [self._packed(declared, value_type.of, slot_content(terms, slot)) for slot in leaves]
+            contents = [self._packed(declared, value_type.element_type, slot_content(terms, slot)) for slot in leaves]
             if all(new is old for new, old in contents):
                 return list(leaves)
             none, one = terms.int(0), terms.int(1)
             filled = [terms.add(new, one) for new, _ in contents]
             slots = [terms.ite(terms.eq(old, none), none, new) for old, new in zip(leaves, filled, strict=True)]
-            return _descending(terms, [self._shorten(slot) for slot in slots])
+            return _sort_descending(terms, [self._simplify(slot) for slot in slots])
         queue = leaves[0]
         items = [
-            self._packed(declared, value_type.of, terms.item(queue, terms.int(k))) for k in range(value_type.capacity)
+            self._packed(declared, value_type.element_type, terms.item(queue, terms.int(k)))
+            for k in range(value_type.capacity)
         ]
         if all(new is old for new, old in items):
             return list(leaves)
-        renamed = terms.fifo_empty(value_type.of.bits, value_type.capacity)
+        renamed = terms.fifo_empty(value_type.element_type.bits, value_type.capacity)
         for k, (new, _) in enumerate(items):
             renamed = terms.ite(terms.lt(terms.int(k), terms.length(queue)), terms.push(renamed, new), renamed)
         return [renamed]
@@ -222,23 +242,23 @@ class Renaming:
 
 
 @lru_cache(maxsize=4096)
-def speaks_of(declared: Any, node: Domain[Any]) -> bool:
+def mentions_nodes(declared: Any, node: Domain[Any]) -> bool:
     """Return whether a declared type may contain nodes or be indexed by them."""
-    if is_same(declared, node) or isinstance(declared, Network):
+    if is_same_domain(declared, node) or isinstance(declared, Network):
         return True
     parts: list[Any] = list(declared.fields.values()) if isinstance(declared, domains.Record) else []
     parts = [*parts, getattr(declared, "domain", None), getattr(declared, "of", None)]
-    return any(speaks_of(part, node) for part in parts if isinstance(part, Domain))
+    return any(mentions_nodes(part, node) for part in parts if isinstance(part, Domain))
 
 
-def _put(images: Sequence[int], values: Sequence[Any]) -> tuple[Any, ...]:
+def _permute_values(images: Sequence[int], values: Sequence[Any]) -> tuple[Any, ...]:
     permuted = list(values)
     for image, value in zip(images, values, strict=True):
         permuted[image] = value
     return tuple(permuted)
 
 
-def _moved(
+def _permute_entries(
     images: Sequence[int], leaves: Sequence[Expr], rename_entry: Callable[[Sequence[Expr]], list[Expr]]
 ) -> list[Expr]:
     """Move entry k of a map to ``images[k]``, and rename its leaves."""
@@ -268,7 +288,7 @@ def cells_of(terms: Terms, system: TransitionSystem) -> Cells:
     return cells
 
 
-def _descending(terms: Terms, slots: Sequence[Expr]) -> list[Expr]:
+def _sort_descending(terms: Terms, slots: Sequence[Expr]) -> list[Expr]:
     """Sort symbolic numbers with an insertion network, since the slots of a bag must descend."""
     result: list[Expr] = []
     for carry in slots:

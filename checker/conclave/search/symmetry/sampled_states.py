@@ -13,38 +13,38 @@ from numpy.typing import NDArray
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.expr import Terms
 from conclave.language.domains import Domain
-from conclave.native.compiled import Native
+from conclave.native.compiled import NativeSystem
 from conclave.native.successors import Words, successors
 from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.symmetry.group import Order
+from conclave.search.symmetry.group import Permutation
 from conclave.search.symmetry.renaming import Renaming
 
-COUNT = 30
+SAMPLE_SIZE = 30
 
 
 class SampledStates:
     """Tests on sampled states whether a permutation commutes with the steps and preserves the predicates."""
 
-    def __init__(self, native: Native, node: Domain[Any], search: MemorySearch) -> None:
+    def __init__(self, native: NativeSystem, node: Domain[Any], search: MemorySearch) -> None:
         self._native, self._node, self._search = native, node, search
         self._rule_start = np.array(native.system.rule_start)
         self._predicates = [
-            expr for predicate in native.system.predicates for expr in (predicate.value, predicate.fault)
+            expr for predicate in native.system.predicates for expr in (predicate.value, predicate.error)
         ]
-        self._numbers = Random(0).sample(range(search.states), min(COUNT, search.states))
+        self._numbers = Random(0).sample(range(search.states), min(SAMPLE_SIZE, search.states))
 
     @cached_property
     def _states(self) -> list[Words]:
         return [self._search.state(number) for number in self._numbers]
 
-    def show_a_difference(self, permutation: Order) -> bool:
+    def refutes(self, permutation: Permutation) -> bool:
         """Return whether some state shows that ``permutation`` is no symmetry. May raise ``UnsupportedType``."""
         renaming = Renaming(Terms(), self._node, permutation)
         return any(self._differs(renaming, state) for state in self._states)
 
     def _differs(self, renaming: Renaming, state: Words) -> bool:
         permuted = self._renamed(renaming, state)
-        before, after = self._steps(state), self._steps(permuted)
+        before, after = self._successors(state), self._successors(permuted)
         if before is None or after is None:
             return before is not after
         (states, rules), (permuted_states, permuted_rules) = before, after
@@ -76,9 +76,9 @@ class SampledStates:
             )
         )
 
-    def _steps(self, state: Words) -> tuple[Words, NDArray[np.int64]] | None:
+    def _successors(self, state: Words) -> tuple[Words, NDArray[np.int64]] | None:
         """Return the successors of a state and their rules, or None on a model error."""
         control = self._search.control
-        with self._native.unobserved():  # a renamed state need not be reachable
+        with self._native.without_probes():  # a renamed state need not be reachable
             edges = successors(self._native.step, state, control.fanout, int(control.kind_of))
         return None if edges is None else (edges[0], np.searchsorted(self._rule_start, edges[1], side="right"))

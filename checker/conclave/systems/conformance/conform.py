@@ -6,14 +6,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from conclave.base.errors import UsageError
-from conclave.language.parameter_words import title_of
+from conclave.language.parameter_text import title_of
 from conclave.language.steps import Step
-from conclave.runs.environment import belongs_to_environment
-from conclave.systems.conformance.at_random import at_random, demand_hypothesis
-from conclave.systems.conformance.cover import Cover
-from conclave.systems.conformance.pair import Pair
-from conclave.systems.conformance.side_by_side import Difference, side_by_side
-from conclave.systems.conformance.ways import Place
+from conclave.runs.scope_text import belongs_to_environment
+from conclave.systems.conformance.coverage import TransitionCover
+from conclave.systems.conformance.lazy_graph import PackedState
+from conclave.systems.conformance.lockstep import Difference, start_lockstep
+from conclave.systems.conformance.random_runs import check_random_runs, require_hypothesis
+from conclave.systems.conformance.setup import ConformanceSetup
 
 
 @dataclass(frozen=True)
@@ -38,29 +38,31 @@ class Conformance:
         return f"<{self.title}: {extent}, {self.runs} random runs{never}>"
 
 
-def conform(setup: Pair, name: str, steps: int, runs: int) -> Conformance | Difference:
+def conform(setup: ConformanceSetup, name: str, steps: int, runs: int) -> Conformance | Difference:
     """Test a system against the model called ``name``. Return the coverage, or a shrunk failing run."""
     if runs:
-        demand_hypothesis()
+        require_hypothesis()
     model, title = setup.model, title_of(name, setup.model)
-    cover = Cover(setup, steps)
-    cover.go()
-    difference = cover.found or (at_random(setup, runs, title) if runs else None)
+    cover = TransitionCover(setup, steps)
+    cover.explore()
+    difference = cover.difference or (check_random_runs(setup, runs, title) if runs else None)
     if difference is not None:
-        return shortened(setup, difference)
+        return shrink(setup, difference)
     if not setup.compared:
         raise UsageError("view returns nothing about any node: return variables of the model by name")
     never = tuple(rule.name for rule in model.rules if not (cover.taken[rule.name] or belongs_to_environment(rule)))
     return Conformance(title, cover.states, sum(cover.taken.values()), cover.is_complete, runs, never)
 
 
-def shortened(setup: Pair, difference: Difference) -> Difference:
+def shrink(setup: ConformanceSetup, difference: Difference) -> Difference:
     """Shrink a failing run by deleting ever smaller chunks of steps. The difference found may change."""
-    size = 0 if difference.is_endless else len(difference.path) // 2
+    size = 0 if difference.is_timeout else len(difference.path) // 2
     while size:
         old_length, first = len(difference.path), 0
         while first < len(difference.path):
-            shorter = along(setup, difference.start, [*difference.path[:first], *difference.path[first + size :]])
+            shorter = replay_steps(
+                setup, difference.start, [*difference.path[:first], *difference.path[first + size :]]
+            )
             if shorter is None:
                 first += size
             else:
@@ -69,12 +71,12 @@ def shortened(setup: Pair, difference: Difference) -> Difference:
     return difference
 
 
-def along(setup: Pair, start: Place, steps: Sequence[Step]) -> Difference | None:
+def replay_steps(setup: ConformanceSetup, start: PackedState, steps: Sequence[Step]) -> Difference | None:
     """Run ``steps``, skipping those that are not enabled, and return the first difference."""
     try:
-        with side_by_side(setup, start) as run:
+        with start_lockstep(setup, start) as run:
             for step in steps:
-                edge = next((edge for edge in setup.ways.out_of(run.place) if edge.step == step), None)
+                edge = next((edge for edge in setup.graph.edges_from(run.packed) if edge.step == step), None)
                 if edge is not None:
                     run.take(edge)
     except Difference as difference:

@@ -7,24 +7,24 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from conclave.language.model import Model, State
-from conclave.language.names_read import is_mentioned
 from conclave.language.network import Links, Order
+from conclave.language.referenced_names import is_mentioned
 from conclave.language.types import Plain
 from conclave.language.values import show
 from conclave.runs.interpreter import Message
-from conclave.systems.conformance.meaning import Misfit, meaning
+from conclave.systems.conformance.abstraction import TypeMismatch, to_model_value
 
 Link = tuple[str, Plain, Plain]
 """Network, source and target."""
 
 
-class Messages:
+class MessageTracker:
     def __init__(self, model: Model) -> None:
         self._model = model
-        self._said: list[tuple[Plain, Plain, Any, Any]] = []
-        self._under_way: defaultdict[Link, list[tuple[Plain, Any]]] = defaultdict(list)
+        self._outbox: list[tuple[Plain, Plain, Any, Any]] = []
+        self._in_transit: defaultdict[Link, list[tuple[Plain, Any]]] = defaultdict(list)
         """For each link, pairs of a model message and the system's object for it."""
-        self._lacking: dict[str, Message] = {}
+        self._unsent: dict[str, Message] = {}
         """Messages that the system failed to send in the last step, keyed by the text that reports them."""
 
     def send(self, source: Any, target: Any, message: Any, meaning: Any = None) -> None:
@@ -33,10 +33,10 @@ class Messages:
         message: the object to deliver later.
         meaning: its value in the model, if that cannot be derived from ``message`` (from bytes, for example).
         """
-        self._said.append((source, target, message, message if meaning is None else meaning))
+        self._outbox.append((source, target, message, message if meaning is None else meaning))
 
-    def arriving(self, network: str, source: Plain, target: Plain, content: Plain) -> Any:
-        return next(message for plain, message in self._under_way[network, source, target] if plain == content)
+    def system_message(self, network: str, source: Plain, target: Plain, content: Plain) -> Any:
+        return next(message for plain, message in self._in_transit[network, source, target] if plain == content)
 
     def differences(self, sent: Iterable[Message], before: State) -> Iterator[str]:
         """Yield the differences between the system's messages and ``sent``, the model's in a step from ``before``.
@@ -44,51 +44,55 @@ class Messages:
         A message sent over a link that was already full is lost, whether or not the model sends it.
         """
         unmatched = list(sent)
-        self._lacking = {}
-        outbox, self._said = self._said, []
+        self._unsent = {}
+        outbox, self._outbox = self._outbox, []
         for source, target, message, value in outbox:
             between = [wanted for wanted in unmatched if (wanted.source, wanted.target) == (source, target)]
-            match = next((wanted for wanted in between if self._is(wanted, value)), None)
-            if match is not None and self._may_come_first(match, between):
+            match = next((wanted for wanted in between if self._matches(wanted, value)), None)
+            if match is not None and self._may_be_first(match, between):
                 unmatched.remove(match)
-                self._under_way[match.network, source, target].append((match.content, message))
+                self._in_transit[match.network, source, target].append((match.content, message))
             elif not self._is_full(before, source, target):
-                expected = " and ".join(self._words(wanted) for wanted in between) or "nothing"
+                expected = " and ".join(self._format(wanted) for wanted in between) or "nothing"
                 ends = f"from {show(source)} to {show(target)}"
                 yield f"the system sends {show(value)} {ends}; the model sends {expected}"
         for wanted in unmatched:
             ends = f"from {show(wanted.source)} to {show(wanted.target)}"
-            text = f"the model sends {self._words(wanted)} {ends}; the system does not"
-            self._lacking[text] = wanted
+            text = f"the model sends {self._format(wanted)} {ends}; the system does not"
+            self._unsent[text] = wanted
             yield text
 
-    def with_late_ones(self, problems: list[str], state: State) -> list[str]:
+    def with_late_messages(self, problems: list[str], state: State) -> list[str]:
         """Add messages sent after the call returned to ``problems``; report one that was missing as late instead."""
-        for entry in list(self._said):
+        for entry in list(self._outbox):
             source, target, _, value = entry
-            for text, wanted in self._lacking.items():
-                if text in problems and (wanted.source, wanted.target) == (source, target) and self._is(wanted, value):
-                    self._said.remove(entry)
+            for text, wanted in self._unsent.items():
+                if (
+                    text in problems
+                    and (wanted.source, wanted.target) == (source, target)
+                    and self._matches(wanted, value)
+                ):
+                    self._outbox.remove(entry)
                     problems[problems.index(text)] = (
-                        f"the system sends {self._words(wanted)} from {show(source)} to {show(target)} too late, after "
-                        "the call had returned: let calls return only when everything is sent"
+                        f"the system sends {self._format(wanted)} from {show(source)} to {show(target)} too late, "
+                        "after the call had returned: let calls return only when everything is sent"
                     )
                     break
         return [*problems, *self.differences((), state)]
 
-    def _may_come_first(self, message: Message, between: list[Message]) -> bool:
+    def _may_be_first(self, message: Message, between: list[Message]) -> bool:
         """Return whether the network's ordering lets ``message`` be sent before the others in ``between``."""
         is_first = message == next(wanted for wanted in between if wanted.network == message.network)
         return is_first or self._model.networks[message.network].order is Order.ANY
 
-    def _is(self, message: Message, value: Any) -> bool:
+    def _matches(self, message: Message, value: Any) -> bool:
         try:
             carries = self._model.networks[message.network].carries
-            return bool(meaning(carries, value, message.content) == message.content)
-        except Misfit:
+            return bool(to_model_value(carries, value, message.content) == message.content)
+        except TypeMismatch:
             return False
 
-    def _words(self, message: Message) -> str:
+    def _format(self, message: Message) -> str:
         return str(self._model.networks[message.network].carries.show(message.content))
 
     def _on_link(self, state: State, link: Link) -> Any:
@@ -99,28 +103,28 @@ class Messages:
 
     def _is_full(self, state: State, source: Plain, target: Plain) -> bool:
         return any(
-            self._has_limit(links)
+            self._can_be_full(links)
             and source in links.node
             and target in links.node
             and len(self._on_link(state, (name, source, target))) == links.capacity
             for name, links in self._model.networks.items()
         )
 
-    def _has_limit(self, links: Links) -> bool:
+    def _can_be_full(self, links: Links) -> bool:
         """Links without a declared capacity can be full only if the model counts, and never sends a second message."""
         if links.is_open:
             return links.capacity == 1 and any(is_mentioned(type(self._model), name) for name in ("count", "between"))
-        return not links.forgets_nothing
+        return not links.is_monotonic
 
-    def settle(self, state: State) -> None:
+    def sync_with_model(self, state: State) -> None:
         """After a step without differences, mirror the model's deliveries, losses and duplications."""
-        for link, entries in list(self._under_way.items()):
+        for link, entries in list(self._in_transit.items()):
             kept: list[tuple[Plain, Any]] = []
             # a removed or duplicated message was the next to arrive
             for content in reversed(self._on_link(state, link)):
                 index = next((k for k in reversed(range(len(entries))) if entries[k][0] == content), None)
                 duplicates = (entry for entry in reversed(kept) if entry[0] == content)
                 kept.append(next(duplicates) if index is None else entries.pop(index))
-            self._under_way[link] = kept[::-1]
+            self._in_transit[link] = kept[::-1]
             if not kept:
-                del self._under_way[link]
+                del self._in_transit[link]

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from conclave.systems.logs.event import Line
 
 
-class Does(Enum):
+class ActKind(Enum):
     """The kind of an act. A format emits only acts that its lines state for certain."""
 
     START = "starts, in `term` if it reads one from stable storage; its last lines may be lost unless `is_whole`"
@@ -47,11 +47,11 @@ class Act:
     ``voters`` and ``needed`` are lower bounds on the number of voters and on the quorum; 0 if unknown.
     """
 
-    does: Does
+    kind: ActKind
     line: Line
     term: int | None = None
     other: str | None = None
-    is_trial: bool = False
+    is_pre_vote: bool = False
     is_whole: bool = False
     votes: int | None = None
     voters: int = 0
@@ -71,8 +71,8 @@ class Evidence:
     """
 
     acts: Mapping[str, Sequence[Act]] = field(default_factory=dict)
-    unsure: frozenset[str] = frozenset()
-    always: frozenset[Does] = frozenset()
+    ambiguous: frozenset[str] = frozenset()
+    always_logged: frozenset[ActKind] = frozenset()
     voters: tuple[str, ...] = ()
     is_one_cluster: bool = True
     has_votes: bool = True

@@ -6,17 +6,17 @@ from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from conclave.runs.words import listed
-from conclave.systems.logs.acts import Act, Does, Evidence
+from conclave.runs.trace_text import join_with_and
+from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.event import Line
 
-SILENT = "did not answer"
-LATE = 0.5
+NO_RESPONSE = "did not answer"
+CLOCK_SKEW_SECONDS = 0.5
 """How far a voter's line may precede the candidate's."""
 
 
 @dataclass(frozen=True)
-class Failure:
+class FailedElection:
     """Consecutive attempts of one candidate, with no leader elected between them.
 
     times: the number of attempts; 0 if it could not become a candidate.
@@ -41,7 +41,9 @@ class Failure:
         by_reason: dict[str, list[str]] = {}
         for member, reason in self.refusals.items():
             by_reason.setdefault(reason, []).append(member)
-        return "; ".join([*(f"{listed(members)} {reason}" for reason, members in by_reason.items()), *self.reasons])
+        return "; ".join(
+            [*(f"{join_with_and(members)} {reason}" for reason, members in by_reason.items()), *self.reasons]
+        )
 
 
 @dataclass
@@ -49,146 +51,146 @@ class _Attempt:
     candidate: str
     line: Line
     term: int | None
-    stood: bool = True
-    is_trial: bool = False
+    was_candidate: bool = True
+    is_pre_vote: bool = False
     has_won: bool = False
     is_open: bool = False
-    end: str = ""
+    end_reason: str = ""
     votes: int | None = None
     voters: int = 0
     needed: int = 0
     granted: set[str | None] = field(default_factory=set)
     refusals: dict[str, str] = field(default_factory=dict)
     reasons: list[str] = field(default_factory=list)
-    spoke: set[tuple[str, bool]] = field(default_factory=set)
+    responses: set[tuple[str, bool]] = field(default_factory=set)
     """Pairs of a voter whose log mentions the attempt, and whether that was in the pre-vote."""
 
 
-def failures(evidence: Evidence) -> list[Failure]:
-    attempts = {node: list(_own(node, acts)) for node, acts in evidence.acts.items()}
+def failed_elections(evidence: Evidence) -> list[FailedElection]:
+    attempts = {node: list(_logged_attempts(node, acts)) for node, acts in evidence.acts.items()}
     _add_voters(evidence, attempts)
     wins = [
         (act, node if act.other is None else act.other)
         for node, acts in evidence.acts.items()
         for act in acts
-        if (act.does is Does.WIN and not act.is_trial) or (act.does is Does.FOLLOW and act.other)
+        if (act.kind is ActKind.WIN and not act.is_pre_vote) or (act.kind is ActKind.FOLLOW and act.other)
     ]
     winners = {act.term: winner for act, winner in wins if act.term is not None}
     elected: dict[object, float] = {}
     for act, _ in wins:
-        if act.term is not None or act.does is Does.WIN:
+        if act.term is not None or act.kind is ActKind.WIN:
             key = act.line if act.term is None else act.term
             elected[key] = min(elected.get(key, act.line.time), act.line.time)
     times = sorted(elected.values())
     streaks: dict[tuple[str, int], list[_Attempt]] = {}
     for node, node_attempts in attempts.items():
         last = {attempt.term: attempt for attempt in node_attempts}
-        follows = (act.line.time for act in evidence.acts.get(node, ()) if act.does is Does.FOLLOW)
+        follows = (act.line.time for act in evidence.acts.get(node, ()) if act.kind is ActKind.FOLLOW)
         settled = max((*times[-1:], *follows), default=0.0)
         for attempt in node_attempts:
             winner = None if attempt.term is None or last[attempt.term] is not attempt else winners.get(attempt.term)
-            if attempt.has_won or winner == node or (not attempt.stood and attempt.line.time < settled):
+            if attempt.has_won or winner == node or (not attempt.was_candidate and attempt.line.time < settled):
                 continue
             if winner is not None:
                 attempt.reasons.append(f"{winner} won {evidence.term} {attempt.term}")
-                attempt.end = ""
+                attempt.end_reason = ""
             elif attempt.is_open:
                 attempt.reasons.append("its log tells no result of the last attempt")
             streaks.setdefault((node, bisect_right(times, attempt.line.time)), []).append(attempt)
-    return sorted(map(_failure, streaks.values()), key=lambda failure: failure.first.time)
+    return sorted(map(_summarize, streaks.values()), key=lambda failure: failure.first.time)
 
 
-def _own(node: str, acts: Sequence[Act]) -> Iterator[_Attempt]:
+def _logged_attempts(node: str, acts: Sequence[Act]) -> Iterator[_Attempt]:
     current: _Attempt | None = None
     for act in acts:
-        if act.does is Does.STAND:
-            if current is None or not current.is_trial or act.is_trial or current.term != act.term:
+        if act.kind is ActKind.STAND:
+            if current is None or not current.is_pre_vote or act.is_pre_vote or current.term != act.term:
                 current = _Attempt(node, act.line, act.term)
                 yield current
-            current.is_trial, current.granted, current.refusals = act.is_trial, {node}, {}
+            current.is_pre_vote, current.granted, current.refusals = act.is_pre_vote, {node}, {}
             current.votes, current.voters = (1 if act.is_whole else act.votes), max(current.voters, act.voters)
-        elif act.does is Does.FAIL and current is None:
-            yield _Attempt(node, act.line, None, stood=False, reasons=[act.why])
+        elif act.kind is ActKind.FAIL and current is None:
+            yield _Attempt(node, act.line, None, was_candidate=False, reasons=[act.why])
         elif current is not None:
-            _note(current, act)
-            if act.does is Does.START:
+            _update_attempt(current, act)
+            if act.kind is ActKind.START:
                 current.reasons.append("was restarted")
-            if current.has_won or act.does in (Does.START, Does.FOLLOW, Does.FAIL, Does.QUIT):
+            if current.has_won or act.kind in (ActKind.START, ActKind.FOLLOW, ActKind.FAIL, ActKind.QUIT):
                 current = None
     if current is not None:
         current.is_open = True
 
 
-def _note(attempt: _Attempt, act: Act) -> None:
-    if act.does is Does.COUNT and act.votes is not None:
+def _update_attempt(attempt: _Attempt, act: Act) -> None:
+    if act.kind is ActKind.COUNT and act.votes is not None:
         attempt.refusals.pop(act.other or "", None)
         attempt.votes = act.votes
-    elif act.does is Does.COUNT and attempt.votes is not None and not act.its:
+    elif act.kind is ActKind.COUNT and attempt.votes is not None and not act.its:
         attempt.granted.add(act.other)
         attempt.refusals.pop(act.other or "", None)
         attempt.votes = len(attempt.granted)
-    elif act.does is Does.HEAR:
+    elif act.kind is ActKind.HEAR:
         attempt.refusals.pop(act.other or "", None)
-    elif act.does is Does.MISS and act.other is not None:
+    elif act.kind is ActKind.MISS and act.other is not None:
         attempt.refusals[act.other] = act.why
-    elif act.does is Does.FAIL:
+    elif act.kind is ActKind.FAIL:
         attempt.reasons.append(act.why)
         attempt.votes = attempt.votes if act.votes is None else act.votes
-    elif act.does is Does.QUIT:
+    elif act.kind is ActKind.QUIT:
         when = act.line.clock[:12] or f"{act.line.file}:{act.line.number}"
-        attempt.end = f"the last attempt ended at {when}, when {act.why}"
-        if attempt.refusals.get(act.other or "") == SILENT:
+        attempt.end_reason = f"the last attempt ended at {when}, when {act.why}"
+        if attempt.refusals.get(act.other or "") == NO_RESPONSE:
             del attempt.refusals[act.other or ""]
-    elif act.does is Does.WIN:
-        attempt.has_won = not act.is_trial
-    if act.does in (Does.MISS, Does.FAIL, Does.WIN):
+    elif act.kind is ActKind.WIN:
+        attempt.has_won = not act.is_pre_vote
+    if act.kind in (ActKind.MISS, ActKind.FAIL, ActKind.WIN):
         attempt.voters, attempt.needed = max(attempt.voters, act.voters), max(attempt.needed, act.needed)
 
 
 def _add_voters(evidence: Evidence, attempts: dict[str, list[_Attempt]]) -> None:
     """Add evidence from voters' logs: reasons for refusals, and candidacies missing from the candidate's log."""
-    logged_candidates = {node for node, acts in evidence.acts.items() if any(act.does is Does.STAND for act in acts)}
+    logged_candidates = {node for node, acts in evidence.acts.items() if any(act.kind is ActKind.STAND for act in acts)}
     index: dict[tuple[str, int | None], list[_Attempt]] = {}
     for node, node_attempts in attempts.items():
         for attempt in node_attempts:
-            for term in {None, attempt.term} if attempt.stood else ():
+            for term in {None, attempt.term} if attempt.was_candidate else ():
                 index.setdefault((node, term), []).append(attempt)
     votes = [
         (node, act.other, act)
         for node, acts in evidence.acts.items()
         for act in acts
-        if act.does in (Does.VOTE, Does.REFUSE) and act.other not in (None, node) and act.other
+        if act.kind in (ActKind.VOTE, ActKind.REFUSE) and act.other not in (None, node) and act.other
     ]
     for node, candidate, act in sorted(votes, key=lambda act: act[2].line.time):
-        if act.does is Does.VOTE and act.term is None:
+        if act.kind is ActKind.VOTE and act.term is None:
             continue
         in_term = index.setdefault((candidate, act.term), [])
-        is_repeat = bool(in_term) and (node, act.is_trial) in in_term[-1].spoke
+        is_repeat = bool(in_term) and (node, act.is_pre_vote) in in_term[-1].responses
         if candidate not in logged_candidates and (not in_term or is_repeat):
             in_term.append(_Attempt(candidate, act.line, act.term))
             attempts.setdefault(candidate, []).append(in_term[-1])
         if in_term:
-            position = bisect_right(in_term, act.line.time + LATE, key=lambda attempt: attempt.line.time)
+            position = bisect_right(in_term, act.line.time + CLOCK_SKEW_SECONDS, key=lambda attempt: attempt.line.time)
             attempt = in_term[max(position - 1, 0) if candidate in logged_candidates else -1]
-            attempt.spoke.add((node, act.is_trial))
-            if act.does is Does.REFUSE:
+            attempt.responses.add((node, act.is_pre_vote))
+            if act.kind is ActKind.REFUSE:
                 attempt.refusals[node] = f"refused ({act.why})"
             elif candidate not in logged_candidates:
                 attempt.refusals[node] = "voted for it"
-            elif attempt.refusals.get(node) == SILENT:
+            elif attempt.refusals.get(node) == NO_RESPONSE:
                 attempt.refusals[node] = "voted for it (not counted)"
 
 
-def _failure(attempts: Sequence[_Attempt]) -> Failure:
-    reasons = [*(reason for attempt in attempts for reason in attempt.reasons), attempts[-1].end]
+def _summarize(attempts: Sequence[_Attempt]) -> FailedElection:
+    reasons = [*(reason for attempt in attempts for reason in attempt.reasons), attempts[-1].end_reason]
     terms = [attempt.term for attempt in attempts if attempt.term is not None]
     refusals: dict[str, str] = {}
     for member, reason in (pair for attempt in attempts for pair in attempt.refusals.items()):
-        if refusals.get(member, SILENT) == SILENT or reason.startswith("refused ("):
+        if refusals.get(member, NO_RESPONSE) == NO_RESPONSE or reason.startswith("refused ("):
             refusals[member] = reason
-    return Failure(
+    return FailedElection(
         attempts[0].candidate,
-        sum(attempt.stood for attempt in attempts),
+        sum(attempt.was_candidate for attempt in attempts),
         (min(terms), max(terms)) if terms else (),
         attempts[0].line,
         attempts[-1].line,

@@ -11,7 +11,7 @@ from typing import Any
 
 from conclave.systems.logs.acts import Evidence
 
-UNTOLD: Any = object()
+UNSPECIFIED: Any = object()
 """Marks that the log does not say which message, if any, a step received or sent."""
 
 
@@ -35,7 +35,7 @@ class Line:
     clock: str = ""
     origin: str = ""
     fields: Mapping[str, Any] = field(default_factory=dict, compare=False)
-    broken: bool = False
+    is_malformed: bool = False
 
 
 @dataclass
@@ -56,14 +56,14 @@ class Event:
     node: Any
     step: str | None = None
     sender: Any = None
-    message: Any = UNTOLD
-    sent: Any = UNTOLD
+    message: Any = UNSPECIFIED
+    sent: Any = UNSPECIFIED
     had: dict[str, Any] = field(default_factory=dict)
     has: dict[str, Any] = field(default_factory=dict)
     given: dict[str, Any] = field(default_factory=dict)
     time: float = 0
     lines: list[Line] = field(default_factory=list)
-    under: dict[str, Any] = field(default_factory=dict)
+    overrides: dict[str, Any] = field(default_factory=dict)
     unlogged: bool = False
     is_inferred: bool = False
     is_glued: bool = False
@@ -76,13 +76,13 @@ HEARD = "heard"
 """Pseudo-step for the arrival of a message that the node handles later or never."""
 
 
-def add(values: dict[str, Any], name: str, value: Any) -> None:
+def merge_value(values: dict[str, Any], name: str, value: Any) -> None:
     """Record a logged value. Conflicting values within one step become a string that no model can match."""
     existing = values.setdefault(name, value)
     if isinstance(existing, dict) and isinstance(value, dict):
         values[name] = dict(existing)
         for part, item in value.items():
-            add(values[name], part, item)
+            merge_value(values[name], part, item)
     elif existing != value:
         values[name] = f"both {existing} and {value}"
 
@@ -91,11 +91,11 @@ RESTARTED = "was restarted"
 """Reason for the end of a leadership if the leader crashed without logging anything."""
 
 
-PERHAPS_AGAIN = "perhaps again"
+MAYBE_RESTART = "perhaps again"
 """Reason for a start if the log does not show whether the node ran before."""
 
 
-class What(Enum):
+class FactKind(Enum):
     STARTS = "starts"
     SEEKS = "begins an election"
     GIVES_UP = "follows again"
@@ -111,7 +111,7 @@ class Fact:
     "c handed over", or empty for a timeout.
     """
 
-    what: What
+    kind: FactKind
     node: Any
     line: Line
     term: int = 0
@@ -138,13 +138,13 @@ class Logs:
     facts: tuple[Fact, ...] = ()
     missing: tuple[str, ...] = ()
     unread: tuple[Line, ...] = ()
-    about: int = 0
+    relevant: int = 0
     total: int = 0
     hint: str = ""
     format: str = ""
     ends: Mapping[Any, float] = field(default_factory=dict)
     """Time of the last line of each node's log."""
-    untold: tuple[str, ...] = ()
+    unidentified: tuple[str, ...] = ()
     """Members that the logs mention, but whose own log contains nothing that identifies it."""
     begins: Mapping[Any, float] = field(default_factory=dict)
     """Time of the first line of each node's log."""
@@ -165,12 +165,12 @@ class Logs:
     """Whether the logs have one member, and nothing shows that the cluster has no others."""
 
     @cached_property
-    def joined(self) -> dict[Any, Line]:
+    def already_running(self) -> dict[Any, Line]:
         """The members that were running before their logs began, each with its first relevant line.
 
         Empty for formats that do not log starts.
         """
-        starts = {fact.node: fact.line.time for fact in reversed(self.facts) if fact.what is What.STARTS}
+        starts = {fact.node: fact.line.time for fact in reversed(self.facts) if fact.kind is FactKind.STARTS}
         return {
             node: steps[0].lines[0]
             for node, steps in self.nodes.items()

@@ -14,46 +14,53 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
-from conclave.language.counters import ENDLESS, moved
-from conclave.language.links import takes_notice
+from conclave.language.counters import ABSOLUTE_SPREAD, map_counters
+from conclave.language.links import depends_on_parameter
 from conclave.language.model import Model, State
 from conclave.language.params import UNLIMITED
 from conclave.language.types import CounterType
+from conclave.runs.absolute_counters import absolute_model
 from conclave.runs.parties import node_type
-from conclave.runs.real_numbers import that_counts_on
 from conclave.runs.replay import trace_step
 from conclave.runs.trace import Trace
-from conclave.runs.words import listed
-from conclave.systems.logs.elections import Failure, failures
+from conclave.runs.trace_text import join_with_and
+from conclave.systems.logs.coverage_gaps import describe_coverage_gap
+from conclave.systems.logs.elections import FailedElection, failed_elections
 from conclave.systems.logs.event import HEARD, SEEN, Event, Line, Logs
-from conclave.systems.logs.fits import Names, check_event
 from conclave.systems.logs.format import UNREAD
-from conclave.systems.logs.hidden import hidden_by_ends
-from conclave.systems.logs.in_transit import with_messages
-from conclave.systems.logs.leaders import HEARSAY, Lead, hearsay, implied, leads, told_by
-from conclave.systems.logs.rules import Breach, breaches, disputed, founded_anew
-from conclave.systems.logs.search import Order, Point, Search
-from conclave.systems.logs.told_steps import Stuck, ToldSteps
-from conclave.systems.logs.unseen import Move
+from conclave.systems.logs.hidden_steps import MatchedStep
+from conclave.systems.logs.in_transit import with_messages_in_transit
+from conclave.systems.logs.leaders import (
+    HEARSAY,
+    LeaderPeriod,
+    facts_from_trace,
+    implied_leaders,
+    leader_periods,
+    leaders_named_by_followers,
+)
+from conclave.systems.logs.rules import Breach, disputed, find_breaches, find_cluster_reset
+from conclave.systems.logs.search import Interleaving, SearchPoint, TraceSearch
+from conclave.systems.logs.step_matcher import StepMatcher, StuckEvent
+from conclave.systems.logs.value_matching import NodeNames, check_event
 
-RARE = ("duplicates", "partitions", "broken_links", "cut_links", "pauses", "hangs", "drift")
+RARE_FAULTS = ("duplicates", "partitions", "broken_links", "cut_links", "pauses", "hangs", "drift")
 """Faults that are off by default: logs cannot distinguish them from wrong suspicions and lost messages."""
 
-MOST_TRIED = 30_000
+STEP_BUDGET = 30_000
 """Number of steps that a search tries without progress before it gives up."""
 
-FEW_TRIED = 500
+QUICK_STEP_BUDGET = 500
 """The budget if the search cannot change the exit status, or if a more thorough search follows."""
 
-MANY = 100
+LONG_LOG_EVENTS = 100
 """With more events than this, the cheapest search order is tried first."""
 
-MOST_STARTS = 1_000
+MAX_INITIAL_STATES = 1_000
 
-APART, MOST_SHIFTED = (0.5, 1, 2, 5, 10, 20, 50), 500
+CLOCK_OFFSETS, MAX_SHIFTED_EVENTS = (0.5, 1, 2, 5, 10, 20, 50), 500
 """Offsets in seconds to try for the clock of one node, and the largest log for which they are tried."""
 
-MOST_NAMED, LONGEST = 5, 100
+MAX_SHOWN_LINES, MAX_LINE_LENGTH = 5, 100
 
 UNEXPLAINED = (
     "the model does not explain the line {place}, but no rule of the protocol is broken. Lines may be missing (try "
@@ -68,7 +75,9 @@ DISPUTED = (
     "{place} names {leader} as the leader of a term that {winner} won. The line may mean an earlier leader, but no "
     "later line corrects it: add the rest of that log"
 )
-ANEW = "the cluster starts with empty or restored storage at {place}: give the logs before that line, or from there on"
+STORAGE_RESET = (
+    "the cluster starts with empty or restored storage at {place}: give the logs before that line, or from there on"
+)
 
 
 @dataclass(frozen=True)
@@ -83,9 +92,9 @@ class Explanation:
     """
 
     trace: Trace
-    told: tuple[Event | None, ...]
-    names: Names
-    stuck: tuple[Stuck, ...]
+    events: tuple[Event | None, ...]
+    names: NodeNames
+    stuck: tuple[StuckEvent, ...]
     is_complete: bool
     missing: tuple[str, ...] = ()
     logs: Logs = field(default_factory=lambda: Logs({}))
@@ -102,15 +111,15 @@ class Explanation:
     breaches: tuple[Breach, ...] = ()
 
     @property
-    def unseen(self) -> int:
-        return self.told.count(None) - len(self.missing)
+    def hidden_steps(self) -> int:
+        return self.events.count(None) - len(self.missing)
 
     @cached_property
-    def leads(self) -> list[Lead]:
+    def leads(self) -> list[LeaderPeriod]:
         if self.logs.evidence is None:
-            return leads(list(told_by(self.trace, self.told, self.names)))
-        facts = [*self.logs.facts, *hearsay(self.logs.evidence, self.logs.facts)]
-        periods = leads([*implied(self.logs.evidence, facts), *facts])
+            return leader_periods(list(facts_from_trace(self.trace, self.events, self.names)))
+        facts = [*self.logs.facts, *leaders_named_by_followers(self.logs.evidence, self.logs.facts)]
+        periods = leader_periods([*implied_leaders(self.logs.evidence, facts), *facts])
         if not self.logs.missing:
             return periods
         # A member without a log may have led in a term that is left out.
@@ -120,8 +129,8 @@ class Explanation:
         ]
 
     @cached_property
-    def failures(self) -> list[Failure]:
-        return failures(self.logs.evidence) if self.logs.evidence else []
+    def failures(self) -> list[FailedElection]:
+        return failed_elections(self.logs.evidence) if self.logs.evidence else []
 
 
 def parameters_for(model: type[Model], logs: Logs, chosen: Mapping[str, Any]) -> dict[str, Any]:
@@ -134,9 +143,9 @@ def parameters_for(model: type[Model], logs: Logs, chosen: Mapping[str, Any]) ->
             f"{unknown[0]}. Leave out the logs of other programs, or name another model"
         )
     faults = {name: UNLIMITED for name, param in model.declared_parameters.items() if param.unlimited}
-    faults |= {name: 0 for name in RARE if name in faults}
+    faults |= {name: 0 for name in RARE_FAULTS if name in faults}
     nodes = {"n": len(logs.nodes)} if "n" in model.declared_parameters else {}
-    if "losses" in faults and not takes_notice(model(**nodes), "losses", UNLIMITED):
+    if "losses" in faults and not depends_on_parameter(model(**nodes), "losses", UNLIMITED):
         del faults["losses"]
     return faults | nodes | dict(logs.parameters) | dict(chosen)
 
@@ -147,7 +156,7 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
     if id_type is None or id_type.size != len(logs.nodes):
         actual = "no nodes" if id_type is None else f"{id_type.size} nodes"
         raise UsageError(f"there are logs of {len(logs.nodes)} nodes, and the model has {actual}")
-    matcher = ToldSteps(_with_real_numbers(model, logs), Names(id_type, _names(logs, list(id_type))))
+    matcher = StepMatcher(_with_wide_counters(model, logs), NodeNames(id_type, _map_names(logs, list(id_type))))
     events = list(logs.nodes.values())
     for log in events:
         for event in log:
@@ -155,42 +164,48 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
     is_shipped = type(model).__module__ == f"conclave.models.{logs.model}"
     violations: list[Breach] = []
     if is_shipped and (evidence := logs.evidence) is not None:
-        if reset := founded_anew(evidence):
-            logs = replace(logs, hint=ANEW.format(place=f"{reset.file}:{reset.number}"))
+        if reset := find_cluster_reset(evidence):
+            logs = replace(logs, hint=STORAGE_RESET.format(place=f"{reset.file}:{reset.number}"))
         elif evidence.is_one_cluster:
             quorum = model.parameters["quorum"] if logs.model == "raft" else 0
-            violations = breaches(evidence, not logs.unread and not missing, quorum)
+            violations = find_breaches(evidence, not logs.unread and not missing, quorum)
     is_decided = bool(violations or logs.missing or logs.hint or logs.is_size_unknown)
-    budget = FEW_TRIED if is_decided else MOST_TRIED
-    best: tuple[Search, Point, State] | None = None
+    budget = QUICK_STEP_BUDGET if is_decided else STEP_BUDGET
+    best: tuple[TraceSearch, SearchPoint, State] | None = None
     is_complete = True
-    orders = [Order.BY_TIME] if logs.complete else list(Order)[0 if sum(map(len, events)) > MANY else 1 :]
-    starts = islice(model.initial_states(), 1) if logs.complete else _starts(matcher, model, events)
+    orders = (
+        [Interleaving.BY_TIME]
+        if logs.complete
+        else list(Interleaving)[0 if sum(map(len, events)) > LONG_LOG_EVENTS else 1 :]
+    )
+    starts = islice(model.initial_states(), 1) if logs.complete else _initial_states(matcher, model, events)
     for allowed, order, initial in product(range(missing + 1), orders, starts):
-        search = Search(matcher, logs, FEW_TRIED if order is Order.PLAIN else budget, order, allowed)
+        search = TraceSearch(
+            matcher, logs, QUICK_STEP_BUDGET if order is Interleaving.GREEDY else budget, order, allowed
+        )
         point = search.explain(initial)
         is_complete = is_complete and (search.is_complete or order is not orders[-1])
-        if best is None or point.done > best[1].done:
+        if best is None or point.explained > best[1].explained:
             best = search, point, initial
         if search.is_end(point):
             break
     may_be_clocks = logs.complete and not is_decided and (logs.needs_order or not is_shipped)
     if best is not None and may_be_clocks and not best[0].is_end(best[1]):
-        best = next(_with_other_clocks(matcher, logs, best[2], missing), best)
+        best = next(_search_with_clock_skew(matcher, logs, best[2], missing), best)
     if best is None:
         raise UsageError("no initial state of the model fits what the first lines say")
-    explanation = _told(matcher, *best, logs, is_complete)
+    explanation = _build_explanation(matcher, *best, logs, is_complete)
     if violations:
         return replace(explanation, breaches=tuple(violations), doubts=())
     if is_shipped and explanation.stuck and not explanation.doubts:
         line = explanation.stuck[0].event.lines[0]
         return replace(explanation, doubts=(UNEXPLAINED.format(place=f"{line.file}:{line.number}"),))
     if not explanation.stuck and not explanation.doubts:
-        return replace(explanation, doubts=tuple(islice(_unfounded(explanation), 1)))
+        return replace(explanation, doubts=tuple(islice(_residual_doubts(explanation), 1)))
     return explanation
 
 
-def _unfounded(explanation: Explanation) -> Iterator[str]:
+def _residual_doubts(explanation: Explanation) -> Iterator[str]:
     """Yield the reasons why a run that explains all lines still does not show that the logs are right."""
     logs = explanation.logs
     no_election = (SEEN, HEARD) if logs.evidence is None else (SEEN, HEARD, "crash", "restart")
@@ -200,35 +215,39 @@ def _unfounded(explanation: Explanation) -> Iterator[str]:
         yield DISPUTED.format(place=f"{act.line.file}:{act.line.number}", leader=act.other, winner=winner)
 
 
-def _with_real_numbers(model: Model, logs: Logs) -> Model:
+def _with_wide_counters(model: Model, logs: Logs) -> Model:
     """Return the model with counters large enough for the logged numbers plus one increment per event."""
     events = [event for log in logs.nodes.values() for event in log]
     numbers = (n for event in events for n in _numbers([event.had, event.has, event.given, event.message]))
     try:
-        return that_counts_on(model, max(max(numbers, default=0) + len(events), ENDLESS))
+        return absolute_model(model, max(max(numbers, default=0) + len(events), ABSOLUTE_SPREAD))
     except ModelMistake:  # such numbers do not fit into its messages, so they are not counters
-        return that_counts_on(model)
+        return absolute_model(model)
 
 
-def _with_other_clocks(
-    matcher: ToldSteps, logs: Logs, initial: State, missing: int
-) -> Iterator[tuple[Search, Point, State]]:
+def _search_with_clock_skew(
+    matcher: StepMatcher, logs: Logs, initial: State, missing: int
+) -> Iterator[tuple[TraceSearch, SearchPoint, State]]:
     """Yield complete explanations under other event orders, in case the clocks of the nodes are skewed."""
-    small = sum(map(len, logs.nodes.values())) <= MOST_SHIFTED
-    shifts = [{k: dt * sign} for dt in APART for k in range(len(logs.nodes)) for sign in (1, -1)] if small else []
+    small = sum(map(len, logs.nodes.values())) <= MAX_SHIFTED_EVENTS
+    shifts = (
+        [{k: dt * sign} for dt in CLOCK_OFFSETS for k in range(len(logs.nodes)) for sign in (1, -1)] if small else []
+    )
     alignments = [{k: times.get(name, 0) for k, name in enumerate(logs.nodes)} for times in (logs.begins, logs.ends)]
-    limit = matcher.tried + MOST_TRIED
+    limit = matcher.tried + STEP_BUDGET
     for offsets in [*alignments, {}, *shifts]:
         if matcher.tried > limit:
             return
-        search = Search(matcher, logs, MOST_TRIED // 10, Order.BY_TIME if offsets else Order.ALL, missing)
-        search.ahead = offsets
+        search = TraceSearch(
+            matcher, logs, STEP_BUDGET // 10, Interleaving.BY_TIME if offsets else Interleaving.ALL, missing
+        )
+        search.clock_offsets = offsets
         point = search.explain(initial)
         if search.is_end(point):
             yield search, point, initial
 
 
-def _names(logs: Logs, nodes: list[Any]) -> dict[Any, Any]:
+def _map_names(logs: Logs, nodes: list[Any]) -> dict[Any, Any]:
     """Map the names in the logs to nodes: by name if all match, otherwise by position."""
     by_name = {
         name: next((node for node in nodes if name in (node, getattr(node, "name", None))), None) for name in logs.nodes
@@ -236,7 +255,7 @@ def _names(logs: Logs, nodes: list[Any]) -> dict[Any, Any]:
     return by_name if None not in by_name.values() else dict(zip(logs.nodes, nodes, strict=True))
 
 
-def _starts(matcher: ToldSteps, model: Model, logs: list[list[Event]]) -> Iterator[State]:
+def _initial_states(matcher: StepMatcher, model: Model, logs: list[list[Event]]) -> Iterator[State]:
     """Yield the initial states that match the first events, with counters shifted to the logged values.
 
     Variables that an event sets through ``given`` may start with any value.
@@ -246,23 +265,23 @@ def _starts(matcher: ToldSteps, model: Model, logs: list[list[Event]]) -> Iterat
     lowest = sorted({0, *(n for n in numbers if n >= 0)}) if model.counting else [0]
     given = {name for log in logs for event in log for name in event.given}
     seen = set()
-    for initial in islice(model.initial_states(), MOST_STARTS):
+    for initial in islice(model.initial_states(), MAX_INITIAL_STATES):
         kept = tuple(value for name, value in zip(model.variables, initial, strict=True) if name not in given)
         if kept in seen:
             continue
         seen.add(kept)
         for offset in lowest:
-            state = _raised(matcher.model, initial, offset)
-            if not any(matcher.differences(matcher.given(state, event), event, event.had) for event in firsts):
+            state = _shift_counters(matcher.model, initial, offset)
+            if not any(matcher.differences(matcher.apply_given(state, event), event, event.had) for event in firsts):
                 yield state
 
 
-def _raised(model: Model, state: State, offset: int) -> State:
+def _shift_counters(model: Model, state: State, offset: int) -> State:
 
     def shift(_: CounterType, number: int) -> int:
         return number + offset
 
-    return tuple(moved(typ, value, shift) for typ, value in zip(model.variables.values(), state, strict=True))
+    return tuple(map_counters(typ, value, shift) for typ, value in zip(model.variables.values(), state, strict=True))
 
 
 def _numbers(value: Any) -> Iterator[int]:
@@ -273,37 +292,37 @@ def _numbers(value: Any) -> Iterator[int]:
             yield from _numbers(item)
 
 
-def _told(
-    matcher: ToldSteps, search: Search, point: Point, initial: State, logs: Logs, is_complete: bool
+def _build_explanation(
+    matcher: StepMatcher, search: TraceSearch, point: SearchPoint, initial: State, logs: Logs, is_complete: bool
 ) -> Explanation:
-    moves = point.moves if search.is_short else []
+    moves = point.moves if search.keeps_steps else []
     if logs.complete:
-        moves = with_messages(search.said, moves)
+        moves = with_messages_in_transit(search.sent, moves)
     steps = [
         trace_step(matcher.model, matcher.rules[move.outcome.step.rule], number, move.before, move.outcome)
         for number, move in enumerate(moves, start=1)
     ]
-    search.recall(point)
-    stuck = [search.stuck(point, *pending) for pending in search.pending(point)]
-    stuck.sort(key=lambda blocked: blocked.obstacle.waits)
+    search.restore_messages(point)
+    stuck = [search.diagnose(point, *pending) for pending in search.pending(point)]
+    stuck.sort(key=lambda blocked: blocked.obstacle.awaits_message)
     return Explanation(
         Trace(matcher.model, initial, tuple(steps)),
         tuple(None if move.event and move.event.is_inferred else move.event for move in moves),
         matcher.names,
         tuple(stuck),
         is_complete,
-        tuple(_gaps(matcher, moves)),
+        tuple(_describe_gaps(matcher, moves)),
         logs,
         tuple(doubts(logs, stuck, is_complete)),
-        len(moves) if search.is_short else point.done,
+        len(moves) if search.keeps_steps else point.explained,
         matcher.tried,
     )
 
 
-def _gaps(matcher: ToldSteps, moves: list[Move]) -> Iterator[str]:
+def _describe_gaps(matcher: StepMatcher, moves: list[MatchedStep]) -> Iterator[str]:
     for k, move in enumerate(moves):
         if move.is_missing:
-            name = matcher.names.told(matcher.actor(move.outcome.step))
+            name = matcher.names.name_of(matcher.actor(move.outcome.step))
             lines = [line for m in moves[:k] if m.event and str(m.event.node) == name for line in m.event.lines]
             yield (
                 f"{lines[-1].file} after line {lines[-1].number}"
@@ -312,14 +331,14 @@ def _gaps(matcher: ToldSteps, moves: list[Move]) -> Iterator[str]:
             )
 
 
-def doubts(logs: Logs, stuck: Sequence[Stuck], is_complete: bool) -> Iterator[str]:
+def doubts(logs: Logs, stuck: Sequence[StuckEvent], is_complete: bool) -> Iterator[str]:
     """Yield the reasons why the result is inconclusive. Logs contradict a model only if there are none."""
     by_version: dict[str, list[Line]] = {}
     for line in logs.unread:
         by_version.setdefault(logs.older.get(line, ""), []).append(line)
     for version, lines in by_version.items():
-        named = "; ".join(f"{line.file}:{line.number}: {_shown(line)}" for line in lines[:MOST_NAMED])
-        more = f"; and {len(lines) - MOST_NAMED} more" if len(lines) > MOST_NAMED else ""
+        named = "; ".join(f"{line.file}:{line.number}: {_abbreviate(line)}" for line in lines[:MAX_SHOWN_LINES])
+        more = f"; and {len(lines) - MAX_SHOWN_LINES} more" if len(lines) > MAX_SHOWN_LINES else ""
         count = plural(len(lines), "line")
         if version:
             yield f"{count} {'is' if len(lines) == 1 else 'are'} in the wording of {version}: {named}{more}"
@@ -328,18 +347,18 @@ def doubts(logs: Logs, stuck: Sequence[Stuck], is_complete: bool) -> Iterator[st
     if logs.is_size_unknown:
         yield UNKNOWN_SIZE
     if logs.missing:
-        yield f"there is no log of {listed(logs.missing)}: add {'it' if len(logs.missing) == 1 else 'them'}"
-    if logs.untold and stuck:
-        pronoun = "its log" if len(logs.untold) == 1 else "their logs"
-        yield f"no log tells anything of {listed(logs.untold)}: add {pronoun}"
+        yield f"there is no log of {join_with_and(logs.missing)}: add {'it' if len(logs.missing) == 1 else 'them'}"
+    if logs.unidentified and stuck:
+        pronoun = "its log" if len(logs.unidentified) == 1 else "their logs"
+        yield f"no log tells anything of {join_with_and(logs.unidentified)}: add {pronoun}"
     if logs.hint:
         yield logs.hint
-    if hidden := hidden_by_ends(logs, stuck):
+    if hidden := describe_coverage_gap(logs, stuck):
         yield hidden
     if stuck and not is_complete:
         yield "the search was given up: not all ways to explain the lines were tried. Give the logs of a shorter time"
 
 
-def _shown(line: Line) -> str:
+def _abbreviate(line: Line) -> str:
     text = " ".join(line.text.split())
-    return text if len(text) <= LONGEST else f"{text[: LONGEST // 2]} … {text[-LONGEST // 2 :]}"
+    return text if len(text) <= MAX_LINE_LENGTH else f"{text[: MAX_LINE_LENGTH // 2]} … {text[-MAX_LINE_LENGTH // 2 :]}"

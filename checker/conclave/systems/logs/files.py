@@ -7,19 +7,19 @@ from dataclasses import dataclass, field, replace
 from itertools import pairwise, product
 
 from conclave.base.errors import UsageError
-from conclave.runs.words import listed
-from conclave.systems.logs.acts import Does
+from conclave.runs.trace_text import join_with_and
+from conclave.systems.logs.acts import ActKind
+from conclave.systems.logs.cluster_size import read_all_members
 from conclave.systems.logs.event import Line, Logs
-from conclave.systems.logs.format import NOTHING, UNREAD, ByFile, Format, Found, formats
-from conclave.systems.logs.lines import Reader
-from conclave.systems.logs.members import members_of
-from conclave.systems.logs.size import read_all_members
+from conclave.systems.logs.format import IRRELEVANT, UNREAD, ByFile, LogEntry, LogFormat, formats
+from conclave.systems.logs.lines import LineReader
+from conclave.systems.logs.members import group_by_member
 from conclave.systems.logs.unwrap import unwrap
 
-REMEMBERED = 1_000
+FOLLOW_WINDOW = 1_000
 """Number of entries that are kept of a file that is being followed."""
 
-MOST_GROUPS = 10
+MAX_LISTED_GROUPS = 10
 
 
 class NothingKnown(UsageError):
@@ -27,33 +27,35 @@ class NothingKnown(UsageError):
 
 
 @dataclass
-class _File:
+class _LogFile:
     """A file being parsed. ``unread`` holds the lines that seem to concern elections but cannot be parsed."""
 
-    reader: Reader
-    possible: Sequence[Format]
-    format: Format | None = None
-    found: list[Found] = field(default_factory=list)
+    reader: LineReader
+    candidates: Sequence[LogFormat]
+    format: LogFormat | None = None
+    entries: list[LogEntry] = field(default_factory=list)
     unread: list[Line] = field(default_factory=list)
 
     def read(self, to_end: bool) -> None:
         """Parse the new lines. The first line about elections determines the format."""
-        keywords = list({word for log_format in self.possible for word in log_format.words})
+        keywords = list({word for log_format in self.candidates for word in log_format.keywords})
         for number, text in self.reader.lines(keywords, to_end):
-            self._take(unwrap(self.reader.file, number, text))
-            if self.format is not None and len(self.possible) > 1:
-                self.possible, keywords[:] = (self.format,), self.format.words
+            self._parse(unwrap(self.reader.file, number, text))
+            if self.format is not None and len(self.candidates) > 1:
+                self.candidates, keywords[:] = (self.format,), self.format.keywords
 
-    def _take(self, line: Line) -> None:
+    def _parse(self, line: Line) -> None:
         is_known = False
-        for log_format in () if line.broken else self.possible:
+        for log_format in () if line.is_malformed else self.candidates:
             match = log_format.find(line)
-            if match is not None and match[0] != NOTHING:
+            if match is not None and match[0] != IRRELEVANT:
                 self.format = log_format
-                self.found.append(Found(line, *match))
+                self.entries.append(LogEntry(line, *match))
                 return
             is_known = is_known or match is not None
-        if not is_known and any(candidate.looks(line) or candidate.older_version(line) for candidate in self.possible):
+        if not is_known and any(
+            candidate.is_relevant(line) or candidate.older_version(line) for candidate in self.candidates
+        ):
             self.unread.append(line)
 
     @property
@@ -62,7 +64,7 @@ class _File:
         return [time for text in (self.reader.first, self.reader.last) if (time := unwrap("", 0, text).time)]
 
 
-class Files:
+class LogFiles:
     """A set of log files that can be read again as they grow.
 
     group: the election group to read, if the logs have several.
@@ -75,68 +77,71 @@ class Files:
     ) -> None:
         self.group, self.size = group, size
         candidates = [known for known in formats() if not models or not known.model or known.model in models]
-        self.files = {name: _File(Reader(name), candidates) for name in names}
+        self.files = {name: _LogFile(LineReader(name), candidates) for name in names}
 
     def read(self, to_end: bool = True) -> Logs:
         """Return the logs as written so far. Raise ``NothingKnown`` if no file is in a known format."""
         for file in self.files.values():
             file.read(to_end)
-        log_format = self._format(to_end)
+        log_format = self._detect_format(to_end)
         matched = {name: file for name, file in self.files.items() if file.format is log_format}
         unmatched = [name for name, file in self.files.items() if file.format is None]
-        by_file, backward = _in_order({name: file.found for name, file in matched.items()})
-        members = members_of(log_format, self._of_group(log_format.prepare(by_file) if log_format.prepare else by_file))
-        if not members.found:
-            raise self._nothing(next(iter(matched)))
+        by_file, backward = _oldest_first({name: file.entries for name, file in matched.items()})
+        members = group_by_member(
+            log_format, self._select_group(log_format.prepare(by_file) if log_format.prepare else by_file)
+        )
+        if not members.entries:
+            raise self._unknown_format(next(iter(matched)))
         logs = read_all_members(log_format, members, self.size)
         if unmatched and not logs.complete:
-            raise self._nothing(unmatched[0])
+            raise self._unknown_format(unmatched[0])
         missing = logs.missing if logs.complete else members.missing
-        down = (logs.down or members.down) if len(missing) < len(members.found) else ()
+        down = (logs.down or members.down) if len(missing) < len(members.entries) else ()
         down = tuple(name for name in missing if name in down)
         missing = tuple(name for name in missing if name not in down)
         unidentified: tuple[str, ...] = ()
-        used = {entry.line.file for lines in members.found.values() for entry in lines}
-        if len(missing) <= len(unmatched) + len(matched) - len(used) and not _would_have_told(logs, missing):
+        used = {entry.line.file for lines in members.entries.values() for entry in lines}
+        if len(missing) <= len(unmatched) + len(matched) - len(used) and not _must_have_logged(logs, missing):
             missing, unidentified = (), missing  # they have logs, but without lines about elections
         unread = [line for name in (*matched, *unmatched) for line in self.files[name].unread]
         older = {line: version for line in unread if (version := log_format.older_version(line))}
-        unread = [line for line in unread if line in older or log_format.looks(line)]
-        unread = [line for line in unread if line.file in matched or not line.broken]
+        unread = [line for line in unread if line in older or log_format.is_relevant(line)]
+        unread = [line for line in unread if line.file in matched or not line.is_malformed]
         times = {
             name: [*(time for k in (0, -1) for time in matched[lines[k].line.file].times), lines[-1].line.time]
-            for name, lines in members.found.items()
+            for name, lines in members.entries.items()
         }
         return replace(
             logs,
             format=log_format.name,
             model=log_format.model,
-            about=sum(len(file.found) for file in matched.values()) + len(unread),
+            relevant=sum(len(file.entries) for file in matched.values()) + len(unread),
             total=sum(file.reader.total for file in self.files.values()),
             unread=tuple(unread),
             older=older,
             missing=missing,
             down=down,
-            untold=unidentified,
+            unidentified=unidentified,
             ends={name: max(stamps) for name, stamps in times.items()},
             begins={name: min(stamps) for name, stamps in times.items()},
             notes=(*self._notes(log_format, backward), *logs.notes),
         )
 
-    def _format(self, to_end: bool) -> Format:
-        if to_end and not any(file.found for file in self.files.values()):
-            self.files = {name: _File(Reader(name), formats()) for name in self.files}
+    def _detect_format(self, to_end: bool) -> LogFormat:
+        if to_end and not any(file.entries for file in self.files.values()):
+            self.files = {name: _LogFile(LineReader(name), formats()) for name in self.files}
             for file in self.files.values():
                 file.read(to_end)
         lengths = {
-            known.name: [len(file.found) for file in self.files.values() if file.format is known] for known in formats()
+            known.name: [len(file.entries) for file in self.files.values() if file.format is known]
+            for known in formats()
         }
         best = max(formats(), key=lambda known: (len(lengths[known.name]), sum(lengths[known.name])))
         if not lengths[best.name]:
-            raise self._nothing(next(iter(self.files)))
+            raise self._unknown_format(next(iter(self.files)))
         return best
 
-    def _notes(self, detected: Format, backward: Sequence[str]) -> list[str]:
+    def _notes(self, detected: LogFormat, backward: Sequence[str]) -> list[str]:
         skipped: dict[str, list[str]] = {}
         for name, file in self.files.items():
             if file.format is not detected:
@@ -146,17 +151,17 @@ class Files:
                     else f"no line about the elections of {detected.name}"
                 )
                 skipped.setdefault(why, []).append(name)
-        notes = [f"skipped {listed(names)}: {why}" for why, names in skipped.items()]
-        return [*notes, f"read {listed(backward)} backward: the newest line comes first"] if backward else notes
+        notes = [f"skipped {join_with_and(names)}: {why}" for why, names in skipped.items()]
+        return [*notes, f"read {join_with_and(backward)} backward: the newest line comes first"] if backward else notes
 
-    def _of_group(self, by_file: ByFile) -> ByFile:
+    def _select_group(self, by_file: ByFile) -> ByFile:
         """Keep the entries that concern the chosen group or all groups."""
-        groups = dict.fromkeys(e.told["group"] for lines in by_file.values() for e in lines if e.told.get("group"))
+        groups = dict.fromkeys(e.fields["group"] for lines in by_file.values() for e in lines if e.fields.get("group"))
         if self.group and self.group not in groups:
             known = ", ".join(groups) or "no groups"
             raise UsageError(f"the logs tell of no group {self.group}, only of {known}")
         if len(groups) > 1 and not self.group:
-            shown = ", ".join(list(groups)[:MOST_GROUPS]) + (", …" if len(groups) > MOST_GROUPS else "")
+            shown = ", ".join(list(groups)[:MAX_LISTED_GROUPS]) + (", …" if len(groups) > MAX_LISTED_GROUPS else "")
             raise UsageError(
                 f"the logs tell of {len(groups)} groups that hold elections of their own: {shown}. "
                 f"Choose one: --group {next(iter(groups))}"
@@ -165,10 +170,10 @@ class Files:
         return {
             file: kept
             for file, lines in by_file.items()
-            if (kept := [entry for entry in lines if entry.told.get("group") in chosen])
+            if (kept := [entry for entry in lines if entry.fields.get("group") in chosen])
         }
 
-    def _nothing(self, file: str) -> NothingKnown:
+    def _unknown_format(self, file: str) -> NothingKnown:
         lines = [line for source in self.files.values() for line in source.unread]
         for line, known in product(lines, formats()):
             if version := known.older_version(line):
@@ -182,41 +187,43 @@ class Files:
             f"{names}: see docs/logs.md"
         )
 
-    def forget(self) -> None:
+    def trim(self) -> None:
         """Drop the oldest entries of long files. This is safe once they are explained, as logs may begin anywhere."""
         for file in self.files.values():
-            if len(file.found) > 2 * REMEMBERED:
-                del file.found[:-REMEMBERED]
+            if len(file.entries) > 2 * FOLLOW_WINDOW:
+                del file.entries[:-FOLLOW_WINDOW]
 
 
-def _would_have_told(logs: Logs, members: Collection[str]) -> bool:
+def _must_have_logged(logs: Logs, members: Collection[str]) -> bool:
     """Return whether one of ``members`` voted or was a candidate, which leaves a line in its log."""
-    if logs.evidence is None or Does.VOTE not in logs.evidence.always:
+    if logs.evidence is None or ActKind.VOTE not in logs.evidence.always_logged:
         return False
     return any(
-        act.does in (Does.COUNT, Does.VOTE) and act.other in members
+        act.kind in (ActKind.COUNT, ActKind.VOTE) and act.other in members
         for acts in logs.evidence.acts.values()
         for act in acts
     )
 
 
-def _in_order(files: ByFile) -> tuple[ByFile, list[str]]:
+def _oldest_first(files: ByFile) -> tuple[ByFile, list[str]]:
     """Return the entries of each file from oldest to newest, and the files that had to be reversed.
 
     Timestamps decide, or else terms. A file with neither is assumed to be like the others.
     """
     trends = {name: _trend(lines, lambda entry: entry.line.time) for name, lines in files.items()}
     if not any(trends.values()):
-        trends = {name: _trend(lines, lambda entry: int(entry.told.get("term") or 0)) for name, lines in files.items()}
+        trends = {
+            name: _trend(lines, lambda entry: int(entry.fields.get("term") or 0)) for name, lines in files.items()
+        }
     usual = sum(trends.values())
     backward = [name for name, trend in trends.items() if (trend if abs(trend) > 1 else usual) < 0]
     return {name: lines[::-1] if name in backward else lines for name, lines in files.items()}, backward
 
 
-def _trend(lines: Sequence[Found], key: Callable[[Found], float]) -> int:
+def _trend(lines: Sequence[LogEntry], key: Callable[[LogEntry], float]) -> int:
     """Return the number of increases minus decreases of ``key`` between consecutive entries of a member."""
     by_member: dict[object, list[float]] = {}
     for entry in lines:
         if number := key(entry):
-            by_member.setdefault((entry.line.origin, entry.told.get("me")), []).append(number)
+            by_member.setdefault((entry.line.origin, entry.fields.get("me")), []).append(number)
     return sum((new > old) - (new < old) for numbers in by_member.values() for old, new in pairwise(numbers))

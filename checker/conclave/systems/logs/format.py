@@ -24,7 +24,7 @@ from typing import Any
 
 from conclave.systems.logs.event import Line, Logs
 
-NOTHING = "nothing"
+IRRELEVANT = "nothing"
 """Name of the pattern for messages that seem to concern elections but carry no information."""
 
 UNNAMED = "member "
@@ -32,24 +32,24 @@ UNNAMED = "member "
 
 UNREAD = "cut off, changed, or in the wording of an unknown version"
 
-Told = Mapping[str, Any]
+Fields = Mapping[str, Any]
 """The values in a message, by the names of the groups of its pattern."""
 
 
 @dataclass(frozen=True)
-class Found:
+class LogEntry:
     """A line about elections, with the name of the pattern that it matches and the captured fields."""
 
     line: Line
     name: str
-    told: Told
+    fields: Fields
 
 
-ByFile = Mapping[str, Sequence[Found]]
+ByFile = Mapping[str, Sequence[LogEntry]]
 
 
 @dataclass(frozen=True)
-class Members:
+class MemberLogs:
     """The entries of a system's logs, grouped by member.
 
     missing: members that the logs mention but that have no log.
@@ -57,31 +57,33 @@ class Members:
     down: the missing members from which no message has arrived.
     """
 
-    found: Mapping[str, Sequence[Found]]
+    entries: Mapping[str, Sequence[LogEntry]]
     missing: tuple[str, ...] = ()
     ids: Mapping[str, str] = field(default_factory=dict)
     down: tuple[str, ...] = ()
 
     @property
-    def lines(self) -> list[Found]:
-        return [line for lines in self.found.values() for line in lines]
+    def all_entries(self) -> list[LogEntry]:
+        return [line for lines in self.entries.values() for line in lines]
 
     @property
-    def told(self) -> list[Told]:
-        return [line.told for line in self.lines]
+    def all_fields(self) -> list[Fields]:
+        return [line.fields for line in self.all_entries]
 
     @property
-    def unsure(self) -> frozenset[str]:
+    def ambiguous(self) -> frozenset[str]:
         """The members whose lines never name their writer."""
-        return frozenset(name for name, lines in self.found.items() if not any(line.told.get("me") for line in lines))
+        return frozenset(
+            name for name, lines in self.entries.items() if not any(line.fields.get("me") for line in lines)
+        )
 
     def has(self, *names: str) -> bool:
-        return any(line.name in names for lines in self.found.values() for line in lines)
+        return any(line.name in names for lines in self.entries.values() for line in lines)
 
 
-def matching(patterns: Mapping[str, re.Pattern[str]]) -> Callable[[Line], tuple[str, Told] | None]:
+def pattern_matcher(patterns: Mapping[str, re.Pattern[str]]) -> Callable[[Line], tuple[str, Fields] | None]:
 
-    def find(line: Line) -> tuple[str, Told] | None:
+    def find(line: Line) -> tuple[str, Fields] | None:
         for name, pattern in patterns.items():
             if match := pattern.search(line.message):
                 return name, match.groupdict()
@@ -91,7 +93,7 @@ def matching(patterns: Mapping[str, re.Pattern[str]]) -> Callable[[Line], tuple[
 
 
 @dataclass(frozen=True)
-class Format:
+class LogFormat:
     """A log format. The module docstring describes the main fields.
 
     find: returns the pattern name and the fields of a line, or None.
@@ -104,10 +106,10 @@ class Format:
     """
 
     name: str
-    words: tuple[str, ...]
-    find: Callable[[Line], tuple[str, Told] | None]
-    looks: Callable[[Line], bool]
-    read: Callable[[Members], Logs]
+    keywords: tuple[str, ...]
+    find: Callable[[Line], tuple[str, Fields] | None]
+    is_relevant: Callable[[Line], bool]
+    read: Callable[[MemberLogs], Logs]
     members: tuple[str, ...] = ()
     addressed: tuple[str, ...] = ()
     nobody: tuple[str, ...] = ("0", "-1")
@@ -118,11 +120,11 @@ class Format:
     def older_version(self, line: Line) -> str:
         """Return the unsupported version in whose wording a line is, or an empty string."""
         versions = (version for version, pattern in self.older.items() if re.search(pattern, line.message))
-        return "" if line.broken else next(versions, "")
+        return "" if line.is_malformed else next(versions, "")
 
 
 @cache
-def formats() -> tuple[Format, ...]:
+def formats() -> tuple[LogFormat, ...]:
     from conclave.systems.logs import formats as package
 
     modules = (import_module(f"{package.__name__}.{module.name}") for module in iter_modules(package.__path__))

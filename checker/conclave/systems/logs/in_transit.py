@@ -8,43 +8,45 @@ from dataclasses import replace
 from conclave.language.model import State
 from conclave.language.types import Plain
 from conclave.runs.interpreter import Message
-from conclave.systems.logs.said import Said
-from conclave.systems.logs.unseen import Move
+from conclave.systems.logs.hidden_steps import MatchedStep
+from conclave.systems.logs.sent_messages import SentMessages
 
 
-def with_messages(history: Said, moves: Sequence[Move]) -> list[Move]:
+def with_messages_in_transit(history: SentMessages, moves: Sequence[MatchedStep]) -> list[MatchedStep]:
     """Keep each message in transit from its sending to its last receipt. One that never arrives is lost at once."""
     sent: dict[Message, int] = {}
     until: dict[tuple[int, Message], int] = {}  # (sending step, message) -> last receiving step
     for k, move in enumerate(moves):
-        taken = _taken(history, move)
+        taken = _received(history, move)
         if taken is not None and taken in sent:
             until[sent[taken], taken] = k
         sent |= dict.fromkeys(move.outcome.sent, k)
     result = []
     in_transit: dict[Message, int] = {}
     for k, move in enumerate(moves):
-        taken = _taken(history, move)
-        before = _state(history, move.before, [*in_transit, *([] if taken is None or taken in in_transit else [taken])])
+        taken = _received(history, move)
+        before = _with_links(
+            history, move.before, [*in_transit, *([] if taken is None or taken in in_transit else [taken])]
+        )
         in_transit = {message: last for message, last in in_transit.items() if last != k}
         in_transit |= {message: until[k, message] for message in move.outcome.sent if (k, message) in until}
         assert move.outcome.state is not None
-        after = _state(history, move.outcome.state, list(in_transit))
+        after = _with_links(history, move.outcome.state, list(in_transit))
         result.append(replace(move, before=before, outcome=replace(move.outcome, state=after)))
     return result
 
 
-def _taken(history: Said, move: Move) -> Message | None:
-    network = history.told.rules[move.outcome.step.rule].network
+def _received(history: SentMessages, move: MatchedStep) -> Message | None:
+    network = history.matcher.rules[move.outcome.step.rule].network
     if network is None:
         return None
     target, source, content = (argument.value for argument in move.outcome.step.arguments[:3])
     return Message(network, source, target, content)
 
 
-def _state(history: Said, state: State, messages: Sequence[Message]) -> State:
+def _with_links(history: SentMessages, state: State, messages: Sequence[Message]) -> State:
     """Return ``state`` with exactly these messages in transit."""
-    for name, index in history.places.items():
+    for name, index in history.variable_indexes.items():
         links = history.networks[name]
 
         def link(source: Plain, target: Plain, name: str = name) -> Plain:

@@ -9,19 +9,19 @@ from math import inf
 from typing import Any
 
 from conclave.runs.trace import Trace
-from conclave.systems.logs.acts import Does, Evidence
-from conclave.systems.logs.event import RESTARTED, Event, Fact, Line, What
-from conclave.systems.logs.fits import Names
+from conclave.systems.logs.acts import ActKind, Evidence
+from conclave.systems.logs.event import RESTARTED, Event, Fact, FactKind, Line
+from conclave.systems.logs.value_matching import NodeNames
 
 HEARSAY = "only a follower tells of this leader"
 IMPLIED = "no line shows its election"
 
-LATE = 2.0
+CLOCK_SKEW_SECONDS = 2.0
 """How far a line that names a leader may precede that leader's own line."""
 
 
 @dataclass(frozen=True)
-class Lead:
+class LeaderPeriod:
     """A period in which one node was the leader.
 
     term: 0 if the system has no terms.
@@ -43,17 +43,17 @@ class Lead:
     """The line in which an implied leader stops leading."""
 
 
-def leads(facts: Sequence[Fact]) -> list[Lead]:
+def leader_periods(facts: Sequence[Fact]) -> list[LeaderPeriod]:
     ordered = sorted(facts, key=lambda fact: fact.line.time)
-    elections = [k for k, fact in enumerate(ordered) if fact.what is What.LEADS]
-    candidacies = {(fact.node, fact.term): fact for fact in ordered if fact.what is What.SEEKS}
+    elections = [k for k, fact in enumerate(ordered) if fact.kind is FactKind.LEADS]
+    candidacies = {(fact.node, fact.term): fact for fact in ordered if fact.kind is FactKind.SEEKS}
     ends = {}
     """For each election, the next fact that ends that node's leadership."""
     following: dict[Any, Fact] = {}
     for k in reversed(range(len(ordered))):
-        if ordered[k].what is What.ENDS:
+        if ordered[k].kind is FactKind.ENDS:
             following[ordered[k].node] = ordered[k]
-        elif ordered[k].what is What.LEADS:
+        elif ordered[k].kind is FactKind.LEADS:
             ends[k] = following.get(ordered[k].node)
     periods = []
     for before, index, after in zip([None, *elections], elections, [*elections[1:], None], strict=False):
@@ -61,18 +61,20 @@ def leads(facts: Sequence[Fact]) -> list[Lead]:
         if fact.is_implied:
             stop = ends[index] if (ends[index] or fact).why != RESTARTED else None
             why = f"{IMPLIED}; it {stop.why}" if stop and stop.why else IMPLIED
-            periods.append(Lead(fact.node, fact.term, fact.line, None, None, why, True, stop.line if stop else None))
+            periods.append(
+                LeaderPeriod(fact.node, fact.term, fact.line, None, None, why, True, stop.line if stop else None)
+            )
             continue
-        end = _end(ordered, index, after)
+        end = _end_time(ordered, index, after)
         candidacy = candidacies.get((fact.node, fact.term))
         candidacy = candidacy if candidacy is not None and candidacy.line.time <= fact.line.time else None
-        gap, why = _beginning(ordered, before, index, candidacy, None if before is None else ends[before])
+        gap, why = _gap_and_cause(ordered, before, index, candidacy, None if before is None else ends[before])
         seconds = None if end is None or not fact.line.time else max(end - fact.line.time, 0)
-        periods.append(Lead(fact.node, fact.term, fact.line, seconds, gap, fact.why or why))
+        periods.append(LeaderPeriod(fact.node, fact.term, fact.line, seconds, gap, fact.why or why))
     return periods
 
 
-def _end(ordered: Sequence[Fact], index: int, after: int | None) -> float | None:
+def _end_time(ordered: Sequence[Fact], index: int, after: int | None) -> float | None:
     """Return when the leadership at ``index`` ended, if known.
 
     The leader's own line decides. If it crashed, the end is the start of the first election that was not abandoned.
@@ -80,18 +82,18 @@ def _end(ordered: Sequence[Fact], index: int, after: int | None) -> float | None
     seeking: set[Any] = set()
     since: float | None = None
     for fact in ordered[index + 1 : after]:
-        if fact.what is What.ENDS and fact.node == ordered[index].node:
+        if fact.kind is FactKind.ENDS and fact.node == ordered[index].node:
             return fact.line.time if since is None or fact.why != RESTARTED else since
-        if fact.what is What.SEEKS:
+        if fact.kind is FactKind.SEEKS:
             since = fact.line.time if since is None else since
             seeking.add(fact.node)
-        elif fact.what is What.GIVES_UP:
+        elif fact.kind is FactKind.GIVES_UP:
             seeking.discard(fact.node)
             since = since if seeking else None
     return since if since is not None or after is None else ordered[after].line.time
 
 
-def _beginning(
+def _gap_and_cause(
     ordered: Sequence[Fact], before: int | None, index: int, candidacy: Fact | None, previous_end: Fact | None
 ) -> tuple[float | None, str]:
     """Return the leaderless time before the election at ``index``, and the cause of that election.
@@ -99,16 +101,16 @@ def _beginning(
     ``candidacy`` starts the winner's campaign; ``previous_end`` ends the previous leadership.
     """
     fact = ordered[index]
-    candidacies = [f for f in ordered[0 if before is None else before + 1 : index] if f.what is What.SEEKS]
+    candidacies = [f for f in ordered[0 if before is None else before + 1 : index] if f.kind is FactKind.SEEKS]
     candidacy = candidacy or next(
         (f for f in reversed(candidacies) if f.node == fact.node), candidacies[-1] if candidacies else None
     )
     if before is None:
-        starts = [earlier for earlier in ordered[:index] if earlier.what is What.STARTS]
+        starts = [earlier for earlier in ordered[:index] if earlier.kind is FactKind.STARTS]
         if starts:
             return fact.line.time - starts[0].line.time, (candidacy.why if candidacy else "") or "start"
         return None, (candidacy.why or f"{candidacy.node} had no leader") if candidacy else ""
-    end = _end(ordered, before, index)
+    end = _end_time(ordered, before, index)
     gap = None if end is None else max(fact.line.time - end, 0)
     if candidacy is not None and candidacy.why:
         return gap, candidacy.why
@@ -120,20 +122,20 @@ def _beginning(
     return gap, f"{candidacy.node if candidacy else fact.node} heard nothing from {old.node}"
 
 
-def hearsay(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
+def leaders_named_by_followers(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
     """Return the leaders that only followers mention, each with the first line that names it."""
-    known = {fact.term for fact in facts if fact.what is What.LEADS}
-    named = [act for acts in evidence.acts.values() for act in acts if act.does is Does.FOLLOW and act.other]
+    known = {fact.term for fact in facts if fact.kind is FactKind.LEADS}
+    named = [act for acts in evidence.acts.values() for act in acts if act.kind is ActKind.FOLLOW and act.other]
     first: dict[int, Fact] = {}
     for act in sorted(named, key=lambda act: act.line.time):
         if act.term is not None and act.term not in known:
-            first.setdefault(act.term, Fact(What.LEADS, act.other, act.line, act.term, HEARSAY))
+            first.setdefault(act.term, Fact(FactKind.LEADS, act.other, act.line, act.term, HEARSAY))
     return list(first.values())
 
 
-def implied(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
+def implied_leaders(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
     """Return the leaders whose election no line shows, and their ends, from the first line that implies each."""
-    elected = [fact for fact in facts if fact.what is What.LEADS]
+    elected = [fact for fact in facts if fact.kind is FactKind.LEADS]
     first: dict[Any, Fact] = {}
     for fact in sorted(elected, key=lambda fact: fact.line.time):
         first.setdefault(fact.node, fact)
@@ -141,26 +143,26 @@ def implied(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
         (act.other or node, act)
         for node, node_acts in evidence.acts.items()
         for act in node_acts
-        if act.does is Does.IMPLY and not (act.other == node and node in evidence.unsure)  # that name is a guess
+        if act.kind is ActKind.IMPLY and not (act.other == node and node in evidence.ambiguous)  # that name is a guess
     ]
     begins: dict[str, Fact] = {}
     ends: dict[str, Fact] = {}
     for leader, act in sorted(acts, key=lambda pair: pair[1].line.time):
         if (known := first.get(leader)) is not None:
-            is_older = known.line.time <= act.line.time + (0 if act.why else LATE)
+            is_older = known.line.time <= act.line.time + (0 if act.why else CLOCK_SKEW_SECONDS)
             if known.term <= act.term if known.term and act.term else is_older:
                 continue
         if leader not in begins:
             # A member may learn late that a leader is gone, so the time of the line would misplace that leader.
             later = [fact.line.time for fact in elected if leader in evidence.acts or fact.term >= (act.term or inf)]
             time = min([act.line.time, *later])
-            begins[leader] = Fact(What.LEADS, leader, replace(act.line, time=time), is_implied=True)
+            begins[leader] = Fact(FactKind.LEADS, leader, replace(act.line, time=time), is_implied=True)
         if act.why:
-            ends.setdefault(leader, Fact(What.ENDS, leader, act.line, why=act.why))
+            ends.setdefault(leader, Fact(FactKind.ENDS, leader, act.line, why=act.why))
     return [*begins.values(), *ends.values()]
 
 
-def told_by(trace: Trace, events: Sequence[Event | None], names: Names) -> Iterator[Fact]:
+def facts_from_trace(trace: Trace, events: Sequence[Event | None], names: NodeNames) -> Iterator[Fact]:
     """Derive leadership facts from a run of the model, for formats that yield none."""
     if not hasattr(type(trace.model), "is_leader"):
         return
@@ -173,4 +175,4 @@ def told_by(trace: Trace, events: Sequence[Event | None], names: Names) -> Itera
         if is_leader != was_leader[node]:
             was_leader[node] = is_leader
             term = trace.view(state, "term_of", node) if hasattr(type(trace.model), "term_of") else 0
-            yield Fact(What.LEADS if is_leader else What.ENDS, event.node, event.lines[-1], int(term or 0))
+            yield Fact(FactKind.LEADS if is_leader else FactKind.ENDS, event.node, event.lines[-1], int(term or 0))

@@ -19,14 +19,14 @@ BLOCK = 1 << 22
 FIRST_BLOCK = 1 << 16
 """The first block usually determines the format, after which fewer keywords are needed."""
 
-NO_BREAK = "\u00a0".encode()
+NO_BREAK_SPACE = "\u00a0".encode()
 """Occurs in logs copied from web pages."""
 
 COLORS = re.compile(rb"\x1b\[[0-9;]*[A-Za-z]")
 
 
 @dataclass
-class Reader:
+class LineReader:
     """Reads a file incrementally, so that each call continues where the previous one stopped."""
 
     file: str
@@ -34,8 +34,8 @@ class Reader:
     """Number of lines read, with or without a keyword."""
     first: str = ""
     last: str = ""
-    _place: int = 0
-    _rest: bytes = b""
+    _offset: int = 0
+    _partial: bytes = b""
 
     def lines(self, keywords: Sequence[str], to_end: bool = True) -> Iterator[tuple[int, str]]:
         """Yield the number and text of each new line that contains a keyword.
@@ -43,15 +43,15 @@ class Reader:
         The caller may change ``keywords`` between lines. If ``to_end``, an unterminated last line counts too.
         """
         for block in self._blocks():
-            complete, end, self._rest = (self._rest + block).rpartition(b"\n")
+            complete, end, self._partial = (self._partial + block).rpartition(b"\n")
             if end:
-                yield from self._found(complete + end, keywords)
-        if to_end and self._rest:
-            rest, self._rest = self._rest, b""
-            yield from self._found(rest, keywords)
+                yield from self._matching_lines(complete + end, keywords)
+        if to_end and self._partial:
+            rest, self._partial = self._partial, b""
+            yield from self._matching_lines(rest, keywords)
 
-    def _found(self, text: bytes, keywords: Sequence[str]) -> Iterator[tuple[int, str]]:
-        offsets = (offset for word in keywords for offset in _places(text, word.encode()))
+    def _matching_lines(self, text: bytes, keywords: Sequence[str]) -> Iterator[tuple[int, str]]:
+        offsets = (offset for word in keywords for offset in _occurrences(text, word.encode()))
         starts = sorted({text.rfind(b"\n", 0, offset) + 1 for offset in offsets})
         counted = 0
         number = self.total + 1
@@ -71,7 +71,7 @@ class Reader:
                 is_compressed = raw.read(2) == b"\x1f\x8b"
             with gzip.open(self.file) if is_compressed else open(self.file, "rb") as file:
                 start = file.read(4)
-                file.seek(self._place)
+                file.seek(self._offset)
                 yield from self._decoded(file, start)
         except (EOFError, gzip.BadGzipFile) as error:
             raise UsageError(f"{self.file} is damaged: {error}; compress it again") from None
@@ -79,19 +79,19 @@ class Reader:
             raise UsageError(f"{self.file} cannot be read: {error.strerror}") from None
 
     def _decoded(self, file: Any, start: bytes) -> Iterator[bytes]:
-        encoding = _wide(start)
+        encoding = _utf16_encoding(start)
         decoder = getincrementaldecoder(encoding)(errors="replace") if encoding else None
-        while block := file.read(BLOCK if self._place else FIRST_BLOCK):
-            if self._place == 0:
+        while block := file.read(BLOCK if self._offset else FIRST_BLOCK):
+            if self._offset == 0:
                 block = block.removeprefix(BOM_UTF8)
-            self._place = file.tell()
+            self._offset = file.tell()
             block = decoder.decode(block).lstrip("\ufeff").encode() if decoder else block
             if b"\r" in block and b"\n" not in block:
                 block = block.replace(b"\r", b"\n")  # old line endings
-            yield block.replace(NO_BREAK, b" ") if NO_BREAK in block else block
+            yield block.replace(NO_BREAK_SPACE, b" ") if NO_BREAK_SPACE in block else block
 
 
-def _wide(start: bytes) -> str | None:
+def _utf16_encoding(start: bytes) -> str | None:
     """Detect UTF-16, which is common on Windows, from the first four bytes."""
     if start.startswith(BOM_UTF16_LE) or (len(start) == 4 and start[1] == start[3] == 0 < start[0]):
         return "utf-16-le"
@@ -100,7 +100,7 @@ def _wide(start: bytes) -> str | None:
     return None
 
 
-def _places(text: bytes, word: bytes) -> Iterator[int]:
+def _occurrences(text: bytes, word: bytes) -> Iterator[int]:
     offset = text.find(word)
     while offset >= 0:
         yield offset

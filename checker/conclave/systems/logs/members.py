@@ -7,14 +7,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from conclave.systems.logs.format import ByFile, Format, Found, Members, Told
+from conclave.systems.logs.format import ByFile, Fields, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.lines import stem
 
 
-def members_of(log_format: Format, files: ByFile) -> Members:
+def group_by_member(log_format: LogFormat, files: ByFile) -> MemberLogs:
     """Group the entries by their writer, and replace logged IDs by member names."""
     labels = _labels(files)
-    streams: dict[tuple[str, str], list[tuple[int, Found]]] = {}
+    streams: dict[tuple[str, str], list[tuple[int, LogEntry]]] = {}
     for file, entries in files.items():
         for index, entry in enumerate(entries):
             streams.setdefault((file, entry.line.origin), []).append((index, entry))
@@ -22,26 +22,28 @@ def members_of(log_format: Format, files: ByFile) -> Members:
         (labels[file], origin): me
         for (file, origin), entries in streams.items()
         for _, entry in entries
-        if (me := entry.told.get("me"))
+        if (me := entry.fields.get("me"))
     }
-    parts: dict[str, dict[str, list[tuple[int, Found]]]] = {}  # by member, then by file
+    parts: dict[str, dict[str, list[tuple[int, LogEntry]]]] = {}  # by member, then by file
     for (file, origin), stream in streams.items():
         unnamed = writers.get((labels[file], origin), f"{labels[file]} {origin}".strip())
         for name, indexed in zip(_writers([entry for _, entry in stream], unnamed), stream, strict=True):
             parts.setdefault(name, {}).setdefault(file, []).append(indexed)
-    names = _names(parts, labels)
+    names = _member_names(parts, labels)
     by_member = {
-        names[member]: [_named(log_format, entry, names) for entry in _joined(by_file.values())]
+        names[member]: [_with_member_names(log_format, entry, names) for entry in _merge_files(by_file.values())]
         for member, by_file in parts.items()
     }
     sender_groups = [group for group in log_format.members if group not in log_format.addressed]
     mentioned, acting = (
-        {name for entries in by_member.values() for entry in entries for name in _spoken_of(groups, entry.told)}
+        {name for entries in by_member.values() for entry in entries for name in _mentioned(groups, entry.fields)}
         for groups in (log_format.members, sender_groups)
     )
     missing = sorted(mentioned - set(by_member) - set(log_format.nobody))
     ids = {name: member for member, name in names.items()} | {name: name for name in missing}
-    return Members(dict(sorted(by_member.items())), tuple(missing), ids, tuple(m for m in missing if m not in acting))
+    return MemberLogs(
+        dict(sorted(by_member.items())), tuple(missing), ids, tuple(m for m in missing if m not in acting)
+    )
 
 
 def _labels(files: Iterable[str]) -> dict[str, str]:
@@ -57,20 +59,20 @@ def _labels(files: Iterable[str]) -> dict[str, str]:
     return labels
 
 
-def _writers(entries: Sequence[Found], unnamed: str) -> Iterator[str]:
+def _writers(entries: Sequence[LogEntry], unnamed: str) -> Iterator[str]:
     """Yield the writer of each entry: the last one named, or for a start line the next one named."""
     following: list[str | None] = []
     name = None
     for entry in reversed(entries):
-        name = entry.told.get("me") or name
+        name = entry.fields.get("me") or name
         following.append(name)
     current = name or unnamed
     for entry, later in zip(entries, reversed(following), strict=True):
-        current = entry.told.get("me") or (later if entry.name == "start" else None) or current
+        current = entry.fields.get("me") or (later if entry.name == "start" else None) or current
         yield current
 
 
-def _joined(parts: Iterable[list[tuple[int, Found]]]) -> Iterator[Found]:
+def _merge_files(parts: Iterable[list[tuple[int, LogEntry]]]) -> Iterator[LogEntry]:
     ordered = [[entry for _, entry in sorted(part, key=lambda indexed: indexed[0])] for part in parts]
     ordered.sort(key=lambda part: part[0].line.time)
     seen: set[tuple[float, str]] = set()
@@ -80,7 +82,7 @@ def _joined(parts: Iterable[list[tuple[int, Found]]]) -> Iterator[Found]:
             seen.update((entry.line.time, entry.line.text) for entry in part)
 
 
-def _names(parts: Mapping[str, Mapping[str, object]], labels: Mapping[str, str]) -> dict[str, str]:
+def _member_names(parts: Mapping[str, Mapping[str, object]], labels: Mapping[str, str]) -> dict[str, str]:
     """Name each member after its file if it alone wrote that file, and otherwise by its logged ID."""
     files = {member: {labels[file] for file in by_file} for member, by_file in parts.items()}
     taken = Counter(name for names in files.values() for name in names)
@@ -88,13 +90,13 @@ def _names(parts: Mapping[str, Mapping[str, object]], labels: Mapping[str, str])
     return {member: unique.get(member, member) for member in parts}
 
 
-def _spoken_of(groups: Iterable[str], fields: Told) -> Iterable[str]:
+def _mentioned(groups: Iterable[str], fields: Fields) -> Iterable[str]:
     return (name for group in groups for name in (fields.get(group) or "").split())
 
 
-def _named(log_format: Format, entry: Found, names: Mapping[str, str]) -> Found:
-    fields = dict(entry.told)
+def _with_member_names(log_format: LogFormat, entry: LogEntry, names: Mapping[str, str]) -> LogEntry:
+    fields = dict(entry.fields)
     for group in log_format.members:
         if fields.get(group):
             fields[group] = " ".join(names.get(name, name) for name in fields[group].split())
-    return replace(entry, told=fields)
+    return replace(entry, fields=fields)

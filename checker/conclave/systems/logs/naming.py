@@ -7,20 +7,20 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import permutations
 
-from conclave.systems.logs.format import UNNAMED, Found, Members
+from conclave.systems.logs.format import UNNAMED, LogEntry, MemberLogs
 
-MOST_GUESSED = 7
+MAX_PERMUTED_LOGS = 7
 
 
-def named(members: Members, peers_of: Callable[[Sequence[Found]], Iterable[str]]) -> Members:
+def resolve_addresses(members: MemberLogs, peers_of: Callable[[Sequence[LogEntry]], Iterable[str]]) -> MemberLogs:
     """Replace addresses by member names.
 
     An anonymous log gets the address that matches its file name, as in ``rabbit@n1``, or else the one that it never
     uses for a peer (``peers_of``). If a choice remains and every address has a log, any consistent assignment is taken;
     no protocol rule relies on such names.
     """
-    by_member = members.found
-    unnamed = sorted(members.unsure, key=list(by_member).index)
+    by_member = members.entries
+    unnamed = sorted(members.ambiguous, key=list(by_member).index)
     addresses = [address for address in members.missing if not address.startswith(UNNAMED)]
     candidates = {
         name: {address for address in addresses if name in re.split("[@.:]", address)}
@@ -33,20 +33,20 @@ def named(members: Members, peers_of: Callable[[Sequence[Found]], Iterable[str]]
         names[address] = name
         candidates = {log: options - {address} for log, options in candidates.items() if log != name}
     remaining = [address for address in addresses if address not in names]
-    if len(remaining) <= len(candidates) <= MOST_GUESSED:
+    if len(remaining) <= len(candidates) <= MAX_PERMUTED_LOGS:
         guesses = (dict(zip(remaining, logs, strict=True)) for logs in permutations(candidates, len(remaining)))
         names |= next((g for g in guesses if all(address in candidates[g[address]] for address in g)), {})
     return _with_names(members, names)
 
 
-def _with_names(members: Members, names: Mapping[str, str]) -> Members:
+def _with_names(members: MemberLogs, names: Mapping[str, str]) -> MemberLogs:
     if not names:
         return members
     return replace(
         members,
-        found={
-            name: [replace(e, told={key: _renamed(value, names) for key, value in e.told.items()}) for e in entries]
-            for name, entries in members.found.items()
+        entries={
+            name: [replace(e, fields={key: _renamed(value, names) for key, value in e.fields.items()}) for e in entries]
+            for name, entries in members.entries.items()
         },
         missing=tuple(address for address in members.missing if address not in names),
     )

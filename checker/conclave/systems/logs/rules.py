@@ -12,14 +12,14 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 
-from conclave.runs.words import listed
-from conclave.systems.logs.acts import Act, Does, Evidence
+from conclave.runs.trace_text import join_with_and
+from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.event import Line
 
-SKEW = 10.0
+CLOCK_SKEW_SECONDS = 10.0
 """Allowed skew, in addition to the offsets between the beginnings and the ends of the logs."""
 
-ZONE, NEAR = 900.0, 120.0
+ZONE_SECONDS, ZONE_TOLERANCE = 900.0, 120.0
 """Time zones differ by multiples of 15 minutes, so an overlap close to such a multiple proves nothing."""
 
 
@@ -28,34 +28,40 @@ class Breach:
     """A violated rule, with a description and the lines that prove it. The last line is the violation."""
 
     rule: str
-    words: str
+    text: str
     lines: tuple[Line, ...]
 
 
-def breaches(evidence: Evidence, is_complete: bool = True, quorum: int = 0) -> list[Breach]:
+def find_breaches(evidence: Evidence, is_complete: bool = True, quorum: int = 0) -> list[Breach]:
     """Return the violated rules in chronological order.
 
     is_complete: whether no line is missing or unreadable.
     quorum: the number of votes that elect, if not a majority.
     """
-    rules = _Rules(evidence, quorum)
-    violations = [*rules.two_leaders(), *rules.two_votes(), *rules.older_logs(), *rules.falling_terms()]
+    rules = _RuleChecker(evidence, quorum)
+    violations = [*rules.two_leaders(), *rules.two_votes(), *rules.older_logs(), *rules.decreasing_terms()]
     if is_complete:
-        violations += [*rules.too_few_votes(), *rules.unelected(), *rules.unheard(), *rules.untold(), *rules.dissent()]
+        violations += [
+            *rules.too_few_votes(),
+            *rules.unelected(),
+            *rules.unreceived_votes(),
+            *rules.unconfirmed_acts(),
+            *rules.dissent(),
+        ]
         violations += rules.two_holders()
-    by_text = {breach.words: breach for breach in reversed(violations)}
+    by_text = {breach.text: breach for breach in reversed(violations)}
     by_line = {(breach.lines[-1].file, breach.lines[-1].number): breach for breach in by_text.values()}
     return sorted(by_line.values(), key=lambda breach: (breach.lines[-1].time, breach.lines[-1].number))
 
 
-def founded_anew(evidence: Evidence) -> Line | None:
+def find_cluster_reset(evidence: Evidence) -> Line | None:
     """Return the line at which the cluster was recreated or restored: most members restart in earlier terms."""
     resets = []
     for acts in evidence.acts.values():
         highest = 0
         for act in acts:
-            is_new = act.does is Does.START and act.term is not None and act.term <= 1 < highest
-            if is_new or (act.does is Does.RESET and highest):
+            is_new = act.kind is ActKind.START and act.term is not None and act.term <= 1 < highest
+            if is_new or (act.kind is ActKind.RESET and highest):
                 resets.append(act.line)
                 break
             highest = max(highest, act.term or 0)
@@ -65,46 +71,48 @@ def founded_anew(evidence: Evidence) -> Line | None:
 def disputed(evidence: Evidence) -> Iterator[tuple[str, Act]]:
     """Yield each act that names a leader of a term which another member won, together with that winner."""
     acts = [(node, act) for node, node_acts in evidence.acts.items() for act in node_acts if act.term is not None]
-    winners = {act.term: node for node, act in acts if act.does is Does.WIN and not act.is_trial}
+    winners = {act.term: node for node, act in acts if act.kind is ActKind.WIN and not act.is_pre_vote}
     for _, act in acts:
-        if act.does in (Does.FOLLOW, Does.RECALL) and act.other and winners.get(act.term, act.other) != act.other:
+        if act.kind in (ActKind.FOLLOW, ActKind.RECALL) and act.other and winners.get(act.term, act.other) != act.other:
             yield winners[act.term], act
 
 
-class _Rules:
+class _RuleChecker:
     def __init__(self, evidence: Evidence, quorum: int) -> None:
         self.evidence, self.quorum, self.term = evidence, quorum, evidence.term
-        self.all = [(node, act) for node, acts in evidence.acts.items() for act in acts]
-        self.covers = {node: _Cover(acts) for node, acts in evidence.acts.items() if node not in evidence.unsure}
-        self.own = {(node, act.does, act.term) for node, act in self.all if not act.is_trial}
+        self.acts = [(node, act) for node, acts in evidence.acts.items() for act in acts]
+        self.coverage = {
+            node: _TermCoverage(acts) for node, acts in evidence.acts.items() if node not in evidence.ambiguous
+        }
+        self.logged = {(node, act.kind, act.term) for node, act in self.acts if not act.is_pre_vote}
         self.heard: dict[tuple[str, int], Act] = {}
         """The (member, term) pairs in which a message of that member arrived, which proves that it stored the term."""
-        for kind in (Does.COUNT, Does.VOTE, Does.FOLLOW):
-            for node, term, peer, act in self.about_others(kind):
+        for kind in (ActKind.COUNT, ActKind.VOTE, ActKind.FOLLOW):
+            for node, term, peer, act in self.binding_acts(kind):
                 if peer != node:
                     self.heard.setdefault((peer, term), act)
 
-    def of(self, kind: Does) -> Iterator[tuple[str, Act]]:
-        return ((node, act) for node, act in self.all if act.does is kind)
+    def of_kind(self, kind: ActKind) -> Iterator[tuple[str, Act]]:
+        return ((node, act) for node, act in self.acts if act.kind is kind)
 
-    def about_others(self, kind: Does) -> Iterator[tuple[str, int, str, Act]]:
+    def binding_acts(self, kind: ActKind) -> Iterator[tuple[str, int, str, Act]]:
         """Yield (member, term, other member, act) for the acts that name both and are not pre-votes."""
-        for node, act in self.of(kind):
-            if act.term is not None and act.other is not None and not act.is_trial:
+        for node, act in self.of_kind(kind):
+            if act.term is not None and act.other is not None and not act.is_pre_vote:
                 yield node, act.term, act.other, act
 
     def differ(self, a: str, b: str) -> bool:
-        logs, ambiguous = self.evidence.acts, self.evidence.unsure
+        logs, ambiguous = self.evidence.acts, self.evidence.ambiguous
         return a != b and ((a in logs and b in logs) or (a not in ambiguous and b not in ambiguous))
 
     def two_leaders(self) -> Iterator[Breach]:
         """Each term has at most one leader, according to the leaders themselves and their followers."""
-        named = [(act.term, node, act) for node, act in self.of(Does.WIN) if not act.is_trial]
+        named = [(act.term, node, act) for node, act in self.of_kind(ActKind.WIN) if not act.is_pre_vote]
         named.sort(key=lambda claim: claim[2].line.time)
-        named += [(term, peer, act) for _, term, peer, act in self.about_others(Does.FOLLOW)]
+        named += [(term, peer, act) for _, term, peer, act in self.binding_acts(ActKind.FOLLOW)]
         first: dict[int, tuple[str, Act]] = {}
         for term, leader, act in named:
-            if term is None or (act.does is Does.FOLLOW and leader in self.evidence.unsure):
+            if term is None or (act.kind is ActKind.FOLLOW and leader in self.evidence.ambiguous):
                 continue
             rival, earlier = first.setdefault(term, (leader, act))
             if self.differ(rival, leader):
@@ -114,18 +122,18 @@ class _Rules:
     def two_votes(self) -> Iterator[Breach]:
         """A member votes once in a term. A crash may undo a vote that nobody has counted."""
         first: dict[tuple[str, int], tuple[str, Act]] = {}
-        counted = {(peer, term, node) for node, term, peer, _ in self.about_others(Does.COUNT)}
+        counted = {(peer, term, node) for node, term, peer, _ in self.binding_acts(ActKind.COUNT)}
         votes: list[tuple[str, int, str, Act, int]] = []
         for node, acts in self.evidence.acts.items():
             incarnation = 0
             for act in acts:
-                incarnation += act.does in (Does.START, Does.RESET)
-                if act.does is Does.VOTE and act.term is not None and act.other and not act.is_trial:
+                incarnation += act.kind in (ActKind.START, ActKind.RESET)
+                if act.kind is ActKind.VOTE and act.term is not None and act.other and not act.is_pre_vote:
                     votes.append((node, act.term, act.other, act, incarnation))
         votes += [
             (peer, term, node, act, -1)
-            for node, term, peer, act in self.about_others(Does.COUNT)
-            if peer not in self.evidence.unsure
+            for node, term, peer, act in self.binding_acts(ActKind.COUNT)
+            if peer not in self.evidence.ambiguous
         ]
         incarnations: dict[tuple[str, int], int] = {}
         for voter, term, candidate, act, life in votes:
@@ -140,29 +148,29 @@ class _Rules:
 
     def older_logs(self) -> Iterator[Breach]:
         """A member does not vote for a candidate whose log is older than its own."""
-        for node, act in self.of(Does.VOTE):
+        for node, act in self.of_kind(ActKind.VOTE):
             if act.own and act.its and act.its < act.own:
                 text = f"{node} votes for {act.other}, whose log is older than its own"
                 yield Breach("a vote for an older log", text, (act.line,))
 
-    def falling_terms(self) -> Iterator[Breach]:
+    def decreasing_terms(self) -> Iterator[Breach]:
         """A member's term never decreases. A crash may undo terms that nobody has observed."""
         for node, acts in self.evidence.acts.items():
             last: Act | None = None
             stored: Act | None = None
             for act in acts:
-                if act.does not in (Does.TERM, Does.START, Does.RESET):
+                if act.kind not in (ActKind.TERM, ActKind.START, ActKind.RESET):
                     continue
-                before = last if act.does is Does.TERM else stored
+                before = last if act.kind is ActKind.TERM else stored
                 is_lower = before and before.term is not None and act.term is not None and act.term < before.term
                 if before and is_lower and _in_order(before.line, act.line):
                     text = f"{node} is in {self.term} {before.term}, and later in {self.term} {act.term}"
                     yield Breach(f"a falling {self.term}", text, (before.line, act.line))
                     stored = None
                 last = act
-                if act.does is Does.RESET:
+                if act.kind is ActKind.RESET:
                     stored = None
-                elif (node, act.term) in self.heard and node not in self.evidence.unsure:
+                elif (node, act.term) in self.heard and node not in self.evidence.ambiguous:
                     stored = act
 
     def too_few_votes(self) -> Iterator[Breach]:
@@ -171,88 +179,93 @@ class _Rules:
             candidacy: Act | None = None
             voters: set[str | None] = set()
             for act in acts:
-                if act.does in (Does.STAND, Does.START, Does.RESET):
-                    candidacy, voters = (act if act.does is Does.STAND else None), {node}
-                elif act.does is Does.COUNT:
+                if act.kind in (ActKind.STAND, ActKind.START, ActKind.RESET):
+                    candidacy, voters = (act if act.kind is ActKind.STAND else None), {node}
+                elif act.kind is ActKind.COUNT:
                     voters.add(act.other)
-                elif act.does is Does.WIN:
+                elif act.kind is ActKind.WIN:
                     is_countable = candidacy is not None and candidacy.is_whole and candidacy.line.file == act.line.file
                     is_countable = is_countable and candidacy is not None and candidacy.term == act.term
                     votes = len(voters) if act.votes is None and is_countable else act.votes
                     needed = self.quorum or max(act.needed, act.voters // 2 + 1)
                     if votes is not None and votes < needed:
-                        verb = f"elects {act.other}" if act.other else "wins a pre-vote" if act.is_trial else "wins"
+                        verb = f"elects {act.other}" if act.other else "wins a pre-vote" if act.is_pre_vote else "wins"
                         text = f"{node} {verb} with {votes} of the {needed} votes that are needed"
                         yield Breach(WITHOUT_QUORUM, text, (*([candidacy.line] if candidacy else []), act.line))
 
     def unelected(self) -> Iterator[Breach]:
         """A member leads only after it has won."""
-        if not any(act.does in (Does.WIN, Does.START, Does.RESET) for _, act in self.all):
+        if not any(act.kind in (ActKind.WIN, ActKind.START, ActKind.RESET) for _, act in self.acts):
             return  # the lines may have been filtered
         for node, acts in self.evidence.acts.items():
             last: Act | None = None
             for act in acts:
-                if act.does is Does.LEAD and last is not None and _in_order(last.line, act.line):
+                if act.kind is ActKind.LEAD and last is not None and _in_order(last.line, act.line):
                     yield Breach(WITHOUT_QUORUM, f"{node} leads without having won", (last.line, act.line))
-                if act.does is Does.YIELD:
+                if act.kind is ActKind.YIELD:
                     last = act
-                elif act.does is Does.LEAD or (act.does is Does.WIN and not act.is_trial):
+                elif act.kind is ActKind.LEAD or (act.kind is ActKind.WIN and not act.is_pre_vote):
                     last = act if act.other not in (None, node) else None
 
-    def unheard(self) -> Iterator[Breach]:
+    def unreceived_votes(self) -> Iterator[Breach]:
         """A member counts only votes that it has received since it started."""
         for node, acts in self.evidence.acts.items():
             start: Act | None = None
             heard: set[object] = set()
             last: dict[str | None, Line] = {}
             for act in acts:
-                if act.does is Does.START:
+                if act.kind is ActKind.START:
                     start, heard, last = act, set(), {}
-                elif act.does is Does.HEAR:
+                elif act.kind is ActKind.HEAR:
                     heard.add((act.other, act.its))
                     last[act.other] = act.line
-                is_new = act.does is Does.COUNT and act.its and (act.other, act.its) not in heard
+                is_new = act.kind is ActKind.COUNT and act.its and (act.other, act.its) not in heard
                 if is_new and start is not None and heard and start.line.file == act.line.file:
                     text = f"{node} counts a vote of {act.other} that it has not received"
                     yield Breach(NOT_CAST, text, (last.get(act.other, start.line), act.line))
 
-    def without(self, node: str, kind: Does, term: int) -> tuple[Line, ...]:
+    def proof_of_absence(self, node: str, kind: ActKind, term: int) -> tuple[Line, ...]:
         """Return the lines between which a member would have logged such an act but did not; otherwise ()."""
-        if kind not in self.evidence.always or node not in self.covers or (node, kind, term) in self.own:
+        if kind not in self.evidence.always_logged or node not in self.coverage or (node, kind, term) in self.logged:
             return ()
-        return self.covers[node].around(term)
+        return self.coverage[node].enclosing_lines(term)
 
-    def untold(self) -> Iterator[Breach]:
+    def unconfirmed_acts(self) -> Iterator[Breach]:
         """An act that one member attributes to another appears in the other's log, if that covers the term."""
         for kind, other_kind, rule, text in (
-            (Does.COUNT, Does.VOTE, NOT_CAST, "{node} counts a vote of {other}, which has not voted"),
-            (Does.FOLLOW, Does.WIN, WITHOUT_QUORUM, "{node} follows {other}, which has not won"),
-            (Does.VOTE, Does.STAND, "a vote without a candidate", "{node} votes for {other}, which is no candidate"),
+            (ActKind.COUNT, ActKind.VOTE, NOT_CAST, "{node} counts a vote of {other}, which has not voted"),
+            (ActKind.FOLLOW, ActKind.WIN, WITHOUT_QUORUM, "{node} follows {other}, which has not won"),
+            (
+                ActKind.VOTE,
+                ActKind.STAND,
+                "a vote without a candidate",
+                "{node} votes for {other}, which is no candidate",
+            ),
         ):
-            for node, term, peer, act in self.about_others(kind):
-                if peer != node and (lines := self.without(peer, other_kind, term)):
+            for node, term, peer, act in self.binding_acts(kind):
+                if peer != node and (lines := self.proof_of_absence(peer, other_kind, term)):
                     description = f"{text.format(node=node, other=peer)} in {self.term} {term}"
                     yield Breach(rule, description, (*lines, act.line))
         voters = self.evidence.voters
-        for node, act in self.of(Does.WIN) if voters else ():
+        for node, act in self.of_kind(ActKind.WIN) if voters else ():
             if act.term is not None:
-                silent = {name: self.without(name, Does.VOTE, act.term) for name in voters if name != node}
+                silent = {name: self.proof_of_absence(name, ActKind.VOTE, act.term) for name in voters if name != node}
                 silent = {name: lines for name, lines in silent.items() if lines}
                 if len(voters) - len(silent) < (self.quorum or len(voters) // 2 + 1):
-                    text = f"{node} wins {self.term} {act.term} without a vote of {listed(silent)}"
+                    text = f"{node} wins {self.term} {act.term} without a vote of {join_with_and(silent)}"
                     yield Breach(WITHOUT_QUORUM, text, (*(line for span in silent.values() for line in span), act.line))
 
     def dissent(self) -> Iterator[Breach]:
         """A failover begins only if a quorum sees the primary down."""
         against: dict[tuple[str, int | None], dict[str, Line]] = {}
-        for node, term, peer, act in self.about_others(Does.DISSENT):
+        for node, term, peer, act in self.binding_acts(ActKind.DISSENT):
             against.setdefault((peer, term), {})[node] = act.line
-        for node, act in self.of(Does.STAND) if self.evidence.voters else ():
+        for node, act in self.of_kind(ActKind.STAND) if self.evidence.voters else ():
             lines = against.get((node, act.term), {})
             if lines and len(self.evidence.voters) - len(lines) < act.needed:
                 text = (
                     f"{node} begins a failover, for which {act.needed} members must see the primary down; "
-                    f"{listed(lines)} never saw it down before it was replaced"
+                    f"{join_with_and(lines)} never saw it down before it was replaced"
                 )
                 yield Breach("a failover without a quorum", text, (*lines.values(), act.line))
 
@@ -266,9 +279,13 @@ class _Rules:
             if longest is not None and hold.node not in (longest.node, longest.after):
                 shifts = [acts[longest.node][k].line.time - acts[hold.node][k].line.time for k in (0, -1)]
                 late, early = longest.last.time - hold.first.time, hold.last.time - longest.first.time
-                is_zone = late > ZONE - NEAR and (late + NEAR) % ZONE < 2 * NEAR
+                is_zone = (
+                    late > ZONE_SECONDS - ZONE_TOLERANCE and (late + ZONE_TOLERANCE) % ZONE_SECONDS < 2 * ZONE_TOLERANCE
+                )
                 is_nested = hold.before == hold.after == longest.node and hold_counts[longest.node] == 1
-                skew = 0 if is_nested else SKEW  # no clock offset explains a hold inside the other's only hold
+                skew = (
+                    0 if is_nested else CLOCK_SKEW_SECONDS
+                )  # no clock offset explains a hold inside the other's only hold
                 if late > skew + max(0, *shifts) and early > skew - min(0, *shifts) and not is_zone:
                     text = f"{hold.node} holds the lock while {longest.node} keeps renewing it"
                     yield Breach("two leaders at one time", text, (longest.first, longest.last, hold.first))
@@ -299,29 +316,31 @@ def _holds(node: str, acts: Sequence[Act]) -> list[_Hold]:
     holds: list[_Hold] = []
     followed, closed, is_held = None, 0, False
     for act in acts:
-        if act.does is Does.HOLD and is_held and act.is_whole:
+        if act.kind is ActKind.HOLD and is_held and act.is_whole:
             holds[-1].last = act.line
-        elif act.does is Does.HOLD:
+        elif act.kind is ActKind.HOLD:
             holds.append(_Hold(node, act.line, act.line, followed))
-        elif act.does is Does.FOLLOW:
+        elif act.kind is ActKind.FOLLOW:
             for hold in holds[closed:]:
                 hold.after = act.other
             followed, closed = act.other, len(holds)
-        is_held = act.does is Does.HOLD or (is_held and act.does not in (Does.DROP, Does.FOLLOW, Does.START))
+        is_held = act.kind is ActKind.HOLD or (
+            is_held and act.kind not in (ActKind.DROP, ActKind.FOLLOW, ActKind.START)
+        )
     return holds
 
 
-class _Cover:
+class _TermCoverage:
     """The terms that a member's log covers from beginning to end."""
 
     def __init__(self, acts: Sequence[Act]) -> None:
         self.spans: list[tuple[int, int, Line, Line]] = []
         """Ranges of covered terms: the first and last term, and the two enclosing lines."""
-        marks = [act for act in acts if act.does in (Does.TERM, Does.START, Does.RESET, Does.FOLLOW)]
-        marks = [act for act in marks if act.term is not None or (act.does is not Does.FOLLOW and not act.is_whole)]
+        marks = [act for act in acts if act.kind in (ActKind.TERM, ActKind.START, ActKind.RESET, ActKind.FOLLOW)]
+        marks = [act for act in marks if act.term is not None or (act.kind is not ActKind.FOLLOW and not act.is_whole)]
         entered: Line | None = None
         for old, new in pairwise(marks):
-            is_interrupted = new.does in (Does.START, Does.RESET) or old.line.file != new.line.file
+            is_interrupted = new.kind in (ActKind.START, ActKind.RESET) or old.line.file != new.line.file
             if is_interrupted or old.term is None or new.term is None or new.term < old.term:
                 entered = None
                 continue
@@ -331,12 +350,12 @@ class _Cover:
                 if old.line is new.line and new.term > old.term + 1:  # the line itself shows the jump
                     self.spans.append((old.term + 1, new.term - 1, new.line, new.line))
                 entered = old.line
-            if new.does is Does.FOLLOW and entered is not None:  # the election of this term is over
+            if new.kind is ActKind.FOLLOW and entered is not None:  # the election of this term is over
                 self.spans.append((new.term, new.term, entered, new.line))
                 entered = None
         self.spans.sort(key=lambda span: span[0])
 
-    def around(self, term: int) -> tuple[Line, ...]:
+    def enclosing_lines(self, term: int) -> tuple[Line, ...]:
         """Return the lines that enclose ``term``, or () if the log does not cover all of it."""
         index = bisect_right(self.spans, term, key=lambda span: span[0]) - 1
         if index < 0 or self.spans[index][1] < term:

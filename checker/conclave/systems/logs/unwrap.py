@@ -33,16 +33,16 @@ TIME = re.compile(
 and 11:28:08.340.
 """
 
-NO_YEAR = 1972
+DEFAULT_YEAR = 1972
 """A leap year, so that February 29 is valid."""
 
-MESSAGES = ("msg", "message", "MESSAGE", "log", "line", "@message")
+MESSAGE_KEYS = ("msg", "message", "MESSAGE", "log", "line", "@message")
 
-OF_PROGRAMS = {"node", "msg", "@level"}
+PROGRAM_KEYS = {"node", "msg", "@level"}
 """Keys that mark an object as the program's own output rather than a wrapper."""
 
-TIMES = ("ts", "t", "time", "timestamp", "@timestamp")
-ORIGINS = ("_HOSTNAME", "host", "pod", "container_name")
+TIME_KEYS = ("ts", "t", "time", "timestamp", "@timestamp")
+ORIGIN_KEYS = ("_HOSTNAME", "host", "pod", "container_name")
 _decode = json.JSONDecoder().raw_decode
 
 PROCESS = re.compile(r"\b\d+:[A-Z]\s*$|^\s*\[\d+\]\s*$")
@@ -50,31 +50,31 @@ PROCESS = re.compile(r"\b\d+:[A-Z]\s*$|^\s*\[\d+\]\s*$")
 
 
 def unwrap(file: str, number: int, text: str) -> Line:
-    embedded = _object(text)
+    embedded = _find_object(text)
     if embedded is None:
-        seconds, clock, origin = _time(text)
-        return Line(file, number, text, text, seconds, clock, origin, broken='{"' in text and _is_cut(text))
+        seconds, clock, origin = _text_time(text)
+        return Line(file, number, text, text, seconds, clock, origin, is_malformed='{"' in text and _is_truncated(text))
     prefix, fields = embedded
-    outer_time, outer_clock, origin = _time(prefix)
+    outer_time, outer_clock, origin = _text_time(prefix)
     if not origin and not outer_clock:
         origin = _origin(prefix)
     if not origin:
-        origin = next((str(fields[key]) for key in ORIGINS if fields.get(key)), "")
-    seconds, clock = _told_time(fields)
-    message = next((fields[key] for key in MESSAGES if isinstance(fields.get(key), str)), None)
-    if message is not None and not fields.keys() & OF_PROGRAMS:
+        origin = next((str(fields[key]) for key in ORIGIN_KEYS if fields.get(key)), "")
+    seconds, clock = _object_time(fields)
+    message = next((fields[key] for key in MESSAGE_KEYS if isinstance(fields.get(key), str)), None)
+    if message is not None and not fields.keys() & PROGRAM_KEYS:
         inner = unwrap(file, number, message.rstrip("\r\n"))  # a line inside of an object
         if inner.clock or not clock:
             seconds, clock = inner.time, inner.clock
         return Line(
-            file, number, text, inner.message, seconds, clock, inner.origin or origin, inner.fields, inner.broken
+            file, number, text, inner.message, seconds, clock, inner.origin or origin, inner.fields, inner.is_malformed
         )
     if not clock:
         seconds, clock = outer_time, outer_clock
     return Line(file, number, text, message or text, seconds, clock, origin, fields)
 
 
-def _object(text: str) -> tuple[str, dict[str, Any]] | None:
+def _find_object(text: str) -> tuple[str, dict[str, Any]] | None:
     """Return the prefix and the first JSON object of a line that holds a message or a step."""
     start = text.find("{")
     while start >= 0:
@@ -82,13 +82,15 @@ def _object(text: str) -> tuple[str, dict[str, Any]] | None:
             value, _ = _decode(text, start)
         except ValueError:
             value = None
-        if isinstance(value, dict) and ("node" in value or any(isinstance(value.get(key), str) for key in MESSAGES)):
+        if isinstance(value, dict) and (
+            "node" in value or any(isinstance(value.get(key), str) for key in MESSAGE_KEYS)
+        ):
             return text[:start], value
         start = text.find("{", start + 1)
     return None
 
 
-def _is_cut(text: str) -> bool:
+def _is_truncated(text: str) -> bool:
     try:
         _decode(text, text.index('{"'))
     except ValueError:
@@ -96,13 +98,13 @@ def _is_cut(text: str) -> bool:
     return False
 
 
-def _told_time(fields: Mapping[str, Any]) -> tuple[float, str]:
+def _object_time(fields: Mapping[str, Any]) -> tuple[float, str]:
     """Parse an object's timestamp: text, seconds since 1970, or MongoDB's ``$date``."""
-    stamp = next((fields[key] for key in TIMES if key in fields), None)
+    stamp = next((fields[key] for key in TIME_KEYS if key in fields), None)
     if isinstance(stamp, Mapping):
         stamp = stamp.get("$date")
     if isinstance(stamp, str):
-        seconds, clock, _ = _time(stamp)
+        seconds, clock, _ = _text_time(stamp)
         return seconds, clock
     if stamp is None and str(fields.get("__REALTIME_TIMESTAMP", "")).isdigit():  # journald: microseconds
         stamp = int(fields["__REALTIME_TIMESTAMP"]) / 1e6
@@ -111,7 +113,7 @@ def _told_time(fields: Mapping[str, Any]) -> tuple[float, str]:
     return 0, ""
 
 
-def _time(text: str) -> tuple[float, str, str]:
+def _text_time(text: str) -> tuple[float, str, str]:
     """Return a line's time in seconds, its clock time as written, and its origin.
 
     Wrappers add timestamps of their own. The program's is the last one, and often the most precise.
@@ -133,15 +135,15 @@ def _origin(text: str) -> str:
 
 def _seconds(match: re.Match[str]) -> float:
     month = match["name"] or match["second_name"]
-    year = int(match["year"] or match["name_year"] or match["third_year"] or NO_YEAR)
+    year = int(match["year"] or match["name_year"] or match["third_year"] or DEFAULT_YEAR)
     number = MONTHS[month] if month else int(match["month"] or match["klog_month"] or 1)
     day = int(match["day"] or match["name_day"] or match["first_day"] or match["klog_day"] or 1)
     hours, minutes, rest = match["clock"].replace(",", ".").split(":")
-    return _day(year, number, day, match["zone"] or "") + 3600 * int(hours) + 60 * int(minutes) + float(rest)
+    return _midnight(year, number, day, match["zone"] or "") + 3600 * int(hours) + 60 * int(minutes) + float(rest)
 
 
 @lru_cache
-def _day(year: int, month: int, day: int, zone: str) -> float:
+def _midnight(year: int, month: int, day: int, zone: str) -> float:
     """Return the timestamp at which a day begins; 0 for an invalid date."""
     tzinfo: timezone = UTC
     if zone not in ("", "Z"):

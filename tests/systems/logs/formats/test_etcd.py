@@ -7,21 +7,21 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
-from conclave.systems.logs.files import Files
+from conclave.systems.logs.files import LogFiles
 
 LOGS = Path(__file__).parent.parent / "etcd"
 
 
 def explained(folder: Path, missing: int = 0) -> Explanation:
-    model, logs = find_model("raft"), Files([str(folder / f"{name}.log") for name in "abc"]).read()
+    model, logs = find_model("raft"), LogFiles([str(folder / f"{name}.log") for name in "abc"]).read()
     return explain(model(**parameters_for(model, logs, {})), logs, missing)
 
 
 def test_a_real_cluster_is_explained() -> None:
     found = explained(LOGS)
-    assert found.is_explained and found.unseen < 5
+    assert found.is_explained and found.hidden_steps < 5
     trace = found.trace
     assert [trace.view(trace.states[-1], "leader_of", node) for node in trace.nodes] == [1, 1, 1]
     assert [trace.view(trace.states[-1], "term_of", node) for node in trace.nodes] == [3, 3, 3]

@@ -8,16 +8,16 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
-from conclave.systems.logs.files import Files
+from conclave.systems.logs.files import LogFiles
 
 LOGS = Path(__file__).parents[1]
 FIELD = re.compile(r'([\w-]+)=("[^"]*"|\S*)')
 
 
 def explained(folder: Path) -> Explanation:
-    model, logs = find_model("raft"), Files([str(path) for path in sorted(folder.glob("*.log"))]).read()
+    model, logs = find_model("raft"), LogFiles([str(path) for path in sorted(folder.glob("*.log"))]).read()
     return explain(model(**parameters_for(model, logs, {})), logs)
 
 
@@ -100,7 +100,7 @@ def test_two_leaders_in_one_term(tmp_path: Path) -> None:
 
 
 def test_half_a_line_is_named(tmp_path: Path) -> None:
-    logs = Files(
+    logs = LogFiles(
         [str(path) for path in sorted(changed(tmp_path, "nomad", "n2", "(election won: ).*", r"\1").glob("*.log"))]
     ).read()
     assert [Path(line.file).stem for line in logs.unread] == ["n2"]

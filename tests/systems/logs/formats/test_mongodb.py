@@ -9,16 +9,16 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.find_model import find_model
-from conclave.systems.logs.event import What
+from conclave.checking.loading.find_model import find_model
+from conclave.systems.logs.event import FactKind
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
-from conclave.systems.logs.files import Files
+from conclave.systems.logs.files import LogFiles
 
 LOGS = Path(__file__).parents[1] / "mongodb"
 
 
 def explained(folder: Path) -> Explanation:
-    model, logs = find_model("raft"), Files([str(path) for path in sorted(folder.glob("*.log"))]).read()
+    model, logs = find_model("raft"), LogFiles([str(path) for path in sorted(folder.glob("*.log"))]).read()
     return explain(model(**parameters_for(model, logs, {})), logs)
 
 
@@ -32,8 +32,8 @@ def changed(to: Path, file: str, old: str, new: str) -> Path:
 
 def test_a_real_replica_set_is_explained() -> None:
     found = explained(LOGS)
-    assert found.is_explained and found.unseen == 0
-    facts = [(fact.node, fact.term) for fact in found.logs.facts if fact.what is What.LEADS]
+    assert found.is_explained and found.hidden_steps == 0
+    facts = [(fact.node, fact.term) for fact in found.logs.facts if fact.kind is FactKind.LEADS]
     assert sorted(facts, key=lambda one: one[1]) == [("m0", 1), ("m1", 2), ("m0", 3)]
 
 
@@ -59,7 +59,7 @@ def test_a_false_line_is_found(tmp_path: Path, file: str, old: str, new: str) ->
 
 
 def test_half_a_line_is_named(tmp_path: Path) -> None:
-    logs = Files(
+    logs = LogFiles(
         [str(path) for path in sorted(changed(tmp_path, "m1", '"id":6015300,', '"id":6015').glob("*.log"))]
     ).read()
     assert [Path(line.file).stem for line in logs.unread] == ["m1"]

@@ -6,16 +6,16 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.find_model import find_model
-from conclave.systems.logs.event import What
+from conclave.checking.loading.find_model import find_model
+from conclave.systems.logs.event import FactKind
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
-from conclave.systems.logs.files import Files
+from conclave.systems.logs.files import LogFiles
 
 LOGS = Path(__file__).parents[1] / "patroni"
 
 
 def explained(folder: Path) -> Explanation:
-    model, logs = find_model("patroni"), Files([str(path) for path in sorted(folder.glob("*.log"))]).read()
+    model, logs = find_model("patroni"), LogFiles([str(path) for path in sorted(folder.glob("*.log"))]).read()
     return explain(model(**parameters_for(model, logs, {})), logs)
 
 
@@ -29,8 +29,8 @@ def changed(to: Path, file: str, old: str, new: str) -> Path:
 
 def test_a_real_cluster_is_explained() -> None:
     found = explained(LOGS)
-    assert found.is_explained and found.unseen == 0
-    assert [fact.node for fact in found.logs.facts if fact.what is What.LEADS] == ["pg2", "pg3"]
+    assert found.is_explained and found.hidden_steps == 0
+    assert [fact.node for fact in found.logs.facts if fact.kind is FactKind.LEADS] == ["pg2", "pg3"]
 
 
 @pytest.mark.parametrize(
@@ -48,7 +48,7 @@ def test_a_false_line_is_found(tmp_path: Path, old: str, new: str) -> None:
 
 
 def test_a_damaged_line_is_named(tmp_path: Path) -> None:
-    logs = Files(
+    logs = LogFiles(
         [str(path) for path in changed(tmp_path, "pg3", "promoted self to leader", "promoted self to").glob("*")]
     ).read()
     assert [Path(line.file).stem for line in logs.unread] == ["pg3"]

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
-from conclave.systems.logs.files import Files
+from conclave.systems.logs.files import LogFiles
 
 LOGS = Path(__file__).parents[1] / "rabbitmq"
 VOTE = "'%2F_orders',n1@localhost} with last {index, term} {0,0} for term 1 previous"
@@ -18,7 +18,7 @@ NEWS = "detected a new leader {'%2F_orders',n2@localhost} in term 2"
 
 
 def explained(folder: Path, queue: str = "orders") -> Explanation:
-    logs = Files([str(path) for path in sorted(folder.glob("*.log"))], queue).read()
+    logs = LogFiles([str(path) for path in sorted(folder.glob("*.log"))], queue).read()
     model = find_model("raft")
     return explain(model(**parameters_for(model, logs, {})), logs)
 
@@ -77,5 +77,5 @@ def test_a_leader_without_votes(tmp_path: Path) -> None:
 
 def test_half_a_line_is_named(tmp_path: Path) -> None:
     folder = changed(tmp_path, "n2", f"{WIN}2", WIN.removesuffix("der in term: "))
-    logs = Files([str(path) for path in sorted(folder.glob("*.log"))], "orders").read()
+    logs = LogFiles([str(path) for path in sorted(folder.glob("*.log"))], "orders").read()
     assert [Path(line.file).stem for line in logs.unread] == ["n2"]

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
 from conclave.systems.logs.explain import explain, parameters_for
-from conclave.systems.logs.files import Files
+from conclave.systems.logs.files import LogFiles
 
 NAMES = "abc"
 PATIENCE = 60
@@ -74,7 +74,7 @@ def test_a_cluster_whose_leader_is_killed_is_explained(tmp_path: Path) -> None:
         members[first].kill()
         second, later = leader_after(tmp_path, term)
     assert (first, term) != (second, later)
-    model, logs = find_model("raft"), Files([str(tmp_path / f"{name}.log") for name in NAMES]).read()
+    model, logs = find_model("raft"), LogFiles([str(tmp_path / f"{name}.log") for name in NAMES]).read()
     found = explain(model(**parameters_for(model, logs, {})), logs)
     assert found.is_explained, found.stuck
     led = {

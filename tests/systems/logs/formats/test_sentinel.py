@@ -7,23 +7,23 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.find_model import find_model
-from conclave.systems.logs.event import What
+from conclave.checking.loading.find_model import find_model
+from conclave.systems.logs.event import FactKind
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
-from conclave.systems.logs.files import Files
+from conclave.systems.logs.files import LogFiles
 
 LOGS = Path(__file__).parents[1] / "sentinel"
 
 
 def explained(folder: Path) -> Explanation:
-    model, logs = find_model("sentinel"), Files([str(path) for path in sorted(folder.glob("*.log"))]).read()
+    model, logs = find_model("sentinel"), LogFiles([str(path) for path in sorted(folder.glob("*.log"))]).read()
     return explain(model(**parameters_for(model, logs, {})), logs)
 
 
 def test_real_sentinels_are_explained() -> None:
     found = explained(LOGS)
-    assert found.is_explained and found.unseen == 0
-    elected = [(fact.node, fact.term) for fact in found.logs.facts if fact.what is What.LEADS]
+    assert found.is_explained and found.hidden_steps == 0
+    elected = [(fact.node, fact.term) for fact in found.logs.facts if fact.kind is FactKind.LEADS]
     assert sorted(elected, key=lambda one: one[1]) == [("s2", 1), ("s3", 2)]
 
 

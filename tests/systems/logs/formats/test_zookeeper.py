@@ -6,21 +6,21 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.find_model import find_model
+from conclave.checking.loading.find_model import find_model
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
-from conclave.systems.logs.files import Files
+from conclave.systems.logs.files import LogFiles
 
 LOGS = Path(__file__).parent.parent / "zookeeper"
 
 
 def explained(folder: Path) -> Explanation:
-    model, logs = find_model("zookeeper"), Files([str(folder / f"s{k}.log") for k in (1, 2, 3)]).read()
+    model, logs = find_model("zookeeper"), LogFiles([str(folder / f"s{k}.log") for k in (1, 2, 3)]).read()
     return explain(model(**parameters_for(model, logs, {})), logs)
 
 
 def test_real_servers_are_explained() -> None:
     found = explained(LOGS)
-    assert found.is_explained and found.unseen < 8
+    assert found.is_explained and found.hidden_steps < 8
     trace = found.trace
     assert {
         dict(zip(trace.model.variables, trace.states[-1], strict=True))["vote"][node][0] for node in trace.nodes

@@ -11,19 +11,19 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from conclave.runs.words import listed
-from conclave.systems.logs.event import RESTARTED, SEEN, Line, Logs, What
-from conclave.systems.logs.format import NOTHING, Format, Members, Told, matching
+from conclave.runs.trace_text import join_with_and
+from conclave.systems.logs.event import RESTARTED, SEEN, FactKind, Line, Logs
+from conclave.systems.logs.event_parser import build_logs, parse_members
+from conclave.systems.logs.format import IRRELEVANT, Fields, LogFormat, MemberLogs, pattern_matcher
 from conclave.systems.logs.formats.etcd_acts import clusters, evidence
-from conclave.systems.logs.raft_member import RAFT, RaftMember
-from conclave.systems.logs.telling import logs_of, read_each
+from conclave.systems.logs.raft_parser import RAFT, RaftParser
 
 KINDS = {"MsgVote": "VOTE", "MsgPreVote": "PRE_VOTE", "MsgApp": "APP", "MsgHeartbeat": "APP", "MsgSnap": "APP"}
 """Message kinds in the model. Any other message with a higher term only shows that its sender reached that term."""
 
 ME = r"\b(?P<me>[0-9a-f]+) "
-OWN = r"\[logterm: (?P<logterm>\d+), index: (?P<index>\d+)"
-ENDS = (("logterm", "index"), ("its_logterm", "its_index"))
+OWN_LOG = r"\[logterm: (?P<logterm>\d+), index: (?P<index>\d+)"
+LOG_END_FIELDS = (("logterm", "index"), ("its_logterm", "its_index"))
 """The fields with the last log entry of the member, and of a candidate."""
 
 PATTERNS = {
@@ -39,10 +39,10 @@ PATTERNS = {
         "higher": ME + r"\[term: (?P<old>\d+)\] received a (?P<kind>\w+) message with higher term from "
         r"(?P<sender>\w+) \[term: (?P<term>\d+)\]",
         "lower": ME + r"\[term: (?P<term>\d+)\] ignored a \w+ message with lower term from (?P<sender>\w+) ",
-        "request": ME + OWN + r", vote: (?P<vote>\w+)\] (?P<what>cast|voted|rejected|ignored) (?:(?P<kind>\w+) )?"
+        "request": ME + OWN_LOG + r", vote: (?P<vote>\w+)\] (?P<what>cast|voted|rejected|ignored) (?:(?P<kind>\w+) )?"
         r"(?:for|from) (?P<sender>\w+) \[logterm: (?P<its_logterm>\d+), index: (?P<its_index>\d+)\] "
         r"at term (?P<term>\d+)",
-        "ask": ME + OWN + r"\] sent (?:\w+ |vote )?request to (?P<target>\w+) at term (?P<term>\d+)",
+        "ask": ME + OWN_LOG + r"\] sent (?:\w+ |vote )?request to (?P<target>\w+) at term (?P<term>\d+)",
         "refusal": ME + r"received (?P<kind>\w+) rejection from (?P<sender>\w+) at term (?P<term>\d+)",
         "old_vote": ME + r"received vote from (?P<sender>\w+) at term (?P<term>\d+)",
         "vote": ME + r"received (?P<kind>\w+) from (?P<sender>\w+) at term (?P<term>\d+)",
@@ -52,7 +52,7 @@ PATTERNS = {
         "no_leader": r"raft\.node: " + ME + r"lost leader (?P<leader>\w+) at term (?P<term>\d+)",
         "forget": ME + r"forgetting leader \w+ at term (?P<term>\d+)",
         "quorum": ME + r"\[q(?:uorum)?: ?(?P<needed>\d+)\] has received \d+",
-        NOTHING: r"[mM]sgApp\b|[mM]sgAppResp\(|snapshot|dropping (?:proposal|\w+ \w+ msg)|but is not promotable|"
+        IRRELEVANT: r"[mM]sgApp\b|[mM]sgAppResp\(|snapshot|dropping (?:proposal|\w+ \w+ msg)|but is not promotable|"
         + ME
         + r"(?:has received \d+|no leader at term|is unpromotable|ignoring MsgHup"
         r"|cannot campaign|\[term:? \d+(?: state \w+)?\] (?:ignored|transfer|abort|is already|no leader)"
@@ -60,20 +60,20 @@ PATTERNS = {
         r"|(?:failed|is going) to )",
     }.items()
 }
-LOOKS = re.compile(
+RELEVANT = re.compile(
     r"\b(?:newRaft|raft\.node:) |(?:became|elected|lost|changed)\b.* at ter"
     r"|\b[0-9a-f]{8,16} (?:\[(?:log)?term|became (?!active|inactive)|received|sent|is starting|stepped|sends)"
 )
-HALF = re.compile(r"raft/(?:raft|node)\.go|zap_raft\.go")
+RAFT_SOURCE_FILES = re.compile(r"raft/(?:raft|node)\.go|zap_raft\.go")
 """Identifies a truncated line that has lost its message."""
 
 
-def _looks(line: Line) -> bool:
-    return bool(LOOKS.search(line.message) or (line.broken and HALF.search(line.text)))
+def _is_relevant(line: Line) -> bool:
+    return bool(RELEVANT.search(line.message) or (line.is_malformed and RAFT_SOURCE_FILES.search(line.text)))
 
 
-def _find(line: Line) -> tuple[str, Told] | None:
-    match = _matching(line)
+def _find(line: Line) -> tuple[str, Fields] | None:
+    match = _match(line)
     if match is None:
         return None
     name, fields = match
@@ -90,15 +90,15 @@ def _find(line: Line) -> tuple[str, Told] | None:
     return name, fields
 
 
-_matching = matching(PATTERNS)
+_match = pattern_matcher(PATTERNS)
 
 
 UNKNOWN = 1 << 62
-LATE = 1.0
+SLACK_SECONDS = 1.0
 """Allowance for message delay and clock skew at the beginning of a log."""
 
 
-class _Member(RaftMember):
+class _EtcdParser(RaftParser):
     def __init__(self, name: str, cluster: _Cluster) -> None:
         super().__init__(name, cluster.names)
         self.cluster = cluster
@@ -107,68 +107,68 @@ class _Member(RaftMember):
         """Whether the previous line gave the reason for becoming a follower."""
         self.handed_by = ""
         self.asked: set[str] = set()
-        self.has_stood = False
+        self.role_is_logged = False
         """Whether the log contains the line in which the member took its current role."""
 
-    def set(self, role: str, term: int) -> None:
+    def set_role(self, role: str, term: int) -> None:
         if self.role == "LEADER" and role != "LEADER":
-            self.tell(What.ENDS, self.term, self.why_no_more)
+            self.add_fact(FactKind.ENDS, self.term, self.step_down_reason)
         self.role, self.term, self.was_refused, self.will_follow = role, term, False, False
         if self.first_term is None:
             self.first_term = term
-        self.then(role=role)
+        self.overwrite(role=role)
         if role == "CANDIDATE":
-            self.then(term=term)  # a pre-vote may have happened in the previous term
+            self.overwrite(term=term)  # a pre-vote may have happened in the previous term
         else:
             self.after(term=term)
 
-    why_no_more = ""
+    step_down_reason = ""
     starts_as = "FOLLOWER"
-    set_up: Line | None = None
+    setup_line: Line | None = None
     """The role line that a member writes during initialization, before the start line."""
 
-    def on_start(self, fields: Told) -> None:
+    def on_start(self, fields: Fields) -> None:
         term = _term(fields["term"])
-        self.why_no_more = RESTARTED
+        self.step_down_reason = RESTARTED
         if self.role:
-            self.undo(term)
+            self.drop_unpersisted_steps(term)
             self.begin("crash")
             self.begin("restart")
         else:
-            self.seen()
+            self.observe()
             self.before(term=term, role="FOLLOWER", leader=None)
             if fields["term"] == "0":
                 self.before(voted_for=None)
                 self.first_term = 0
-        if self.set_up is not None:
-            self.steps[-1].lines.insert(0, self.set_up)
-        self.tell(What.STARTS, term, "" if fields["term"] == "0" else "again")
-        self.set(self.starts_as, term)
+        if self.setup_line is not None:
+            self.steps[-1].lines.insert(0, self.setup_line)
+        self.add_fact(FactKind.STARTS, term, "" if fields["term"] == "0" else "again")
+        self.set_role(self.starts_as, term)
         self.after(leader=None)
 
-    def undo(self, term: int) -> None:
+    def drop_unpersisted_steps(self, term: int) -> None:
         """Drop final steps in terms above ``term`` that no other member observed: a crash lost them."""
         while self.steps and isinstance(lost := self.steps[-1].has.get("term"), int) and lost > term:
-            is_heard = self.cluster.heard.get((self.name, lost), self.found.line.time) < self.found.line.time
+            is_heard = self.cluster.heard.get((self.name, lost), self.entry.line.time) < self.entry.line.time
             if is_heard or self.steps[-1].has.get("leader"):
                 return
             self.steps.pop()
 
-    def on_members(self, fields: Told) -> None:
+    def on_members(self, fields: Fields) -> None:
         voters, self.asked = len(fields["voters"].split()), set()
         if voters:
-            self.seen().given["voters"] = voters
+            self.observe().given["voters"] = voters
 
-    def on_take_over(self, fields: Told) -> None:
+    def on_take_over(self, fields: Fields) -> None:
         self.on_time_out(fields)
         self.handed_by = fields["sender"]
 
-    def on_time_out(self, fields: Told) -> None:
+    def on_time_out(self, fields: Fields) -> None:
         """Handle a timeout. Since etcd 3.5, a leadership transfer logs this line too."""
         term = _term(fields["term"])
         last = self.steps[-1] if self.steps else None
         if self.handed_by and last is not None and last.step == "early_timeout" and not last.has:
-            self.go_on()
+            self.extend()
             return
         self.handed_by = ""
         self.time_out()
@@ -176,36 +176,36 @@ class _Member(RaftMember):
         if not self.role:
             self.before(role="FOLLOWER")
 
-    def on_hand_over(self, fields: Told) -> None:
-        self.why_no_more = "handed over"
+    def on_hand_over(self, fields: Fields) -> None:
+        self.step_down_reason = "handed over"
 
-    def on_lose_quorum(self, fields: Told) -> None:
+    def on_lose_quorum(self, fields: Fields) -> None:
         self.time_out()
         self.will_follow = True
         self.before(role="LEADER")
-        self.why_no_more = "lost its majority"
+        self.step_down_reason = "lost its majority"
 
-    def on_higher(self, fields: Told) -> None:
+    def on_higher(self, fields: Fields) -> None:
         """Handle a message with a higher term. For a vote request, the next lines continue this step."""
         kind, term, sender = KINDS.get(fields["kind"], "APP_RESP"), _term(fields["term"]), fields["sender"]
         self.receive(sender, kind, term, kind == "APP_RESP" and self.cluster.terms.get(sender, 0) >= term)
         self.before(term=_term(fields["old"]))
         self.first_term = _term(fields["old"]) if self.first_term is None else self.first_term
         self.will_follow = True
-        if self.why_no_more != "handed over":
-            self.why_no_more = f"heard of a later term from {sender}"
+        if self.step_down_reason != "handed over":
+            self.step_down_reason = f"heard of a later term from {sender}"
 
-    def on_lower(self, fields: Told) -> None:
-        self.seen()
+    def on_lower(self, fields: Fields) -> None:
+        self.observe()
         self.before(term=_term(fields["term"]))
 
-    def on_request(self, fields: Told) -> None:
+    def on_request(self, fields: Fields) -> None:
         """Handle a vote request. A preceding line about its higher term belongs to the same step."""
         kind, term, vote = KINDS[fields["kind"] or "MsgVote"], _term(fields["term"]), fields["vote"]
         vote = None if vote == "0" else vote
         is_cast = fields["what"] in ("cast", "voted")
         if fields["what"] == "ignored" or (kind == "PRE_VOTE" and not is_cast):
-            self.seen()
+            self.observe()
             self.before(term=term, voted_for=vote)
             return
         last = self.steps[-1] if self.steps else None
@@ -216,7 +216,7 @@ class _Member(RaftMember):
             self.forget_vote(vote, term)
             self.before(term=term, voted_for=vote)
         else:
-            self.go_on()
+            self.extend()
             if vote is not None:
                 self.after(voted_for="nobody, for the term is new")
         last.given["log"] = self.cluster.ranks[int(fields["logterm"]), int(fields["index"])]
@@ -231,46 +231,46 @@ class _Member(RaftMember):
         if vote is None and just_restarted and (self.name, term) not in self.cluster.counted:
             self.known.discard("voted_for")
 
-    def on_ask(self, fields: Told) -> None:
+    def on_ask(self, fields: Fields) -> None:
         """Record a vote request. A candidate asks every voter and no learner."""
         if self.role:
-            self.go_on().given["log"] = self.cluster.ranks[int(fields["logterm"]), int(fields["index"])]
+            self.extend().given["log"] = self.cluster.ranks[int(fields["logterm"]), int(fields["index"])]
             self.asked.add(fields["target"])
 
-    def on_vote(self, fields: Told) -> None:
+    def on_vote(self, fields: Fields) -> None:
         if fields["sender"] == self.name or not self.role:  # its own vote is part of the timeout step
             return
         is_vote, term = fields["kind"] == "MsgVoteResp", _term(fields["term"])
         kind = "VOTE_RESP" if is_vote else "PRE_VOTE_RESP"
         event = self.receive(fields["sender"], kind, term if is_vote else term + 1)
-        if self.asked and self.has_stood:
+        if self.asked and self.role_is_logged:
             event.given["voters"] = len(self.asked) + 1
         self.before(term=term)
 
-    def on_refusal(self, fields: Told) -> None:
+    def on_refusal(self, fields: Fields) -> None:
         self.was_refused = True
 
-    def on_role(self, fields: Told) -> None:
+    def on_role(self, fields: Fields) -> None:
         role, term = fields["role"].upper().replace("-", "_"), _term(fields["term"])
-        if self.following == "start":
-            self.starts_as, self.set_up = role, self.found.line
+        if self.next_name == "start":
+            self.starts_as, self.setup_line = role, self.entry.line
             return
         if not self.role and not self.will_follow and (not self.steps or self.steps[-1].step != "early_timeout"):
             self.join(role, term)
         elif role == "FOLLOWER":
             self.follow(term)
         else:
-            self.go_on()
+            self.extend()
             if role == "CANDIDATE" and self.steps[-1].step == "early_timeout":
-                self.steps[-1].under = {"prevote": False}
+                self.steps[-1].overrides = {"prevote": False}
         if role.endswith("CANDIDATE") and self.role != "PRE_CANDIDATE":
             target_term = term + (role == "PRE_CANDIDATE")
-            self.tell(What.SEEKS, target_term, f"{self.handed_by} handed over" if self.handed_by else "")
-        self.set(role, term)
-        self.asked, self.has_stood = set(), True
+            self.add_fact(FactKind.SEEKS, target_term, f"{self.handed_by} handed over" if self.handed_by else "")
+        self.set_role(role, term)
+        self.asked, self.role_is_logged = set(), True
         if role == "LEADER":
-            self.why_no_more = ""
-            self.tell(What.LEADS, term)
+            self.step_down_reason = ""
+            self.add_fact(FactKind.LEADS, term)
 
     def join(self, role: str, term: int) -> None:
         """Initialize the state of a member whose log begins mid-run, from its first role line."""
@@ -281,34 +281,34 @@ class _Member(RaftMember):
             given["voted_for"] = self.name
         if role.endswith("CANDIDATE"):
             given["votes"] = [self.name]
-        self.seen().given.update(given)
+        self.observe().given.update(given)
         self.known.update(given)
 
     def follow(self, term: int) -> None:
         """Handle becoming a follower. Usually the previous line gave the reason."""
         if self.will_follow:
-            self.go_on()
+            self.extend()
             if "term" not in self.known:
                 self.before(term=term)
-            if self.steps[-1].step == "on_request" and self.following not in ("request", "role", "start", ""):
+            if self.steps[-1].step == "on_request" and self.next_name not in ("request", "role", "start", ""):
                 self.after(voted_for=None)  # a vote would have left a line
         elif self.was_refused or (self.steps[-1].step in (SEEN, "restart") and term == 1):
-            self.seen()  # a majority refused, or the member read its first configuration
+            self.observe()  # a majority refused, or the member read its first configuration
             self.steps[-1].given.update(role="FOLLOWER", term=term, leader=None)
         else:
             self.receive(None, "APP", term)
 
-    def on_leader(self, fields: Told) -> None:
+    def on_leader(self, fields: Fields) -> None:
         leader, term = fields["leader"], _term(fields["term"])
-        last = self.steps[-1] if self.steps else self.seen()
+        last = self.steps[-1] if self.steps else self.observe()
         if last.step == "on_answer" and last.sender == leader and last.message["kind"] == "APP_RESP":
             self.known.discard("leader")  # etcd up to 3.2 logs any member with a higher term as the leader
             return
-        self.go_on()
+        self.extend()
         if leader != self.name and not (
             last.step == "on_leader" and last.sender in (None, leader) and "leader" not in last.has
         ):
-            last.lines.remove(self.found.line)
+            last.lines.remove(self.entry.line)
             if not last.lines:  # the log begins with this line
                 self.steps.pop()
             last = self.receive(leader, "APP", term)
@@ -317,33 +317,33 @@ class _Member(RaftMember):
             last.sender = leader
         if not self.role and leader == self.name:
             self.join("LEADER", term)
-            self.set("LEADER", term)
-            self.tell(What.LEADS, term)
+            self.set_role("LEADER", term)
+            self.add_fact(FactKind.LEADS, term)
         if not self.role:
-            self.set("FOLLOWER", term)
-        self.then(leader=leader)
+            self.set_role("FOLLOWER", term)
+        self.overwrite(leader=leader)
         self.after(term=term)
 
-    def on_forget(self, fields: Told) -> None:
+    def on_forget(self, fields: Fields) -> None:
         """Handle the application's notice that the leader is gone."""
-        self.seen().given["leader"] = None
+        self.observe().given["leader"] = None
         self.known.discard("leader")
 
-    def on_no_leader(self, fields: Told) -> None:
+    def on_no_leader(self, fields: Fields) -> None:
         if self.role:
-            is_over = "leader" in self.go_on().given  # the log begins after the step that has lost the leader
+            is_over = "leader" in self.extend().given  # the log begins after the step that has lost the leader
             if "leader" in self.known and not is_over:
                 self.before(leader=fields["leader"])
-            self.then(leader=None)
+            self.overwrite(leader=None)
             self.after(term=_term(fields["term"]))
 
 
 class _Cluster:
-    def __init__(self, members: Members) -> None:
-        records = members.told
-        ends = {(int(fields[a]), int(fields[b])) for fields in records for a, b in ENDS if fields.get(a)}
+    def __init__(self, members: MemberLogs) -> None:
+        records = members.all_fields
+        ends = {(int(fields[a]), int(fields[b])) for fields in records for a, b in LOG_END_FIELDS if fields.get(a)}
         self.ranks: Mapping[tuple[int, int], int] = {end: rank for rank, end in enumerate(sorted(ends))}
-        self.names = [*members.found, *members.missing]
+        self.names = [*members.entries, *members.missing]
         self.terms: dict[str, int] = {}
         self.counted: set[tuple[str, int]] = set()
         """Pairs of voter and term for the votes that candidates counted."""
@@ -351,18 +351,18 @@ class _Cluster:
         """Pairs of voter and candidate for granted pre-votes."""
         self.heard: dict[tuple[str, int], float] = {}
         """For each member and term, when another member first heard from it."""
-        for name, entries in members.found.items():
+        for name, entries in members.entries.items():
             for entry in entries:
-                if not entry.told.get("term"):
+                if not entry.fields.get("term"):
                     continue
-                term, peer = _term(entry.told["term"]), entry.told.get("sender") or entry.told.get("leader")
+                term, peer = _term(entry.fields["term"]), entry.fields.get("sender") or entry.fields.get("leader")
                 self.terms[name] = max(self.terms.get(name, 0), term)
                 if peer not in (None, name):
                     self.heard[peer, term] = min(self.heard.get((peer, term), entry.line.time), entry.line.time)
-                if entry.name == "request" and (entry.told["what"], entry.told["kind"]) == ("cast", "MsgPreVote"):
-                    self.would_vote.add((name, entry.told["sender"]))
-                if entry.name == "vote" and entry.told["kind"] == "MsgVoteResp":
-                    self.counted.add((entry.told["sender"], _term(entry.told["term"])))
+                if entry.name == "request" and (entry.fields["what"], entry.fields["kind"]) == ("cast", "MsgPreVote"):
+                    self.would_vote.add((name, entry.fields["sender"]))
+                if entry.name == "vote" and entry.fields["kind"] == "MsgVoteResp":
+                    self.counted.add((entry.fields["sender"], _term(entry.fields["term"])))
 
 
 def _term(text: str) -> int:
@@ -370,37 +370,39 @@ def _term(text: str) -> int:
     return max(int(text), 1)
 
 
-def _read(unfiltered: Members) -> Logs:
-    steps = {name: [line for line in entries if line.name != "quorum"] for name, entries in unfiltered.found.items()}
-    members = replace(unfiltered, found=steps)
+def _read(unfiltered: MemberLogs) -> Logs:
+    steps = {name: [line for line in entries if line.name != "quorum"] for name, entries in unfiltered.entries.items()}
+    members = replace(unfiltered, entries=steps)
     cluster = _Cluster(members)
-    parsers = read_each(members, lambda name: _Member(name, cluster))
+    parsers = parse_members(members, lambda name: _EtcdParser(name, cluster))
     first = {parser.name: UNKNOWN if parser.first_term is None else parser.first_term for parser in parsers}
     for event, term in (receipt for member in parsers for receipt in member.heard):
         event.unlogged |= event.sender in members.missing or (event.sender in first and term <= first[event.sender])
         if event.message["kind"] == "PRE_VOTE_RESP" and any(first.values()):  # its term is not that of its sender
-            begins = unfiltered.found[event.sender][0].line.time if event.sender in first else UNKNOWN
-            event.unlogged |= (event.sender, event.node) in cluster.would_vote or event.time <= begins + LATE
+            begins = unfiltered.entries[event.sender][0].line.time if event.sender in first else UNKNOWN
+            event.unlogged |= (event.sender, event.node) in cluster.would_vote or event.time <= begins + SLACK_SECONDS
         if event.unlogged and event.message["kind"] == "PRE_VOTE":
             event.message["term"] = term + 1
-    prevote = any("PreVote" in (f.get("kind") or "") or f.get("role") == "pre-candidate" for f in members.told)
+    prevote = any("PreVote" in (f.get("kind") or "") or f.get("role") == "pre-candidate" for f in members.all_fields)
     parameters = {**RAFT, "logs": max(len(cluster.ranks), 1), "prevote": prevote}
     groups = clusters(members)
-    logs = logs_of(parsers, members.missing, parameters, replace(evidence(unfiltered), is_one_cluster=len(groups) < 2))
+    logs = build_logs(
+        parsers, members.missing, parameters, replace(evidence(unfiltered), is_one_cluster=len(groups) < 2)
+    )
     if len(groups) > 1:
-        named = "; ".join(map(listed, groups))
+        named = "; ".join(map(join_with_and, groups))
         return replace(logs, hint=f"these are the logs of {len(groups)} clusters ({named}): give those of one")
     return logs
 
 
-FORMAT = Format(
+FORMAT = LogFormat(
     "etcd",
     (
         "raft", "newRaft", " term", " became ", "voters=", "MsgTimeoutNow", "transfer leadership",
         "quorum is not active", "] has received", " changed from '",
     ),
     _find,
-    _looks,
+    _is_relevant,
     _read,
     members=("me", "sender", "leader", "vote", "voters", "target", "former"),
     addressed=("voters", "target", "former"),

@@ -4,96 +4,98 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from conclave.systems.logs.acts import Act, Does, Evidence
-from conclave.systems.logs.elections import SILENT
-from conclave.systems.logs.format import Found, Members
+from conclave.systems.logs.acts import Act, ActKind, Evidence
+from conclave.systems.logs.elections import NO_RESPONSE
+from conclave.systems.logs.format import LogEntry, MemberLogs
 
-OF_LEADERS = ("MsgVote", "MsgApp", "MsgHeartbeat", "MsgSnap")
+NAMES_TRUE_LEADER = ("MsgVote", "MsgApp", "MsgHeartbeat", "MsgSnap")
 """After any other message with a higher term, etcd up to 3.2 wrongly logs the sender as its leader."""
 
 
-def evidence(members: Members) -> Evidence:
+def evidence(members: MemberLogs) -> Evidence:
     """Return the acts of all members. A kind of line that no log contains may have been filtered out."""
-    kinds = {line.name for line in members.lines}
-    shown_by = {Does.VOTE: {"ask", "request"}, Does.STAND: {"candidate"}, Does.WIN: {"candidate", "leader"}}
-    roles = {fields.get("role") for fields in members.told}
-    always = frozenset(kind for kind, names in shown_by.items() if names & (kinds if kind is Does.VOTE else roles))
-    return Evidence({name: list(_acts(name, entries)) for name, entries in members.found.items()}, always=always)
+    kinds = {line.name for line in members.all_entries}
+    shown_by = {ActKind.VOTE: {"ask", "request"}, ActKind.STAND: {"candidate"}, ActKind.WIN: {"candidate", "leader"}}
+    roles = {fields.get("role") for fields in members.all_fields}
+    always = frozenset(kind for kind, names in shown_by.items() if names & (kinds if kind is ActKind.VOTE else roles))
+    return Evidence(
+        {name: list(_acts(name, entries)) for name, entries in members.entries.items()}, always_logged=always
+    )
 
 
-def _acts(name: str, entries: Sequence[Found]) -> Iterator[Act]:
+def _acts(name: str, entries: Sequence[LogEntry]) -> Iterator[Act]:
     logs_votes = any(entry.name == "vote" for entry in entries)
     asked: set[str] = set()
     voted: tuple[int, str] | None = None
     no_leader: tuple[int, str] | None = None
     role = ""
     for entry, following in zip(entries, [*entries[1:], None], strict=True):
-        line, fields, sender = entry.line, entry.told, entry.told.get("sender")
+        line, fields, sender = entry.line, entry.fields, entry.fields.get("sender")
         if entry.name == "members":
             asked &= set(fields["voters"].split())
         elif entry.name == "quorum":
-            yield Act(Does.SIZE, line, needed=int(fields["needed"]))
+            yield Act(ActKind.SIZE, line, needed=int(fields["needed"]))
         elif entry.name in ("lose_quorum", "hand_over"):
-            yield Act(Does.IMPLY, line, why="lost its majority" if entry.name == "lose_quorum" else "handed over")
+            yield Act(ActKind.IMPLY, line, why="lost its majority" if entry.name == "lose_quorum" else "handed over")
         if not fields.get("term") or (entry.name == "role" and following is not None and following.name == "start"):
             continue
         term, is_pre_vote = int(fields["term"]), "PreVote" in (fields.get("kind") or "")
         if entry.name == "start" or (entry.name == "role" and term == 0):
-            yield Act(Does.START, line, term)
+            yield Act(ActKind.START, line, term)
             role, voted = "", None
             continue
         if entry.name == "higher":
-            yield Act(Does.TERM, line, int(fields["old"]))
-            no_leader = None if fields["kind"] in OF_LEADERS else (term, fields["sender"])
-            verb = "stood" if fields["kind"] == "MsgVote" else "led" if fields["kind"] in OF_LEADERS else "was"
-            yield Act(Does.QUIT, line, other=sender, why=f"{sender} {verb} in term {term}")
+            yield Act(ActKind.TERM, line, int(fields["old"]))
+            no_leader = None if fields["kind"] in NAMES_TRUE_LEADER else (term, fields["sender"])
+            verb = "stood" if fields["kind"] == "MsgVote" else "led" if fields["kind"] in NAMES_TRUE_LEADER else "was"
+            yield Act(ActKind.QUIT, line, other=sender, why=f"{sender} {verb} in term {term}")
         if former := fields.get("former") or (fields["leader"] if entry.name == "no_leader" else None):
-            yield Act(Does.IMPLY, line, term, former, why="stepped down" if former == name else "")
+            yield Act(ActKind.IMPLY, line, term, former, why="stepped down" if former == name else "")
         if entry.name == "role" and (role, fields["role"]) == ("pre-candidate", "candidate"):
-            yield Act(Does.WIN, line, term, is_trial=True, voters=len(asked) + 1)
-        yield Act(Does.TERM, line, term)
+            yield Act(ActKind.WIN, line, term, is_pre_vote=True, voters=len(asked) + 1)
+        yield Act(ActKind.TERM, line, term)
         match entry.name:
             case "take_over":
-                yield Act(Does.IMPLY, line, term, sender)
+                yield Act(ActKind.IMPLY, line, term, sender)
             case "time_out":
                 role = ""
             case "role":
                 role = fields["role"]
                 if role == "leader":
-                    yield Act(Does.WIN, line, term, voters=len(asked) + 1)
+                    yield Act(ActKind.WIN, line, term, voters=len(asked) + 1)
                 elif role == "follower":
-                    yield Act(Does.QUIT, line, why="it became a follower")
+                    yield Act(ActKind.QUIT, line, why="it became a follower")
                 else:
                     is_pre_vote = role == "pre-candidate"
-                    yield Act(Does.STAND, line, term + is_pre_vote, is_trial=is_pre_vote, is_whole=logs_votes)
+                    yield Act(ActKind.STAND, line, term + is_pre_vote, is_pre_vote=is_pre_vote, is_whole=logs_votes)
                 if role == "candidate":
                     voted = term, name
-                    yield Act(Does.VOTE, line, term, name)
+                    yield Act(ActKind.VOTE, line, term, name)
                 asked = set()
             case "ask":
                 asked.add(fields["target"])
-                yield Act(Does.MISS, line, term, fields["target"], voters=len(asked) + 1, why=SILENT)
+                yield Act(ActKind.MISS, line, term, fields["target"], voters=len(asked) + 1, why=NO_RESPONSE)
             case "vote":
-                yield Act(Does.COUNT, line, term, sender, is_pre_vote)
+                yield Act(ActKind.COUNT, line, term, sender, is_pre_vote)
             case "refusal":
-                yield Act(Does.MISS, line, term, sender, why="refused")
+                yield Act(ActKind.MISS, line, term, sender, why="refused")
             case "request":
                 if fields["vote"] != "0" and voted != (term, fields["vote"]):
-                    yield Act(Does.VOTE, line, term, fields["vote"])
-                answer = _answer(entry, term, is_pre_vote)
-                voted = (term, fields["sender"] if answer.does is Does.VOTE and not is_pre_vote else fields["vote"])
+                    yield Act(ActKind.VOTE, line, term, fields["vote"])
+                answer = _vote_response(entry, term, is_pre_vote)
+                voted = (term, fields["sender"] if answer.kind is ActKind.VOTE and not is_pre_vote else fields["vote"])
                 yield answer
             case "leader" if no_leader != (term, fields["leader"]):
-                yield Act(Does.FOLLOW, line, term, fields["leader"])
+                yield Act(ActKind.FOLLOW, line, term, fields["leader"])
 
 
-def _answer(entry: Found, term: int, is_pre_vote: bool) -> Act:
+def _vote_response(entry: LogEntry, term: int, is_pre_vote: bool) -> Act:
     """Return the act for a response to a vote request. The logged term is the voter's, not that of a pre-vote."""
-    fields = entry.told
+    fields = entry.fields
     ours, theirs = ((int(fields[f"{prefix}logterm"]), int(fields[f"{prefix}index"])) for prefix in ("", "its_"))
     vote_term = None if is_pre_vote or fields["what"] == "ignored" else term
     if fields["what"] in ("cast", "voted"):
-        return Act(Does.VOTE, entry.line, vote_term, fields["sender"], is_pre_vote, own=ours, its=theirs)
+        return Act(ActKind.VOTE, entry.line, vote_term, fields["sender"], is_pre_vote, own=ours, its=theirs)
     if fields["what"] == "ignored":
         why = "it hears from a leader"
     elif theirs < ours:
@@ -102,14 +104,14 @@ def _answer(entry: Found, term: int, is_pre_vote: bool) -> Act:
         why = "it is in a later term"
     else:
         why = "it follows a leader" if fields["vote"] == "0" else f"it has voted for {fields['vote']}"
-    return Act(Does.REFUSE, entry.line, vote_term, fields["sender"], is_pre_vote, why=why)
+    return Act(ActKind.REFUSE, entry.line, vote_term, fields["sender"], is_pre_vote, why=why)
 
 
-def clusters(members: Members) -> list[list[str]]:
+def clusters(members: MemberLogs) -> list[list[str]]:
     """Partition the members with logs into groups that never mention each other."""
     groups: list[set[str]] = []
-    for name, entries in members.found.items():
+    for name, entries in members.entries.items():
         keys = ("sender", "leader", "target", "voters")
-        linked = {name, *(peer for entry in entries for key in keys for peer in (entry.told.get(key) or "").split())}
+        linked = {name, *(peer for entry in entries for key in keys for peer in (entry.fields.get(key) or "").split())}
         groups = [*(g for g in groups if not g & linked), linked.union(*(g for g in groups if g & linked))]
-    return [sorted(group & set(members.found)) for group in groups if len(group) > 1]
+    return [sorted(group & set(members.entries)) for group in groups if len(group) > 1]

@@ -12,20 +12,20 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from math import inf
 
-from conclave.systems.logs.event import RESTARTED, Event, Line, Logs, What
-from conclave.systems.logs.format import UNNAMED, Format, Found, Members, Told
+from conclave.systems.logs.event import RESTARTED, Event, FactKind, Line, Logs
+from conclave.systems.logs.event_parser import build_logs
+from conclave.systems.logs.format import UNNAMED, Fields, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.formats.hashicorp_acts import STEPS_DOWN, evidence
-from conclave.systems.logs.formats.hashicorp_lines import OLDER, STOP, find, looks, others
-from conclave.systems.logs.naming import named
-from conclave.systems.logs.raft_member import RAFT, RULES, RaftMember
-from conclave.systems.logs.telling import logs_of
+from conclave.systems.logs.formats.hashicorp_lines import OLDER, STOP, find, is_relevant, peer_addresses
+from conclave.systems.logs.naming import resolve_addresses
+from conclave.systems.logs.raft_parser import RAFT, RULES, RaftParser
 
-LATE = 1.0
+SLACK_SECONDS = 1.0
 """Allowance for message delay and clock skew."""
 
-MOST_VOTES = 8
+MAX_QUORUM = 8
 
-TIME_OUTS = ("time_out", "try_again")
+TIMEOUTS = ("time_out", "try_again")
 DEBUG_LINES = ("ask", "needs", "granted", "denied")
 
 
@@ -40,7 +40,7 @@ class _Win:
     unreachable: frozenset[str]
 
 
-class _Member(RaftMember):
+class _HashicorpParser(RaftParser):
     ignored = (
         "configure",
         "no_answer",
@@ -59,26 +59,28 @@ class _Member(RaftMember):
         self.cluster = cluster
         self.last_leader = ""
         """The leader before the member timed out."""
-        self.is_time_out = True
+        self.timed_out = True
         """Whether the next candidacy follows a timeout rather than a leadership transfer."""
-        self.gives_up = ""
+        self.step_down_reason = ""
         self.has_raced = False
         """Whether it is unknown if the member follows in the term of its candidacy or in the previous one."""
-        self.to_vote = sorted(cluster.votes_of.get(name, ()), key=lambda win: -win.term)
+        self.pending_votes = sorted(cluster.votes_of.get(name, ()), key=lambda win: -win.term)
         """The elections in which it has yet to vote, latest first."""
-        self.latest: float = inf
+        self.next_term: float = inf
         """The next term that its log mentions."""
 
-    def read(self, lines: Sequence[Found]) -> None:
+    def read(self, entries: Sequence[LogEntry]) -> None:
         next_terms: list[float] = [inf]
-        for e in reversed(lines):
-            next_terms.append(inf if e.name == "start" and e.told["index"] == "0" else _term_before(e, next_terms[-1]))
-        for entry, term in zip(lines, reversed(next_terms), strict=False):
-            self.found, self.latest = entry, term
+        for e in reversed(entries):
+            next_terms.append(
+                inf if e.name == "start" and e.fields["index"] == "0" else _term_before(e, next_terms[-1])
+            )
+        for entry, term in zip(entries, reversed(next_terms), strict=False):
+            self.entry, self.next_term = entry, term
             if not self.steps and entry.name not in ("start", "stop"):
-                self.seen()
-            self.interpret(entry)
-            self.has_told_role |= entry.name in ("start", "follow", "stand")
+                self.observe()
+            self.dispatch(entry)
+            self.role_is_logged |= entry.name in ("start", "follow", "stand")
         self.vote(inf)
 
     def infer(self, sender: str, kind: str, term: int, line: Line) -> Event:
@@ -90,189 +92,193 @@ class _Member(RaftMember):
         return event
 
     def vote(self, until: float) -> None:
-        while self.to_vote and self.to_vote[-1].term <= until:
-            win = self.to_vote.pop()
+        while self.pending_votes and self.pending_votes[-1].term <= until:
+            win = self.pending_votes.pop()
             self.infer(win.name, "VOTE", win.term, win.line).sent = {"kind": "VOTE_RESP"}
 
     def reach(self, term: int) -> None:
         """Advance the member to ``term``, which it may have learned from anyone."""
         self.vote(term)
         if term < self.term and self.has_raced:
-            self.seen().given.update(term=term, voted_for=None)
+            self.observe().given.update(term=term, voted_for=None)
         elif term > self.term:
             event = self.hear_term(term)
             event.unlogged, event.is_inferred, self.leader = self.cluster.has_begun(term), True, None
         self.term, self.has_raced = term, False
 
-    def follows(self, leader: str) -> None:
+    def follow_leader(self, leader: str) -> None:
         if leader == self.leader and self.role == "FOLLOWER":
             return
-        term = self.cluster.term_of(leader, self.found.line.time, self.term, self.latest)
-        may_race = self.stood == self.term and self.role != "LEADER"
+        term = self.cluster.term_of(leader, self.entry.line.time, self.term, self.next_term)
+        may_race = self.candidacy_term == self.term and self.role != "LEADER"
         if term is None and may_race and any(win.term < self.term for win in self.cluster.wins.get(leader, ())[:1]):
             self.has_raced = True  # the previous leader's heartbeat arrived while it became a candidate
             return
         self.vote(term or self.term)
-        event = self.infer(leader, "APP", term or self.term, self.found.line)
-        event.unlogged = term is None and not self.cluster.is_whole
+        event = self.infer(leader, "APP", term or self.term, self.entry.line)
+        event.unlogged = term is None and not self.cluster.is_complete
         self.leader = leader
 
     def join_as_leader(self) -> None:
         """Initialize the state of a member whose log begins while it leads."""
         if not self.role:
-            self.seen().given.update(role="LEADER", leader=self.name, term=self.term)
+            self.observe().given.update(role="LEADER", leader=self.name, term=self.term)
             self.role = "LEADER"
 
-    def on_start(self, fields: Told) -> None:
+    def on_start(self, fields: Fields) -> None:
         is_new = fields["index"] == "0"
         if self.steps:
-            self.end(RESTARTED)
+            self.end_lead(RESTARTED)
             if is_new:
-                self.vote(max((win.term for win in self.to_vote if win.line.time < self.found.line.time), default=0))
+                self.vote(
+                    max((win.term for win in self.pending_votes if win.line.time < self.entry.line.time), default=0)
+                )
             self.begin("crash")
             self.begin("restart")
         else:
-            self.seen()
+            self.observe()
         if is_new:
-            self.seen().given.update(term=1, voted_for=None)
+            self.observe().given.update(term=1, voted_for=None)
             self.term = 1
-        self.tell(What.STARTS, 0, "" if is_new else "again")
-        self.role, self.leader, self.is_time_out = "FOLLOWER", None, False
+        self.add_fact(FactKind.STARTS, 0, "" if is_new else "again")
+        self.role, self.leader, self.timed_out = "FOLLOWER", None, False
 
-    def on_follow(self, fields: Told) -> None:
+    def on_follow(self, fields: Fields) -> None:
         """Handle stepping down. Unless an earlier line gave a reason, the member saw a higher term."""
         if self.role == "LEADER":
             self.time_out(had={"role": "LEADER"}, has={"role": "FOLLOWER"})
         else:
-            self.seen()
-        self.end(self.gives_up or "heard of a later term")
-        self.role, self.leader, self.gives_up, self.is_time_out = "FOLLOWER", None, "", False
+            self.observe()
+        self.end_lead(self.step_down_reason or "heard of a later term")
+        self.role, self.leader, self.step_down_reason, self.timed_out = "FOLLOWER", None, "", False
         if fields["leader"] not in ("", self.name):
-            self.follows(fields["leader"])
-        self.tell(What.GIVES_UP, self.term)
+            self.follow_leader(fields["leader"])
+        self.add_fact(FactKind.GIVES_UP, self.term)
 
-    def on_time_out(self, fields: Told) -> None:
-        self.last_leader, self.is_time_out = fields.get("leader", "") if self.found.name == "time_out" else "", True
+    def on_time_out(self, fields: Fields) -> None:
+        self.last_leader, self.timed_out = fields.get("leader", "") if self.entry.name == "time_out" else "", True
 
     on_try_again = on_time_out
 
-    def on_stand(self, fields: Told) -> None:
+    def on_stand(self, fields: Fields) -> None:
         """Handle a candidacy, which starts with a pre-vote if enabled, except after a leadership transfer."""
-        term, time = int(fields["term"]), self.found.line.time
-        self.tell(What.SEEKS, term, "" if self.is_time_out else f"{self.cluster.leader_at(time)} handed over")
+        term, time = int(fields["term"]), self.entry.line.time
+        self.add_fact(FactKind.SEEKS, term, "" if self.timed_out else f"{self.cluster.leader_at(time)} handed over")
         if self.last_leader not in ("", self.name):
             self.leader = None  # it may have won again since
-            self.follows(self.last_leader)
-        if self.cluster.asks_first is not False and self.is_time_out:
+            self.follow_leader(self.last_leader)
+        if self.cluster.uses_pre_vote is not False and self.timed_out:
             self.reach(term - 1)
-            self.seen().had["term"] = term - 1
+            self.observe().had["term"] = term - 1
             self.role, self.leader = "FOLLOWER", None
         else:
-            self.stand(term)
-        self.last_leader, self.is_time_out = "", False
+            self.become_candidate(term)
+        self.last_leader, self.timed_out = "", False
 
-    def on_would_win(self, fields: Told) -> None:
-        self.stand(int(fields["term"]))
+    def on_would_win(self, fields: Fields) -> None:
+        self.become_candidate(int(fields["term"]))
 
-    def stand(self, term: int) -> None:
+    def become_candidate(self, term: int) -> None:
         self.reach(term - 1)
         win = self.cluster.won.get((self.name, term))
         voters = self.cluster.size if win is None else self.cluster.voters_at(win)
         self.time_out(had={"term": term - 1}, has={"term": term}, given={"voters": voters})
         self.role, self.term, self.leader = "CANDIDATE", term, None
-        self.stood = term
+        self.candidacy_term = term
 
-    def on_win(self, fields: Told) -> None:
+    def on_win(self, fields: Fields) -> None:
         """Infer the receipt of each vote except the member's own."""
-        win = self.cluster.at.get(self.found.line)
+        win = self.cluster.win_at.get(self.entry.line)
         if win is None:
-            self.role = self.role if self.has_told_role else ""
+            self.role = self.role if self.role_is_logged else ""
             self.join_as_leader()
-            self.seen().had["role"] = "LEADER"
+            self.observe().had["role"] = "LEADER"
             return
         if (self.role, self.term) != ("CANDIDATE", win.term):
-            self.stand(win.term)
+            self.become_candidate(win.term)
         for voter in self.cluster.voters_of[win]:
             self.receive(voter, "VOTE_RESP", win.term)
-        self.go_on()
-        self.then(role="LEADER", term=win.term)
-        self.role, self.told_term = "LEADER", win.term
+        self.extend()
+        self.overwrite(role="LEADER", term=win.term)
+        self.role, self.won_term = "LEADER", win.term
 
-    has_told_role = False
-    told_term = 0
+    role_is_logged = False
+    won_term = 0
     """The term of its last victory, if logged."""
 
-    def on_lead(self, fields: Told) -> None:
+    def on_lead(self, fields: Fields) -> None:
         self.join_as_leader()
-        self.seen().had["role"] = "LEADER"
-        self.gives_up, self.leads = "", True
-        self.tell(What.LEADS, self.told_term)
+        self.observe().had["role"] = "LEADER"
+        self.step_down_reason, self.is_leader = "", True
+        self.add_fact(FactKind.LEADS, self.won_term)
 
-    def on_refuse(self, fields: Told) -> None:
+    def on_refuse(self, fields: Fields) -> None:
         """Handle a refused vote; the line names the member's leader."""
         if fields["leader"] == self.name:
             self.join_as_leader()
-            self.seen().had["role"] = "LEADER"
+            self.observe().had["role"] = "LEADER"
         else:
-            self.follows(fields["leader"])
-            self.seen()
+            self.follow_leader(fields["leader"])
+            self.observe()
 
-    def on_has_voted(self, fields: Told) -> None:
+    def on_has_voted(self, fields: Fields) -> None:
         self.reach(int(fields["term"]))
-        self.seen().had["term"] = self.term
+        self.observe().had["term"] = self.term
 
-    def on_lose_quorum(self, fields: Told) -> None:
+    def on_lose_quorum(self, fields: Fields) -> None:
         self.join_as_leader()
         if self.role == "LEADER":
-            self.gives_up = STEPS_DOWN[self.found.name]
+            self.step_down_reason = STEPS_DOWN[self.entry.name]
 
     on_stale = on_leave = on_lose_quorum
 
-    def on_stop(self, fields: Told) -> None:
-        self.end("was stopped")
+    def on_stop(self, fields: Fields) -> None:
+        self.end_lead("was stopped")
 
 
 class _Cluster:
-    def __init__(self, members: Members) -> None:
-        by_member = members.found
-        entries = members.lines
-        self.asks_first = _asks_first(entries)
+    def __init__(self, members: MemberLogs) -> None:
+        by_member = members.entries
+        entries = members.all_entries
+        self.uses_pre_vote = _uses_pre_vote(entries)
         """None if no line shows whether pre-votes are enabled."""
         self.wins = {name: list(_wins(name, log)) for name, log in by_member.items()}
-        self.at = {win.line: win for wins in self.wins.values() for win in wins}
-        self.won = {(win.name, win.term): win for win in self.at.values()}
-        quorum = min(max((win.tally for win in self.at.values()), default=1), MOST_VOTES)
+        self.win_at = {win.line: win for wins in self.wins.values() for win in wins}
+        self.won = {(win.name, win.term): win for win in self.win_at.values()}
+        quorum = min(max((win.tally for win in self.win_at.values()), default=1), MAX_QUORUM)
         self.names = [*by_member, *members.missing]
-        self.silent = [f"{UNNAMED}{k + 1}" for k in range(len(self.names), 2 * quorum - 1)]
+        self.unnamed = [f"{UNNAMED}{k + 1}" for k in range(len(self.names), 2 * quorum - 1)]
         """Members that no line names, but that the tallies imply."""
-        self.names += self.silent
+        self.names += self.unnamed
         self.size = len(self.names)
-        is_new = all(log[0].name == "start" and log[0].told["index"] == "0" for log in by_member.values())
-        self.is_whole = is_new and self.size == len(by_member)
+        is_new = all(log[0].name == "start" and log[0].fields["index"] == "0" for log in by_member.values())
+        self.is_complete = is_new and self.size == len(by_member)
         """Whether every member has a log that begins when the cluster is created."""
-        self.sought = {int(entry.told["term"]) for entry in entries if entry.name == "stand"}
-        self.sizes = sorted((e.line.time, len(e.told["voters"].split())) for e in entries if e.told.get("voters"))
+        self.candidacy_terms = {int(entry.fields["term"]) for entry in entries if entry.name == "stand"}
+        self.sizes = sorted((e.line.time, len(e.fields["voters"].split())) for e in entries if e.fields.get("voters"))
         self.terms = {
             name: [(entry.line.time, term) for entry in log if (term := _term_before(entry, inf)) < inf]
             for name, log in by_member.items()
         }
         self.led = sorted((e.line.time, name) for name, log in by_member.items() for e in log if e.name == "lead")
-        self.stood = {(name, term) for name, log in by_member.items() for term in self._stood(log)} | set(self.won)
-        self.voters_of = {win: self._voters(win, members) for win in self.at.values()}
+        self.candidacies = {
+            (name, term) for name, log in by_member.items() for term in self._self_vote_terms(log)
+        } | set(self.won)
+        self.voters_of = {win: self._voters(win, members) for win in self.win_at.values()}
         self.votes_of: dict[str, list[_Win]] = {}
         for win, voters in self.voters_of.items():
             for voter in voters:
                 self.votes_of.setdefault(voter, []).append(win)
 
-    def _stood(self, entries: Sequence[Found]) -> Iterator[int]:
+    def _self_vote_terms(self, entries: Sequence[LogEntry]) -> Iterator[int]:
         timed_out = True
         for e in entries:
-            if e.name == "would_win" or (e.name == "stand" and not (timed_out and self.asks_first is not False)):
-                yield int(e.told["term"])
-            if e.name in (*TIME_OUTS, "stand", "follow", "start"):
-                timed_out = e.name in TIME_OUTS
+            if e.name == "would_win" or (e.name == "stand" and not (timed_out and self.uses_pre_vote is not False)):
+                yield int(e.fields["term"])
+            if e.name in (*TIMEOUTS, "stand", "follow", "start"):
+                timed_out = e.name in TIMEOUTS
 
-    def _voters(self, win: _Win, members: Members) -> list[str]:
+    def _voters(self, win: _Win, members: MemberLogs) -> list[str]:
         """Pick plausible voters for ``win``. A member that later logs an earlier term is the last choice."""
 
         def implausibility(name: str) -> tuple[bool, bool]:
@@ -280,12 +286,14 @@ class _Cluster:
             index = bisect_right(terms, (win.line.time, inf))
             return index < len(terms) and terms[index][1] < win.term, name in members.down
 
-        eligible = [name for name in self.names if (name, win.term) not in self.stood and name not in win.unreachable]
+        eligible = [
+            name for name in self.names if (name, win.term) not in self.candidacies and name not in win.unreachable
+        ]
         return sorted(eligible, key=implausibility)[: max(win.tally - 1, 0)]
 
     def has_begun(self, term: int) -> bool:
         """Return whether some member was a candidate in ``term``, or may have been without a line."""
-        return term in self.sought or not self.is_whole
+        return term in self.candidacy_terms or not self.is_complete
 
     def term_of(self, leader: str, time: float, min_term: int, max_term: float) -> int | None:
         """Return the last term within the bounds that ``leader`` had won by ``time``."""
@@ -296,8 +304,8 @@ class _Cluster:
         )
         if first >= end:
             return None
-        index = bisect_right(wins, time + LATE, first, end, key=lambda win: win.line.time)
-        if index == first and not self.is_whole and min_term < wins[first].term - 1:
+        index = bisect_right(wins, time + SLACK_SECONDS, first, end, key=lambda win: win.line.time)
+        if index == first and not self.is_complete and min_term < wins[first].term - 1:
             return None  # it may have led before the logs begin
         return wins[max(index - 1, first)].term
 
@@ -312,18 +320,18 @@ class _Cluster:
         return min(2 * win.tally - 1 if size // 2 + 1 != win.tally > 1 else size, self.size)
 
 
-def _term_before(entry: Found, default: float) -> float:
+def _term_before(entry: LogEntry, default: float) -> float:
     """Return the member's term when it wrote the line, or ``default`` if the line does not show it."""
-    if entry.name in ("stand", "would_win", "has_voted") or (entry.name == "win" and "term" in entry.told):
-        return int(entry.told["term"]) - (entry.name != "has_voted")
+    if entry.name in ("stand", "would_win", "has_voted") or (entry.name == "win" and "term" in entry.fields):
+        return int(entry.fields["term"]) - (entry.name != "has_voted")
     return default
 
 
-def _wins(name: str, entries: Sequence[Found]) -> Iterator[_Win]:
+def _wins(name: str, entries: Sequence[LogEntry]) -> Iterator[_Win]:
     term = 0
     unreachable: set[str] = set()
     for e in entries:
-        data = e.told
+        data = e.fields
         if e.name in ("stand", "would_win"):
             term, unreachable = int(data["term"]), set()
         elif e.name == "no_answer" and "connection refused" in data["error"] and int(data.get("term", term)) == term:
@@ -333,28 +341,28 @@ def _wins(name: str, entries: Sequence[Found]) -> Iterator[_Win]:
             term = 0
 
 
-def _asks_first(entries: Sequence[Found]) -> bool | None:
+def _uses_pre_vote(entries: Sequence[LogEntry]) -> bool | None:
     """Return whether pre-votes are enabled, or None if unknown. Old versions have none."""
-    if any("pre_vote" in entry.told for entry in entries):
+    if any("pre_vote" in entry.fields for entry in entries):
         return True
-    return False if any(entry.told.keys() & {"last-leader", "is_old"} for entry in entries) else None
+    return False if any(entry.fields.keys() & {"last-leader", "is_old"} for entry in entries) else None
 
 
-def _read(by_address: Members) -> Logs:
-    members = named(by_address, others)
+def _read(by_address: MemberLogs) -> Logs:
+    members = resolve_addresses(by_address, peer_addresses)
     cluster = _Cluster(members)
-    parsers = [_Member(name, cluster) for name in cluster.names]
+    parsers = [_HashicorpParser(name, cluster) for name in cluster.names]
     for member in parsers:
-        member.read(members.found.get(member.name, ()))
-    logs = logs_of(parsers, (), {**RAFT, "prevote": False}, evidence(members, cluster.asks_first is not False))
-    return replace(logs, missing=(*members.missing, *cluster.silent))
+        member.read(members.entries.get(member.name, ()))
+    logs = build_logs(parsers, (), {**RAFT, "prevote": False}, evidence(members, cluster.uses_pre_vote is not False))
+    return replace(logs, missing=(*members.missing, *cluster.unnamed))
 
 
-FORMAT = Format(
+FORMAT = LogFormat(
     "Consul and Nomad",
     ("raft", STOP),
     find,
-    looks,
+    is_relevant,
     _read,
     members=("me", "sender", "leader", "replica", "target", "voters"),
     addressed=("target", "voters"),

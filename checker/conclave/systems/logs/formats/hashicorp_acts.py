@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from conclave.systems.logs.acts import Act, Does, Evidence
-from conclave.systems.logs.elections import SILENT
-from conclave.systems.logs.format import Found, Members
+from conclave.systems.logs.acts import Act, ActKind, Evidence
+from conclave.systems.logs.elections import NO_RESPONSE
+from conclave.systems.logs.format import LogEntry, MemberLogs
 
 REFUSALS = {
     "leader": "it hears from a leader",
@@ -19,89 +19,95 @@ REFUSALS = {
 STEPS_DOWN = {"lose_quorum": "lost its majority", "stale": "heard of a later term", "leave": "left the cluster"}
 
 
-def evidence(members: Members, uses_pre_vote: bool) -> Evidence:
+def evidence(members: MemberLogs, uses_pre_vote: bool) -> Evidence:
     logs_candidacies = members.has("stand")
-    acts = {name: list(_acts(entries, uses_pre_vote, logs_candidacies)) for name, entries in members.found.items()}
-    return Evidence(acts, members.unsure)
+    acts = {name: list(_acts(entries, uses_pre_vote, logs_candidacies)) for name, entries in members.entries.items()}
+    return Evidence(acts, members.ambiguous)
 
 
-def _acts(entries: Sequence[Found], uses_pre_vote: bool, logs_candidacies: bool) -> Iterator[Act]:
+def _acts(entries: Sequence[LogEntry], uses_pre_vote: bool, logs_candidacies: bool) -> Iterator[Act]:
     """Yield one server's acts. ``logs_candidacies`` is false if such lines may have been filtered out."""
     candidacy: int | None = None
     needed = voters = refusals_needed = 0
     unreachable: set[str] = set()
-    addresses: dict[str, str] = {entry.told["id"]: entry.told["target"] for entry in entries if entry.name == "ask"}
+    addresses: dict[str, str] = {entry.fields["id"]: entry.fields["target"] for entry in entries if entry.name == "ask"}
     denied: set[str] = set()
     for index, entry in enumerate(entries):
-        line, fields = entry.line, entry.told
+        line, fields = entry.line, entry.fields
         term = int(fields["term"]) if fields.get("term") else None
         if entry.name in ("follow", "time_out", "refuse") and fields["leader"]:
-            next_terms = [later.told["term"] for later in entries[index + 1 : index + 2] if later.name == "stand"]
-            yield Act(Does.IMPLY, line, int(next_terms[0]) if next_terms else None, fields["leader"])
+            next_terms = [later.fields["term"] for later in entries[index + 1 : index + 2] if later.name == "stand"]
+            yield Act(ActKind.IMPLY, line, int(next_terms[0]) if next_terms else None, fields["leader"])
             if next_terms and entry.name == "time_out":
-                yield Act(Does.RECALL, line, int(next_terms[0]) - 1, fields["leader"])
+                yield Act(ActKind.RECALL, line, int(next_terms[0]) - 1, fields["leader"])
         if majority := fields.get("votesNeeded") or fields.get("needed"):
             refusals_needed = int(majority)
-            yield Act(Does.SIZE, line, needed=int(majority))
+            yield Act(ActKind.SIZE, line, needed=int(majority))
         match entry.name:
             case "start":
-                yield Act(Does.RESET if fields["index"] == "0" else Does.START, line)
-                yield Act(Does.YIELD, line)
+                yield Act(ActKind.RESET if fields["index"] == "0" else ActKind.START, line)
+                yield Act(ActKind.YIELD, line)
                 candidacy, voters = None, len(fields["voters"].split())
             case "configure":
                 voters = len(fields["voters"].split())
             case "follow":
-                yield Act(Does.YIELD, line)
-                yield Act(Does.QUIT, line, why="it became a follower")
+                yield Act(ActKind.YIELD, line)
+                yield Act(ActKind.QUIT, line, why="it became a follower")
                 candidacy = None
             case "lose_quorum" | "stale":
-                yield Act(Does.IMPLY, line, why=STEPS_DOWN[entry.name])
+                yield Act(ActKind.IMPLY, line, why=STEPS_DOWN[entry.name])
             case "peer" | "replicate":
-                yield Act(Does.IMPLY, line)
+                yield Act(ActKind.IMPLY, line)
             case "granted":
-                yield Act(Does.COUNT, line, other=addresses.get(fields["id"]), votes=int(fields["tally"]))
+                yield Act(ActKind.COUNT, line, other=addresses.get(fields["id"]), votes=int(fields["tally"]))
             case "denied":
                 voter = addresses.get(fields["id"]) or str(fields["id"])
                 denied.add(voter)
-                yield Act(Does.SIZE, line, voters=len(denied) + 1)
+                yield Act(ActKind.SIZE, line, voters=len(denied) + 1)
                 is_reached = voter not in unreachable if fields["id"] in addresses else not unreachable
                 if is_reached:  # a request that fails counts as denied, too
                     yield Act(
-                        Does.MISS, line, other=voter, voters=len(denied | unreachable) + 1, why="denied the pre-vote"
+                        ActKind.MISS, line, other=voter, voters=len(denied | unreachable) + 1, why="denied the pre-vote"
                     )
                 if index == len(entries) - 1 and len(denied) >= refusals_needed > 0:
-                    yield Act(Does.FAIL, line, why="lost the pre-vote")  # the next line would say so
+                    yield Act(ActKind.FAIL, line, why="lost the pre-vote")  # the next line would say so
             case "stand" if term is not None:
-                yield Act(Does.TERM, line, term - 1)
-                yield Act(Does.YIELD, line)
-                yield Act(Does.STAND, line, term, is_trial=uses_pre_vote)
+                yield Act(ActKind.TERM, line, term - 1)
+                yield Act(ActKind.YIELD, line)
+                yield Act(ActKind.STAND, line, term, is_pre_vote=uses_pre_vote)
                 candidacy, needed, unreachable, denied = term, 0, set(), set()
             case "would_win":
                 needed = int(fields["votesNeeded"])
-                yield Act(Does.WIN, line, term, is_trial=True, votes=int(fields["tally"]), needed=needed)
+                yield Act(ActKind.WIN, line, term, is_pre_vote=True, votes=int(fields["tally"]), needed=needed)
             case "would_lose":
                 votes, needed = int(fields["tally"]), int(fields["votesNeeded"])
-                yield Act(Does.FAIL, line, votes=votes, voters=max(voters, 2 * needed - 1), why="lost the pre-vote")
+                yield Act(ActKind.FAIL, line, votes=votes, voters=max(voters, 2 * needed - 1), why="lost the pre-vote")
             case "no_answer" if candidacy is not None:
                 unreachable.add(fields["target"])
-                yield Act(Does.MISS, line, other=fields["target"], voters=max(voters, len(unreachable) + 1), why=SILENT)
+                yield Act(
+                    ActKind.MISS,
+                    line,
+                    other=fields["target"],
+                    voters=max(voters, len(unreachable) + 1),
+                    why=NO_RESPONSE,
+                )
             case "win":
-                yield from [Act(Does.LEAD, line)] if logs_candidacies and candidacy is None else []
+                yield from [Act(ActKind.LEAD, line)] if logs_candidacies and candidacy is None else []
                 size = len(unreachable | _replicas(entries, index)) + 1
-                yield Act(Does.TERM, line, term or candidacy)
-                yield Act(Does.WIN, line, term or candidacy, votes=int(fields["tally"]), voters=size, needed=needed)
+                yield Act(ActKind.TERM, line, term or candidacy)
+                yield Act(ActKind.WIN, line, term or candidacy, votes=int(fields["tally"]), voters=size, needed=needed)
                 candidacy = None
             case "lead":
-                yield Act(Does.LEAD, line)
+                yield Act(ActKind.LEAD, line)
             case "has_voted":
-                yield Act(Does.TERM, line, term)
+                yield Act(ActKind.TERM, line, term)
             case "refuse" | "reject":
                 yield Act(
-                    Does.REFUSE, line, None, fields["sender"], "pre_vote" in fields, why=REFUSALS[fields["since"]]
+                    ActKind.REFUSE, line, None, fields["sender"], "pre_vote" in fields, why=REFUSALS[fields["since"]]
                 )
 
 
-def _replicas(entries: Sequence[Found], win_index: int) -> set[str]:
+def _replicas(entries: Sequence[LogEntry], win_index: int) -> set[str]:
     """Return the voters to which a new leader replicates right after its victory."""
     replicas = set()
     for index in range(win_index + 1, len(entries)):
@@ -109,5 +115,5 @@ def _replicas(entries: Sequence[Found], win_index: int) -> set[str]:
         if entry.name not in ("lead", "replicate", "no_answer", "peer"):
             break
         if entry.name == "replicate":
-            replicas.add(entry.told["replica"])
+            replicas.add(entry.fields["replica"])
     return replicas

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from conclave.systems.logs.event import Line
-from conclave.systems.logs.format import NOTHING, Found, Told
+from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry
 
 MESSAGES = {
     name: (re.compile(pattern), needed.split())
@@ -35,7 +35,7 @@ MESSAGES = {
         "needs": ("(?:calculated )?votes", "needed"),
         "granted": ("(?:pre-)?vote granted", "sender tally"),
         "denied": ("pre-vote denied$", "sender tally"),
-        NOTHING: (
+        IRRELEVANT: (
             "(?:added|removed|updating) peer|pre-vote is disabled|duplicate requestVote from"
             "|no known peers|not part of stable|heartbeat"
             " timeout reached, not part|(?:pipelining|aborting pipeline) replication|failed to |appendEntries rejected"
@@ -93,7 +93,7 @@ OLDER = {
 
 STOP = "shutting down server"
 
-KEYS = {
+FIELD_ALIASES = {
     "from": "sender",
     "candidate": "sender",
     "peer": "target",
@@ -105,7 +105,7 @@ KEYS = {
 TEXT = re.compile(r"raft: (?P<says>.*?)(?:: (?P<fields>[\w-]+=.*))?$")
 FIELD = re.compile(r'([\w-]+)=("[^"]*"|\S*)')
 ME = re.compile(r"Node at (?P<me>\S+) \[\w+\]")
-LOOKS = re.compile(r"vote|elect|term\b|leader|candidate|follower|quorum|configuration", re.IGNORECASE)
+RELEVANT = re.compile(r"vote|elect|term\b|leader|candidate|follower|quorum|configuration", re.IGNORECASE)
 VOTER = re.compile(r"Suffrage:Voter ID:\S* Address:(?P<address>[^\s}]+)")
 NUMBERS = ("term", "tally", "votesNeeded", "needed")
 PROGRAM = re.compile(r"\b(nomad|server|storage)\.raft\b")
@@ -113,7 +113,7 @@ GROUPS = {"server": "consul", "storage": "vault"}
 """Several programs on one host may use the library; each is a separate election group."""
 
 
-def _said(line: Line) -> tuple[str, dict[str, str]] | None:
+def _split_line(line: Line) -> tuple[str, dict[str, str]] | None:
     """Return the message and the fields of a line, or None if the library did not write it."""
     if "@module" in line.fields:
         if not str(line.fields["@module"]).endswith("raft"):
@@ -137,10 +137,10 @@ def _value(value: Any) -> str:
     return str(value)
 
 
-def find(line: Line) -> tuple[str, Told] | None:
+def find(line: Line) -> tuple[str, Fields] | None:
     if line.message.endswith(STOP):
         return "stop", {}
-    parts = _said(line)
+    parts = _split_line(line)
     if parts is None:
         return None
     message, raw = parts
@@ -149,7 +149,7 @@ def find(line: Line) -> tuple[str, Told] | None:
         if writer := ME.search(value):
             fields["me"] = writer["me"]
         elif value != "{}":
-            fields[key] = fields[KEYS.get(key, key)] = (
+            fields[key] = fields[FIELD_ALIASES.get(key, key)] = (
                 value.split(" ")[-1].strip("{}") if key in ("target", "peer") else value
             )
     if any(not fields[key].isdigit() for key in NUMBERS if key in fields):
@@ -157,7 +157,7 @@ def find(line: Line) -> tuple[str, Told] | None:
     for name, (pattern, needed) in MESSAGES.items():
         if (match := pattern.match(message)) and all(key in fields for key in needed):
             if name in ("replicate", "peer") and "Voter " not in raw.get("peer", ""):
-                return NOTHING, {}
+                return IRRELEVANT, {}
             if name == "replicate":
                 fields["replica"] = fields.pop("target")
             if name in ("ask", "granted", "denied"):  # these name a server by its ID, and all others by its address
@@ -170,13 +170,13 @@ def find(line: Line) -> tuple[str, Told] | None:
     return None
 
 
-def looks(line: Line) -> bool:
-    parts = _said(line)
-    return parts is not None and bool(LOOKS.search(parts[0]))
+def is_relevant(line: Line) -> bool:
+    parts = _split_line(line)
+    return parts is not None and bool(RELEVANT.search(parts[0]))
 
 
-def others(entries: Sequence[Found]) -> Iterator[str]:
+def peer_addresses(entries: Sequence[LogEntry]) -> Iterator[str]:
     for entry in entries:
-        yield from (entry.told[key] for key in ("sender", "target", "replica") if key in entry.told)
+        yield from (entry.fields[key] for key in ("sender", "target", "replica") if key in entry.fields)
         if entry.name != "refuse":
-            yield entry.told.get("leader", "")
+            yield entry.fields.get("leader", "")

@@ -11,16 +11,16 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from conclave.systems.logs.event import HEARD, Logs, What
-from conclave.systems.logs.format import Format, Found, Members, Told
+from conclave.systems.logs.event import HEARD, FactKind, Logs
+from conclave.systems.logs.event_parser import build_logs, parse_members
+from conclave.systems.logs.format import Fields, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.formats.mongodb_acts import evidence
-from conclave.systems.logs.formats.mongodb_lines import NUMBERED, OLDER, WORDS, find, looks, prepare
-from conclave.systems.logs.naming import named
-from conclave.systems.logs.raft_member import RAFT, RaftMember
-from conclave.systems.logs.telling import logs_of, read_each
+from conclave.systems.logs.formats.mongodb_lines import KEYWORDS, NUMBERED, OLDER, find, is_relevant, prepare
+from conclave.systems.logs.naming import resolve_addresses
+from conclave.systems.logs.raft_parser import RAFT, RaftParser
 
 
-class _Member(RaftMember):
+class _MongoParser(RaftParser):
     ignored = ("self", "unfit", "hand_over", "stored_term")
 
     def __init__(self, name: str, names: Sequence[str], voters: int) -> None:
@@ -29,115 +29,115 @@ class _Member(RaftMember):
         self.role = "FOLLOWER"
         self.is_starting = False
         """Whether the member has yet to read its term from disk."""
-        self.why = ""
+        self.reason = ""
         """The reason for its next candidacy."""
 
-    def read(self, lines: Sequence[Found]) -> None:
-        self.term = next((term for term in map(_term_at, lines, [*lines[1:], None]) if term is not None), 0)
-        self.runs: dict[int, int] = {}
+    def read(self, entries: Sequence[LogEntry]) -> None:
+        self.term = next((term for term in map(_term_at, entries, [*entries[1:], None]) if term is not None), 0)
+        self.election_terms: dict[int, int] = {}
         """For each answer in a dry run, by ``id``, the term of the election that follows."""
         term = None
-        for entry in reversed(lines):
+        for entry in reversed(entries):
             if entry.name == "answer" and term is not None:
-                self.runs[id(entry)] = term
+                self.election_terms[id(entry)] = term
             elif entry.name in ("run", "lose", "dry_run", "term", "start"):
-                term = entry.told["term"] if entry.name == "run" else None
-        super().read(lines)
+                term = entry.fields["term"] if entry.name == "run" else None
+        super().read(entries)
 
     def join(self, **given: Any) -> None:
         """Initialize the state of a member whose log begins mid-run."""
         if not self.steps:
-            self.seen().given.update(term=self.term, **given)
+            self.observe().given.update(term=self.term, **given)
             self.known.update(("term", *given))
         if self.first_term is None:
             self.first_term = self.term
 
-    def on_start(self, fields: Told) -> None:
+    def on_start(self, fields: Fields) -> None:
         """Handle a start, which is recognizable as a restart only if the log file was appended to."""
         if self.is_starting and self.steps[-1].step == "restart":
-            self.go_on()
+            self.extend()
         elif self.steps:
             self.on_restart(fields)
         else:
-            self.seen()
+            self.observe()
             self.before(term=0, role="FOLLOWER", leader=None, voted_for=None)
             self.first_term, self.term, self.is_starting = -1, 0, True
-            self.tell(What.STARTS)
+            self.add_fact(FactKind.STARTS)
 
-    def on_restart(self, fields: Told) -> None:
+    def on_restart(self, fields: Fields) -> None:
         self.join()
         self.restart()
         self.leader, self.role, self.is_starting = None, "FOLLOWER", True
-        self.then(role="FOLLOWER", leader=None)
+        self.overwrite(role="FOLLOWER", leader=None)
 
-    def on_new(self, fields: Told) -> None:
+    def on_new(self, fields: Fields) -> None:
         """Handle a member without data: it is new, or about to do an initial sync."""
-        self.seen().given.update(term=0, voted_for=None)
+        self.observe().given.update(term=0, voted_for=None)
         self.term = 0
 
-    def on_config(self, fields: Told) -> None:
+    def on_config(self, fields: Fields) -> None:
         self.voters = min(fields["voters"], len(self.names))
 
-    def on_lose(self, fields: Told) -> None:
+    def on_lose(self, fields: Fields) -> None:
         """Handle a lost election. In the model the member may remain a candidate."""
         self.role = "FOLLOWER"
 
-    def on_term(self, fields: Told) -> None:
+    def on_term(self, fields: Fields) -> None:
         """Handle a term change. The term is stored only with a vote or a write, so a restart may lower it."""
         old, new = fields["old"], max(fields["term"], 0)
         self.join()
-        if self.following == "stored_term" or (self.is_starting and old <= 0 and new < self.term):
-            given = self.seen().given
+        if self.next_name == "stored_term" or (self.is_starting and old <= 0 and new < self.term):
+            given = self.observe().given
             given.update({} if new == self.term else {"term": new, "voted_for": None})
             self.first_term = new if self.first_term == -1 and new else self.first_term
         elif new in (0, self.term):
-            self.go_on()
+            self.extend()
         else:
-            self.hear(new)
+            self.follow_in_term(new)
             self.before(**({} if self.is_starting else {"term": max(old, 0)}))
         self.term, self.is_starting = new, self.is_starting and not new
 
-    def hear(self, term: int) -> None:
+    def follow_in_term(self, term: int) -> None:
         self.hear_term(term)
         self.leader = None
-        self.then(term=term, role="FOLLOWER")
+        self.overwrite(term=term, role="FOLLOWER")
 
-    def on_time_out(self, fields: Told) -> None:
+    def on_time_out(self, fields: Fields) -> None:
         self.join()
         self.time_out(given={"voters": max(self.voters, 2) if len(self.names) > 1 else 1})
         self.before(term=self.term)
-        self.then(role="PRE_CANDIDATE", leader=None)
+        self.overwrite(role="PRE_CANDIDATE", leader=None)
         self.leader, self.role = None, "PRE_CANDIDATE"
-        self.tell(What.SEEKS, self.term + 1, self.why)
-        self.why = ""
+        self.add_fact(FactKind.SEEKS, self.term + 1, self.reason)
+        self.reason = ""
 
-    def on_dry_run(self, fields: Told) -> None:
+    def on_dry_run(self, fields: Fields) -> None:
         if self.role != "PRE_CANDIDATE":
             self.on_time_out(fields)
 
-    def on_take_over(self, fields: Told) -> None:
-        self.why = "it has a higher priority"
+    def on_take_over(self, fields: Fields) -> None:
+        self.reason = "it has a higher priority"
         self.on_time_out(fields)
 
-    def on_step_up(self, fields: Told) -> None:
-        self.why = "it was asked to"
+    def on_step_up(self, fields: Fields) -> None:
+        self.reason = "it was asked to"
         self.on_time_out(fields)
 
-    def on_run(self, fields: Told) -> None:
+    def on_run(self, fields: Fields) -> None:
         self.term = self.term if self.steps else fields["term"]
         self.join(role="CANDIDATE", leader=None, voted_for=self.name, votes=[self.name])
-        self.go_on()
+        self.extend()
         self.term, self.role = fields["term"], "CANDIDATE"
-        self.then(role="CANDIDATE", term=self.term, voted_for=self.name)
+        self.overwrite(role="CANDIDATE", term=self.term, voted_for=self.name)
 
-    def on_run_at_once(self, fields: Told) -> None:
+    def on_run_at_once(self, fields: Fields) -> None:
         """Handle a step-up without a dry run, after the primary has handed over."""
         if self.role != "PRE_CANDIDATE":
             self.on_step_up(fields)
         self.on_run(fields)
-        self.steps[-1].under = {"prevote": False}
+        self.steps[-1].overrides = {"prevote": False}
 
-    def on_answer(self, fields: Told) -> None:
+    def on_answer(self, fields: Fields) -> None:
         """Handle a vote response, which may arrive after the election is decided."""
         term, is_dry = fields["term"], fields["dry"]
         role = "PRE_CANDIDATE" if is_dry else "CANDIDATE"
@@ -148,13 +148,13 @@ class _Member(RaftMember):
         kind = "PRE_VOTE_RESP" if is_dry else "VOTE_RESP"
         event = self.receive(fields["sender"], kind, term + is_dry)
         event.given["voters"] = self.voters
-        if is_dry and not self.runs_next(term + 1):
+        if is_dry and not self.leads_to_election(term + 1):
             event.step = HEARD  # the dry run fails anyway, or is over
 
-    def runs_next(self, term: int) -> bool:
-        return self.runs.get(id(self.found)) == term
+    def leads_to_election(self, term: int) -> bool:
+        return self.election_terms.get(id(self.entry)) == term
 
-    def on_request(self, fields: Told) -> None:
+    def on_request(self, fields: Fields) -> None:
         """Handle a vote request. A preceding line about its term belongs to the same step."""
         term, candidate = fields["term"], fields["sender"]
         if not fields["granted"]:
@@ -168,22 +168,22 @@ class _Member(RaftMember):
         self.join()
         last = self.steps[-1]
         if last.message == {"kind": "APP_RESP", "term": term}:
-            self.go_on()
+            self.extend()
             last.step, last.sender, last.unlogged = "on_request", candidate, False
             last.message = {"kind": "VOTE", "term": term}
         else:
             last = self.receive(candidate, "VOTE", term)
         last.sent = {"kind": "VOTE_RESP"}
-        self.then(term=term, voted_for=candidate)
+        self.overwrite(term=term, voted_for=candidate)
 
-    def on_win(self, fields: Told) -> None:
+    def on_win(self, fields: Fields) -> None:
         self.join(role="LEADER", leader=self.name, voted_for=self.name)
-        self.go_on()
-        self.leads, self.leader = True, self.name
-        self.then(role="LEADER", leader=self.name, term=fields["term"])
-        self.tell(What.LEADS, fields["term"])
+        self.extend()
+        self.is_leader, self.leader = True, self.name
+        self.overwrite(role="LEADER", leader=self.name, term=fields["term"])
+        self.add_fact(FactKind.LEADS, fields["term"])
 
-    def on_primary(self, fields: Told) -> None:
+    def on_primary(self, fields: Fields) -> None:
         """Handle a heartbeat that names a primary; repetitions are ignored."""
         leader, term = fields["sender"], fields["term"]
         self.join()
@@ -191,47 +191,47 @@ class _Member(RaftMember):
             return
         self.receive(leader, "APP", term)
         self.leader, self.term = leader, term
-        self.then(leader=leader, term=term, role="FOLLOWER")
+        self.overwrite(leader=leader, term=term, role="FOLLOWER")
 
-    def on_higher(self, fields: Told) -> None:
+    def on_higher(self, fields: Fields) -> None:
         self.join(role="LEADER", leader=self.name)
         if fields["term"] > self.term:
-            self.hear(fields["term"])
-        self.end("a later term began")
+            self.follow_in_term(fields["term"])
+        self.end_lead("a later term began")
 
-    def on_lose_quorum(self, fields: Told) -> None:
-        if self.leads or not self.steps:
+    def on_lose_quorum(self, fields: Fields) -> None:
+        if self.is_leader or not self.steps:
             self.step_down("lost its majority")
 
-    def on_own_vote(self, fields: Told) -> None:
+    def on_own_vote(self, fields: Fields) -> None:
         if len(self.steps) < 3 and self.role != "CANDIDATE":  # the log begins in the middle of its election
             self.term, self.role = fields["term"], "CANDIDATE"
             self.join()
-            self.seen().given.update(
+            self.observe().given.update(
                 term=self.term, role=self.role, leader=None, voted_for=self.name, votes=[self.name]
             )
             self.first_term = self.term
-        self.go_on()
+        self.extend()
 
-    def on_state(self, fields: Told) -> None:
+    def on_state(self, fields: Fields) -> None:
         """Handle a state transition, which is a step of its own only if a primary was asked to step down."""
-        if fields["old_state"] == "PRIMARY" and self.leads:
+        if fields["old_state"] == "PRIMARY" and self.is_leader:
             self.step_down("was asked to step down")
-        elif fields["new"] == "PRIMARY" and not self.leads and self.steps:
-            self.seen().had["role"] = "LEADER"
+        elif fields["new"] == "PRIMARY" and not self.is_leader and self.steps:
+            self.observe().had["role"] = "LEADER"
 
     def step_down(self, why: str) -> None:
         self.join(role="LEADER", leader=self.name)
         self.time_out()
         self.before(role="LEADER")
-        self.then(role="FOLLOWER", leader=None)
+        self.overwrite(role="FOLLOWER", leader=None)
         self.leader = None
-        self.end(why)
+        self.end_lead(why)
 
 
-def _term_at(entry: Found, following: Found | None) -> int | None:
+def _term_at(entry: LogEntry, following: LogEntry | None) -> int | None:
     """Return the member's term before ``entry``, if the line shows it."""
-    fields = entry.told
+    fields = entry.fields
     match entry.name:
         case "term":
             is_stored = following is not None and following.name == "stored_term"
@@ -243,49 +243,49 @@ def _term_at(entry: Found, following: Found | None) -> int | None:
     return None
 
 
-def _others(entries: Sequence[Found], all_fields: Sequence[Told]) -> Iterator[str]:
+def _peer_addresses(entries: Sequence[LogEntry], all_fields: Sequence[Fields]) -> Iterator[str]:
     """Yield members that cannot have written ``entries``: those that they name, and those that voted differently."""
     for entry in entries:
         if entry.name in ("answer", "request", "primary"):
-            yield entry.told.get("sender") or entry.told["target"]
-    entered = {entry.told["term"] for entry in entries if entry.name == "term"}
-    entered -= {entry.told["term"] for entry in entries if entry.name == "request" and not entry.told["dry"]}
+            yield entry.fields.get("sender") or entry.fields["target"]
+    entered = {entry.fields["term"] for entry in entries if entry.name == "term"}
+    entered -= {entry.fields["term"] for entry in entries if entry.name == "request" and not entry.fields["dry"]}
     for fields in all_fields:
         if fields.get("granted") and "index" not in fields and not fields["dry"] and fields["term"] in entered:
             yield fields["sender"]
 
 
-def _voters(members: Members) -> int:
+def _voters(members: MemberLogs) -> int:
     """Infer the number of voting members from the responses before victories; 0 if there are none."""
     granted = Counter(
-        (name, entry.told["term"], entry.told["dry"])
-        for name, entries in members.found.items()
+        (name, entry.fields["term"], entry.fields["dry"])
+        for name, entries in members.entries.items()
         for entry in entries
-        if entry.name == "answer" and entry.told["granted"]
+        if entry.name == "answer" and entry.fields["granted"]
     )
-    won = {(name, e.told["term"], False) for name, log in members.found.items() for e in log if e.name == "win"}
+    won = {(name, e.fields["term"], False) for name, log in members.entries.items() for e in log if e.name == "win"}
     max_granted = max((granted[key] for key in won), default=0)
     return max_granted and 2 * max_granted + 1
 
 
-def _read(by_address: Members) -> Logs:
-    members = named(by_address, lambda entries: _others(entries, by_address.told))
-    names = [*members.found, *members.missing]
-    voters = next((int(f["voters"]) for f in members.told if "voters" in f), 0) or _voters(members) or len(names)
-    parsers = read_each(members, lambda name: _Member(name, names, voters))
+def _read(by_address: MemberLogs) -> Logs:
+    members = resolve_addresses(by_address, lambda entries: _peer_addresses(entries, by_address.all_fields))
+    names = [*members.entries, *members.missing]
+    voters = next((int(f["voters"]) for f in members.all_fields if "voters" in f), 0) or _voters(members) or len(names)
+    parsers = parse_members(members, lambda name: _MongoParser(name, names, voters))
     first = {parser.name: parser.first_term for parser in parsers}
     for event, term in (receipt for member in parsers for receipt in member.heard):
         begins = first.get(event.sender)
         event.unlogged |= begins is None or term <= begins
-    ambiguous = members.unsure | {name for name in members.missing if name.startswith(NUMBERED)}
-    return logs_of(parsers, members.missing, {**RAFT, "prevote": True}, evidence(members, ambiguous))
+    ambiguous = members.ambiguous | {name for name in members.missing if name.startswith(NUMBERED)}
+    return build_logs(parsers, members.missing, {**RAFT, "prevote": True}, evidence(members, ambiguous))
 
 
-FORMAT = Format(
+FORMAT = LogFormat(
     "MongoDB",
-    WORDS,
+    KEYWORDS,
     find,
-    looks,
+    is_relevant,
     _read,
     members=("me", "sender", "target"),
     addressed=("target",),

@@ -7,80 +7,85 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from conclave.systems.logs.acts import Act, Does, Evidence
-from conclave.systems.logs.elections import SILENT
-from conclave.systems.logs.format import Found, Members
+from conclave.systems.logs.acts import Act, ActKind, Evidence
+from conclave.systems.logs.elections import NO_RESPONSE
+from conclave.systems.logs.format import LogEntry, MemberLogs
 
-LONGEST = 120
+MAX_REASON_LENGTH = 120
 
-MOST_VOTERS = 7
+MAX_VOTERS = 7
 
 STEPS_DOWN = {"higher": "heard of a later term", "lose_quorum": "lost its majority", "hand_over": "handed over"}
 
 
-def evidence(members: Members, ambiguous: frozenset[str]) -> Evidence:
+def evidence(members: MemberLogs, ambiguous: frozenset[str]) -> Evidence:
     """Return the acts of all members. ``ambiguous`` holds the names that no line ties to an address."""
-    always = {Does.VOTE: "request", Does.STAND: "run", Does.WIN: "run"}
-    acts = {name: list(_acts(name, entries, members.has("answer"))) for name, entries in members.found.items()}
+    always = {ActKind.VOTE: "request", ActKind.STAND: "run", ActKind.WIN: "run"}
+    acts = {name: list(_acts(name, entries, members.has("answer"))) for name, entries in members.entries.items()}
     return Evidence(acts, ambiguous, frozenset(kind for kind, name in always.items() if members.has(name)))
 
 
-def _acts(name: str, entries: Sequence[Found], logs_votes: bool) -> Iterator[Act]:
+def _acts(name: str, entries: Sequence[LogEntry], logs_votes: bool) -> Iterator[Act]:
     voters, candidacy_term = 0, None
     asked: set[str] = set()
     for entry, following in zip(entries, [*(entry.name for entry in entries[1:]), ""], strict=False):
         line, fields, term, sender = (
             entry.line,
-            entry.told,
-            entry.told.get("term"),
-            entry.told.get("sender") or entry.told.get("target"),
+            entry.fields,
+            entry.fields.get("term"),
+            entry.fields.get("sender") or entry.fields.get("target"),
         )
         match entry.name:
             case "start" | "restart":
-                yield Act(Does.START, line)
-                yield Act(Does.YIELD, line)
+                yield Act(ActKind.START, line)
+                yield Act(ActKind.YIELD, line)
                 voters = 0
             case "new":
-                yield Act(Does.RESET, line)
+                yield Act(ActKind.RESET, line)
             case "config":
                 voters = fields["voters"]
             case "term":
                 is_stored = fields["old"] == 0 and (fields["term"] > 1 or following in ("stored_term", ""))
-                yield Act(Does.TERM, line, None if is_stored or fields["old"] < 0 else fields["old"])
-                yield Act(Does.TERM, line, term)
+                yield Act(ActKind.TERM, line, None if is_stored or fields["old"] < 0 else fields["old"])
+                yield Act(ActKind.TERM, line, term)
             case "dry_run":
-                yield Act(Does.STAND, line, fields["term"] + 1, is_trial=True, is_whole=logs_votes, voters=voters)
+                yield Act(ActKind.STAND, line, fields["term"] + 1, is_pre_vote=True, is_whole=logs_votes, voters=voters)
                 asked = set()
             case "run" | "run_at_once":
-                yield Act(Does.YIELD, line)
-                yield Act(Does.STAND, line, term, is_whole=logs_votes, voters=voters)
+                yield Act(ActKind.YIELD, line)
+                yield Act(ActKind.STAND, line, term, is_whole=logs_votes, voters=voters)
                 asked, candidacy_term = set(), term
             case "own_vote":
-                yield from [] if candidacy_term == term else [Act(Does.STAND, line, term)]
-                yield Act(Does.VOTE, line, term, name)
+                yield from [] if candidacy_term == term else [Act(ActKind.STAND, line, term)]
+                yield Act(ActKind.VOTE, line, term, name)
             case "answer":
                 asked.add(sender or "")
                 if fields["granted"]:
-                    yield Act(Does.COUNT, line, term, sender, fields["dry"])
+                    yield Act(ActKind.COUNT, line, term, sender, fields["dry"])
                 else:
-                    why = f"refused ({fields['why'][:LONGEST]})" if fields["why"] else SILENT
-                    yield Act(Does.MISS, line, term, sender, voters=len(asked) + 1, why=why)
+                    why = f"refused ({fields['why'][:MAX_REASON_LENGTH]})" if fields["why"] else NO_RESPONSE
+                    yield Act(ActKind.MISS, line, term, sender, voters=len(asked) + 1, why=why)
             case "request":
                 if fields["addresses"] and not voters:  # the status does not show which members are non-voting
-                    yield Act(Does.SIZE, line, voters=min(len(fields["addresses"]), MOST_VOTERS))
-                kind = Does.VOTE if fields["granted"] else Does.REFUSE
+                    yield Act(ActKind.SIZE, line, voters=min(len(fields["addresses"]), MAX_VOTERS))
+                kind = ActKind.VOTE if fields["granted"] else ActKind.REFUSE
                 yield Act(
-                    kind, line, fields["term"] + fields["dry"], sender, fields["dry"], why=fields["why"][:LONGEST]
+                    kind,
+                    line,
+                    fields["term"] + fields["dry"],
+                    sender,
+                    fields["dry"],
+                    why=fields["why"][:MAX_REASON_LENGTH],
                 )
             case "win":
-                yield Act(Does.WIN, line, term, voters=max(voters, len(asked) + 1))
+                yield Act(ActKind.WIN, line, term, voters=max(voters, len(asked) + 1))
             case "state" if fields["new"] == "PRIMARY":
-                yield Act(Does.LEAD, line)
+                yield Act(ActKind.LEAD, line)
             case "state" if fields["old_state"] == "PRIMARY":
-                yield Act(Does.IMPLY, line, why="stepped down")
+                yield Act(ActKind.IMPLY, line, why="stepped down")
             case "higher" | "lose_quorum" | "hand_over":
-                yield Act(Does.IMPLY, line, why=STEPS_DOWN[entry.name])
+                yield Act(ActKind.IMPLY, line, why=STEPS_DOWN[entry.name])
             case "primary":
-                yield Act(Does.FOLLOW, line, term, sender)
+                yield Act(ActKind.FOLLOW, line, term, sender)
             case "unfit" | "lose":
-                yield Act(Does.FAIL, line, why=fields["why"][:LONGEST])
+                yield Act(ActKind.FAIL, line, why=fields["why"][:MAX_REASON_LENGTH])

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.systems.logs.event import Line
-from conclave.systems.logs.format import NOTHING, ByFile, Found, Told
+from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry
 
 IDS = {
     20698: "restart",
@@ -36,7 +36,7 @@ IDS = {
 }
 """Pattern names by log id."""
 
-BEGINNINGS = {
+PREFIXES = {
     "Starting an election": "time_out",
     "Not running for primary, ": "lose",
     "Not becoming primary, ": "lose",
@@ -44,7 +44,7 @@ BEGINNINGS = {
 }
 """Pattern names for families of lines, by message prefix."""
 
-WORDS = (
+KEYWORDS = (
     "ELECTION", "Updating term", "Updated term", "tate transition", "new primary", "Stepping down from primary",
     "MongoDB starting", "SERVER RESTARTED", "relinquishing", "replica set config", "Handing off", "Found self",
     " REPL ", "] replSet ",
@@ -62,26 +62,26 @@ _MEMBERS = re.compile(r'_id: (\d+), name: "([^"]*)"')
 _RESPONSE = re.compile(r'voteGranted: (?P<granted>\w+)(?:, reason: "(?P<why>.*)")?')
 
 
-def find(line: Line) -> tuple[str, Told] | None:
+def find(line: Line) -> tuple[str, Fields] | None:
     """Return the pattern name and the fields of a line, or None if a field is missing."""
     number, attrs = line.fields.get("id"), line.fields.get("attr", {})
     if not isinstance(number, int) or "ctx" not in line.fields or not isinstance(attrs, Mapping):
         return None
     name = IDS.get(number) or next(
-        (pattern for start, pattern in BEGINNINGS.items() if line.message.startswith(start)), NOTHING
+        (pattern for start, pattern in PREFIXES.items() if line.message.startswith(start)), IRRELEVANT
     )
     try:
-        return name, _told(name, attrs, line.message)
+        return name, _extract_fields(name, attrs, line.message)
     except (KeyError, TypeError, ValueError, AttributeError):
         return None
 
 
-def looks(line: Line) -> bool:
-    is_ours = '"ctx"' in line.text if line.broken else "ctx" in line.fields
-    return is_ours and any(word in line.text for word in WORDS)
+def is_relevant(line: Line) -> bool:
+    is_ours = '"ctx"' in line.text if line.is_malformed else "ctx" in line.fields
+    return is_ours and any(word in line.text for word in KEYWORDS)
 
 
-def _told(name: str, attrs: Mapping[str, Any], message: str) -> Told:
+def _extract_fields(name: str, attrs: Mapping[str, Any], message: str) -> Fields:
     match name:
         case "start":
             return {"port": str(attrs.get("port", ""))}
@@ -114,7 +114,7 @@ def _told(name: str, attrs: Mapping[str, Any], message: str) -> Told:
                 "sender" if "vote" in attrs else "target": str(attrs["from"]),
             }
         case "request":
-            return _request(attrs)
+            return _parse_request(attrs)
         case "primary":
             return {"term": int(attrs["senderTerm"]), "id": int(attrs["senderAndPrimaryId"])}
         case "state":
@@ -128,7 +128,7 @@ def _told(name: str, attrs: Mapping[str, Any], message: str) -> Told:
     return {}
 
 
-def _request(attrs: Mapping[str, Any]) -> Told:
+def _parse_request(attrs: Mapping[str, Any]) -> Fields:
     request, response = _REQUEST.search(attrs["request"]), _RESPONSE.search(attrs["response"])
     if request is None or response is None:
         raise ValueError
@@ -148,22 +148,24 @@ def _request(attrs: Mapping[str, Any]) -> Told:
 
 def prepare(files: ByFile) -> ByFile:
     """Resolve member numbers to addresses, and set each entry's group to its replica set."""
-    sets = {file: next((e.told["set"] for e in entries if e.told.get("set")), None) for file, entries in files.items()}
+    sets = {
+        file: next((e.fields["set"] for e in entries if e.fields.get("set")), None) for file, entries in files.items()
+    }
     first: dict[str | None, Mapping[int, str]] = {}
     for file, entries in files.items():
-        configs = [entry for entry in entries if entry.told.get("addresses")]
+        configs = [entry for entry in entries if entry.fields.get("addresses")]
         for entry in sorted(configs, key=lambda entry: entry.name != "config")[:1]:
-            first.setdefault(sets[file], entry.told["addresses"])
-            first.setdefault(None, entry.told["addresses"])
-    return {file: _resolved(entries, first.get(sets[file], {}), sets[file]) for file, entries in files.items()}
+            first.setdefault(sets[file], entry.fields["addresses"])
+            first.setdefault(None, entry.fields["addresses"])
+    return {file: _resolve_senders(entries, first.get(sets[file], {}), sets[file]) for file, entries in files.items()}
 
 
-def _resolved(entries: Sequence[Found], addresses: Mapping[int, str], group: str | None) -> list[Found]:
+def _resolve_senders(entries: Sequence[LogEntry], addresses: Mapping[int, str], group: str | None) -> list[LogEntry]:
     """A request names its sender by position in the configuration, a heartbeat by ``_id``."""
     resolved = []
-    is_named = any(entry.told.get("me") for entry in entries)
+    is_named = any(entry.fields.get("me") for entry in entries)
     for entry in entries:
-        fields = {**entry.told, "group": group}
+        fields = {**entry.fields, "group": group}
         if entry.name == "config" or (fields.get("addresses") and fields["addresses"] != addresses):
             addresses = fields["addresses"]
         ordered = dict(enumerate(addresses.values()))
@@ -176,7 +178,7 @@ def _resolved(entries: Sequence[Found], addresses: Mapping[int, str], group: str
         elif entry.name == "start":
             same_port = [address for address in addresses.values() if address.endswith(f":{fields['port']}")]
             fields["me"] = same_port[0] if len(same_port) == 1 else None
-        resolved.append(replace(entry, told=fields))
+        resolved.append(replace(entry, fields=fields))
     return resolved
 
 

@@ -13,10 +13,10 @@ from dataclasses import replace
 from itertools import pairwise
 
 from conclave.language.params import UNLIMITED
-from conclave.systems.logs.event import PERHAPS_AGAIN, RESTARTED, Fact, Line, Logs, What
-from conclave.systems.logs.format import NOTHING, Format, Found, Members, Told, matching
-from conclave.systems.logs.formats.patroni_acts import REASONS, SILENCE, STEPS_DOWN, evidence
-from conclave.systems.logs.telling import Telling, logs_of
+from conclave.systems.logs.event import MAYBE_RESTART, RESTARTED, Fact, FactKind, Line, Logs
+from conclave.systems.logs.event_parser import EventParser, build_logs
+from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, pattern_matcher
+from conclave.systems.logs.formats.patroni_acts import HANG_SECONDS, REASONS, STEPS_DOWN, evidence
 
 I_AM = r"no action\. +[Ii] am (?:a secondary )?(?:\((?P<me>[^)]+)\),? )?"
 """Up to version 2.0 the line names no member, and 2.1 has several wordings."""
@@ -43,27 +43,27 @@ PATTERNS = {
         "behind": r"because i am not the healthiest node",
         "unfit": r"not healthy enough for leader race",
         "barred": r"because I am not allowed to (?:promote|become primary)",
-        NOTHING: r"Demoting self \((?:graceful|immediate|demote-cluster)\)|[Dd]emot(?:ed|ing) self because"
+        IRRELEVANT: r"Demoting self \((?:graceful|immediate|demote-cluster)\)|[Dd]emot(?:ed|ing) self because"
         r"|Demoting primary during|Leader key is not deleted|no action\. I am \([^)]+\)\s*$",
     }.items()
 }
-WORDS = (
+KEYWORDS = (
     "no action", "Lock owner", "thread_", "promoted self", "initialized a new", "session lock", "emoting", "eader key",
     "ost lock", "ost leader", "leader lock", "DCS is not", "obtain lock", "health", "not allowed to",
 )  # fmt: skip
-LOOKS = re.compile(r"promoted self|no action\b|Demoting|Leader key|Lock owner")
+RELEVANT = re.compile(r"promoted self|no action\b|Demoting|Leader key|Lock owner")
 HOLDS = ("take", "resume", "lead")
-OWNED = (*HOLDS, "follow", "offline", "demote", "release")
+LOCK_PATTERNS = (*HOLDS, "follow", "offline", "demote", "release")
 """The lines that show who holds or held the lock."""
 
-LATE = 2.0
+CLOCK_SKEW_SECONDS = 2.0
 """Allowed skew, in addition to the offset between the beginnings of the logs."""
 
-AT_ONCE = 1.0
+MIN_TAKEOVER_SECONDS = 1.0
 """The lock cannot change hands faster than this unless it is released."""
 
 
-class _Member(Telling):
+class _PatroniParser(EventParser):
     ignored = (*REASONS, "lose", "owner", "follow_owner", "renewal_fails")
 
     def __init__(self, name: str, own_id: str) -> None:
@@ -75,122 +75,122 @@ class _Member(Telling):
         self.saw_other = False
         """Whether it ran a loop under another lock owner, as a primary does before it can follow."""
         self.sees: str | None = None
-        self.back: str | None = None
+        self.recovery_step: str | None = None
         """The step by which it recovers, if it is down or cannot reach the store."""
 
-    def read(self, lines: Sequence[Found]) -> None:
-        for entry in lines:
-            self.found = entry
+    def read(self, entries: Sequence[LogEntry]) -> None:
+        for entry in entries:
+            self.entry = entry
             if entry.name in ("owner", *HOLDS):
-                self.saw_other = entry.name == "owner" and entry.told["owner"] not in self.names
-            self.interpret(entry)
-            self.last = entry.line if entry.name in OWNED else self.last
+                self.saw_other = entry.name == "owner" and entry.fields["owner"] not in self.names
+            self.dispatch(entry)
+            self.last = entry.line if entry.name in LOCK_PATTERNS else self.last
 
-    def on_start(self, fields: Told) -> None:
+    def on_start(self, fields: Fields) -> None:
         if self.last is None:
-            self.seen()
-            self.tell(What.STARTS, why=PERHAPS_AGAIN)
-        elif self.back != "restart":
-            self.end(RESTARTED)
+            self.observe()
+            self.add_fact(FactKind.STARTS, why=MAYBE_RESTART)
+        elif self.recovery_step != "restart":
+            self.end_lead(RESTARTED)
             self.stop("crash", "restart")
             self.sees = None
-            self.tell(What.STARTS, why="again")
+            self.add_fact(FactKind.STARTS, why="again")
 
     def stop(self, step: str, recovery_step: str) -> None:
         """Add a fault that stopped the agent right after its last line."""
         self.begin(step, message=None).time = self.last.time if self.last else 0
-        self.back = recovery_step
+        self.recovery_step = recovery_step
 
-    def come_back(self) -> None:
+    def recover(self) -> None:
         """Add the recovery step. No other member observes it, so it is placed right before the next step."""
-        if self.back is not None:
-            self.begin(self.back, message=None, is_glued=True)
-        self.back = None
+        if self.recovery_step is not None:
+            self.begin(self.recovery_step, message=None, is_glued=True)
+        self.recovery_step = None
 
-    def on_take(self, fields: Told) -> None:
+    def on_take(self, fields: Fields) -> None:
         """Handle taking the lock. If its own lock expired and nobody else took it, the model sees a resumption."""
-        if self.leads:
+        if self.is_leader:
             self.stop("hang", "go_on")
-            self.end("had lost the lock")
-        self.come_back()
+            self.end_lead("had lost the lock")
+        self.recover()
         self.begin(None if self.may_own else "take", message=None, given={"writes": False})
         self.win()
 
-    def on_resume(self, fields: Told) -> None:
+    def on_resume(self, fields: Fields) -> None:
         """Handle a promotion under a lock whose acquisition was logged differently, as a postponed promotion is."""
-        if not self.leads:
-            self.come_back()
+        if not self.is_leader:
+            self.recover()
             self.begin("resume" if self.may_own else "take", message=None)
             self.win()
 
-    def on_lead(self, fields: Told) -> None:
+    def on_lead(self, fields: Fields) -> None:
         """Handle the leader's periodic line, which after a start shows who holds the lock."""
         self.on_resume(fields)
 
     def win(self) -> None:
         self.after(writes=True)
-        self.leads, self.may_own, self.sees = True, True, self.name
+        self.is_leader, self.may_own, self.sees = True, True, self.name
         self.facts.append(
-            Fact(What.LEADS, self.name, self.found.line, is_implied=self.found.told.get("is_implied", False))
+            Fact(FactKind.LEADS, self.name, self.entry.line, is_implied=self.entry.fields.get("is_implied", False))
         )
 
-    def on_follow(self, fields: Told) -> None:
-        if self.leads and self.last is not None:
-            if self.saw_other or self.found.line.time - self.last.time > SILENCE:
+    def on_follow(self, fields: Fields) -> None:
+        if self.is_leader and self.last is not None:
+            if self.saw_other or self.entry.line.time - self.last.time > HANG_SECONDS:
                 self.stop("hang", "go_on")
-            self.facts.append(Fact(What.ENDS, self.name, self.last, why="stopped renewing its lock"))
-        if self.back is not None or fields["leader"] != self.sees:
-            self.come_back()
+            self.facts.append(Fact(FactKind.ENDS, self.name, self.last, why="stopped renewing its lock"))
+        if self.recovery_step is not None or fields["leader"] != self.sees:
+            self.recover()
             self.begin("look", message=None, given={"sees": None})
             self.after(sees=fields["leader"], writes=False)
-        self.leads, self.may_own, self.sees = False, False, fields["leader"]
+        self.is_leader, self.may_own, self.sees = False, False, fields["leader"]
 
-    def on_offline(self, fields: Told) -> None:
+    def on_offline(self, fields: Fields) -> None:
         self.step_down(STEPS_DOWN["offline"])
 
-    def on_demote(self, fields: Told) -> None:
+    def on_demote(self, fields: Fields) -> None:
         """Handle a lost or unrenewed lock, which the model treats as an outage of the store."""
-        if self.leads and self.last is not None and self.found.line.time - self.last.time > SILENCE:
+        if self.is_leader and self.last is not None and self.entry.line.time - self.last.time > HANG_SECONDS:
             self.stop("hang", "go_on")
-        self.step_down("had lost the lock" if self.back else "could not renew its lock")
+        self.step_down("had lost the lock" if self.recovery_step else "could not renew its lock")
 
-    def on_demoted(self, fields: Told) -> None:
+    def on_demoted(self, fields: Fields) -> None:
         """Old versions log only this result of a demotion; later ones announce the demotion first."""
-        if self.leads and fields["cause"] == "DCS is not":
+        if self.is_leader and fields["cause"] == "DCS is not":
             self.on_offline(fields)
-        elif self.leads:
+        elif self.is_leader:
             self.on_demote(fields)
 
     def step_down(self, why: str) -> None:
         """Stop accepting writes, whoever holds the lock."""
-        self.come_back()
+        self.recover()
         self.begin("outage", message=None)
         self.after(writes=False)
-        self.back = "outage_ends"
-        self.end(why)
+        self.recovery_step = "outage_ends"
+        self.end_lead(why)
 
-    def on_release(self, fields: Told) -> None:
-        if self.may_own and self.back is None:
+    def on_release(self, fields: Fields) -> None:
+        if self.may_own and self.recovery_step is None:
             self.begin("hand_over", message=None)
             self.after(writes=False)
             self.may_own, self.sees = False, None
-        self.end("handed over")
+        self.end_lead("handed over")
 
 
-def _told_by_others(members: Members) -> dict[str, list[Found]]:
+def _implied_takeovers(members: MemberLogs) -> dict[str, list[LogEntry]]:
     """Return synthetic entries for lock holders whose own log is missing or begins later."""
     entries = sorted(
-        ((name, entry) for name, log in members.found.items() for entry in log if entry.name in OWNED),
+        ((name, entry) for name, log in members.entries.items() for entry in log if entry.name in LOCK_PATTERNS),
         key=lambda pair: pair[1].line.time,
     )
-    takeovers: dict[str, list[Found]] = {}
+    takeovers: dict[str, list[LogEntry]] = {}
     is_new = any("initialized a new cluster" in entry.line.message for _, entry in entries)
     owner = "" if is_new else None
     for name, entry in entries:
-        named = entry.told["leader"] if entry.name == "follow" else name
+        named = entry.fields["leader"] if entry.name == "follow" else name
         if entry.name in (*HOLDS, "follow") or owner is None:
-            first = next((e.name for e in members.found.get(named, ()) if e.name in (*OWNED, "start")), "")
-            implied = replace(entry, name="take", told={"is_implied": entry.name not in (*HOLDS, "follow")})
+            first = next((e.name for e in members.entries.get(named, ()) if e.name in (*LOCK_PATTERNS, "start")), "")
+            implied = replace(entry, name="take", fields={"is_implied": entry.name not in (*HOLDS, "follow")})
             is_unlogged = named in members.missing or (owner is None and first not in HOLDS)
             if named != owner and is_unlogged:
                 takeovers.setdefault(named, []).extend([] if entry.name == "take" else [implied])
@@ -198,25 +198,40 @@ def _told_by_others(members: Members) -> dict[str, list[Found]]:
     return takeovers
 
 
-def _ahead(members: Members, name: str, peer: str) -> float:
+def _clock_offset(members: MemberLogs, name: str, peer: str) -> float:
     """Return how far ``name``'s clock may be ahead of ``other``'s, judging by the beginnings of their logs."""
-    return max(members.found[name][0].line.time - members.found[peer][0].line.time, 0) if name in members.found else 0
+    return (
+        max(members.entries[name][0].line.time - members.entries[peer][0].line.time, 0)
+        if name in members.entries
+        else 0
+    )
 
 
-def _is_overtaken(name: str, members: Members, last: Line, takes: Mapping[str, Sequence[float]], since: float) -> bool:
+def _is_overtaken(
+    name: str, members: MemberLogs, last: Line, takes: Mapping[str, Sequence[float]], since: float
+) -> bool:
     """Return whether another member took the lock clearly before a leader's last line."""
     for peer, times in takes.items():
-        place = bisect_left(times, since + LATE)
-        if peer != name and place < len(times) and times[place] < last.time - LATE - _ahead(members, name, peer):
+        place = bisect_left(times, since + CLOCK_SKEW_SECONDS)
+        if (
+            peer != name
+            and place < len(times)
+            and times[place] < last.time - CLOCK_SKEW_SECONDS - _clock_offset(members, name, peer)
+        ):
             return True
     return False
 
 
-def _contested(members: Members) -> str:
+def _describe_contention(members: MemberLogs) -> str:
     """Describe two members that take the lock at once, which only wrong clocks can excuse; else return ""."""
-    entries = [(name, e) for name, log in members.found.items() for e in log if e.name in ("take", "release")]
+    entries = [(name, e) for name, log in members.entries.items() for e in log if e.name in ("take", "release")]
     for (first, a), (second, b) in pairwise(sorted(entries, key=lambda pair: pair[1].line.time)):
-        if first != second and a.name == b.name == "take" and a.line.time and b.line.time - a.line.time < AT_ONCE:
+        if (
+            first != second
+            and a.name == b.name == "take"
+            and a.line.time
+            and b.line.time - a.line.time < MIN_TAKEOVER_SECONDS
+        ):
             places = f"{a.line.file}:{a.line.number} and {b.line.file}:{b.line.number}"
             return (
                 f"{first} and {second} get the lock at the same time ({places}): both lead, unless their clocks differ"
@@ -224,17 +239,17 @@ def _contested(members: Members) -> str:
     return ""
 
 
-def _read(members: Members) -> Logs:
+def _read(members: MemberLogs) -> Logs:
     parsers = []
-    implied = _told_by_others(members)
-    takes = {name: [entry.line.time for entry in log if entry.name == "take"] for name, log in members.found.items()}
-    for name in (*members.found, *members.missing):
-        member = _Member(name, members.ids.get(name, name))
-        member.read([*implied.get(name, ()), *members.found.get(name, ())])
-        if member.last is not None and member.may_own and member.back is None:
+    implied = _implied_takeovers(members)
+    takes = {name: [entry.line.time for entry in log if entry.name == "take"] for name, log in members.entries.items()}
+    for name in (*members.entries, *members.missing):
+        member = _PatroniParser(name, members.ids.get(name, name))
+        member.read([*implied.get(name, ()), *members.entries.get(name, ())])
+        if member.last is not None and member.may_own and member.recovery_step is None:
             since = member.facts[-1].line.time
             is_replaced = any(
-                times and times[-1] + _ahead(members, name, peer) > since
+                times and times[-1] + _clock_offset(members, name, peer) > since
                 for peer, times in takes.items()
                 if peer != name
             )
@@ -243,34 +258,34 @@ def _read(members: Members) -> Logs:
         parsers.append(member)
     parameters = {"hangs": UNLIMITED, "outages": UNLIMITED, "hand_overs": UNLIMITED}
     return replace(
-        logs_of(parsers, (), parameters, evidence(members)),
+        build_logs(parsers, (), parameters, evidence(members)),
         missing=members.missing,
         needs_order=True,
-        hint=_contested(members),
+        hint=_describe_contention(members),
     )
 
 
-def _looks(line: Line) -> bool:
-    return bool(LOOKS.search(line.message))
+def _is_relevant(line: Line) -> bool:
+    return bool(RELEVANT.search(line.message))
 
 
-def _with_leaders(entries: Sequence[Found]) -> Iterator[Found]:
+def _with_leaders(entries: Sequence[LogEntry]) -> Iterator[LogEntry]:
     """Add the leader to old versions' follower lines, taking it from the preceding line."""
     owners: dict[str, str] = {}
     for entry in entries:
         if entry.name == "owner":
-            owners[entry.line.origin] = entry.told["owner"]
+            owners[entry.line.origin] = entry.fields["owner"]
         elif entry.name == "follow_owner" and (owner := owners.pop(entry.line.origin, "None")) != "None":
-            yield replace(entry, name="follow", told={"leader": owner})
+            yield replace(entry, name="follow", fields={"leader": owner})
             continue
         yield entry
 
 
-FORMAT = Format(
+FORMAT = LogFormat(
     "Patroni",
-    WORDS,
-    matching(PATTERNS),
-    _looks,
+    KEYWORDS,
+    pattern_matcher(PATTERNS),
+    _is_relevant,
     _read,
     members=("me", "leader", "owner"),
     nobody=("None",),

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from conclave.systems.logs.acts import Act, Does, Evidence
-from conclave.systems.logs.format import Found, Members
+from conclave.systems.logs.acts import Act, ActKind, Evidence
+from conclave.systems.logs.format import LogEntry, MemberLogs
 
-SILENCE = 15.0
+HANG_SECONDS = 15.0
 """An agent that is silent for this long may hang; by default it logs every 10 seconds."""
 
 REASONS = {
@@ -27,44 +27,44 @@ STEPS_DOWN = {
 """Reasons for stepping down, by pattern name or by the logged cause."""
 
 
-def evidence(members: Members) -> Evidence:
-    return Evidence({name: list(_acts(entries)) for name, entries in members.found.items()}, has_votes=False)
+def evidence(members: MemberLogs) -> Evidence:
+    return Evidence({name: list(_acts(entries)) for name, entries in members.entries.items()}, has_votes=False)
 
 
-def _acts(entries: Sequence[Found]) -> Iterator[Act]:
-    last: Found | None = None
+def _acts(entries: Sequence[LogEntry]) -> Iterator[Act]:
+    last: LogEntry | None = None
     for entry in entries:
         line = entry.line
-        is_timely = last is not None and 0 <= line.time - last.line.time <= SILENCE
+        is_timely = last is not None and 0 <= line.time - last.line.time <= HANG_SECONDS
         match entry.name:
             case "start":
-                yield Act(Does.START, line)
+                yield Act(ActKind.START, line)
             case "take" | "resume" | "lead":
                 if entry.name != "lead":
-                    yield Act(Does.WIN, line)
+                    yield Act(ActKind.WIN, line)
                 elif is_timely and last is not None and last.name == "follow":
-                    yield Act(Does.YIELD, last.line)
-                    yield Act(Does.LEAD, line)
+                    yield Act(ActKind.YIELD, last.line)
+                    yield Act(ActKind.LEAD, line)
                 if is_timely:  # after a pause, the line may be stale
-                    yield Act(Does.HOLD, line, is_whole=entry.name == "lead")
+                    yield Act(ActKind.HOLD, line, is_whole=entry.name == "lead")
                 else:
-                    yield Act(Does.DROP, line)
+                    yield Act(ActKind.DROP, line)
             case "follow":
-                yield Act(Does.FOLLOW, line, other=entry.told["leader"])
+                yield Act(ActKind.FOLLOW, line, other=entry.fields["leader"])
             case "offline" | "demote" | "release":
-                yield Act(Does.DROP, line)
-                yield Act(Does.IMPLY, line, why=STEPS_DOWN[entry.name])
+                yield Act(ActKind.DROP, line)
+                yield Act(ActKind.IMPLY, line, why=STEPS_DOWN[entry.name])
             case "demoted":
-                yield Act(Does.DROP, line)
-                yield Act(Does.IMPLY, line, why=STEPS_DOWN[entry.told["cause"]])
+                yield Act(ActKind.DROP, line)
+                yield Act(ActKind.IMPLY, line, why=STEPS_DOWN[entry.fields["cause"]])
             case "renewal_fails":
-                yield Act(Does.IMPLY, line)
+                yield Act(ActKind.IMPLY, line)
                 continue  # this line is only the first half of a loop
-            case "owner" if entry.told["owner"] != "None":
-                yield Act(Does.IMPLY, line, other=entry.told["owner"])
+            case "owner" if entry.fields["owner"] != "None":
+                yield Act(ActKind.IMPLY, line, other=entry.fields["owner"])
             case "lose":
-                yield Act(Does.STAND, line)
-                yield Act(Does.FAIL, line, why="another member got the lock first")
+                yield Act(ActKind.STAND, line)
+                yield Act(ActKind.FAIL, line, why="another member got the lock first")
             case name if name in REASONS:
-                yield Act(Does.FAIL, line, why=REASONS[name])
+                yield Act(ActKind.FAIL, line, why=REASONS[name])
         last = entry

@@ -13,19 +13,19 @@ from dataclasses import replace
 from math import inf
 from urllib.parse import unquote
 
-from conclave.systems.logs.event import Line, Logs, What
-from conclave.systems.logs.format import NOTHING, ByFile, Format, Found, Members, Told, matching
+from conclave.systems.logs.event import FactKind, Line, Logs
+from conclave.systems.logs.event_parser import build_logs, parse_members
+from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry, LogFormat, MemberLogs, pattern_matcher
 from conclave.systems.logs.formats.rabbitmq_acts import STEPS_DOWN, evidence
-from conclave.systems.logs.naming import named
-from conclave.systems.logs.raft_member import RAFT, RaftMember
-from conclave.systems.logs.telling import logs_of, read_each
+from conclave.systems.logs.naming import resolve_addresses
+from conclave.systems.logs.raft_parser import RAFT, RaftParser
 
 QUEUE = r"queue '(?P<queue>[^']*)' in vhost '(?P<vhost>[^']*)':? "
 SERVER = r"\{'?[^,']*'?, ?'?(?P<sender>[^'}]+)'?\}"
 PATTERNS = {
     name: re.compile(pattern)
     for name, pattern in {
-        NOTHING: r"\[debug\]",
+        IRRELEVANT: r"\[debug\]",
         "start": r" node +: (?P<me>\S+@\S+)",
         "stop": r"SIGTERM received|RabbitMQ is asked to stop",
         "vote": rf"{QUEUE}granting vote for {SERVER} .* for term (?P<term>\d+) previous term was (?P<old>\d+)",
@@ -48,212 +48,212 @@ PATTERNS = {
         r"|worker|aborting|send_pre|handle_event|cannot write|candidate received install|failed to|apply_with)",
     }.items()
 }
-LOOKS = re.compile(QUEUE + r".*(?:vote|candidate|leader|\bterm\b|election)", re.IGNORECASE)
+RELEVANT = re.compile(QUEUE + r".*(?:vote|candidate|leader|\bterm\b|election)", re.IGNORECASE)
 
 
-def _find(line: Line) -> tuple[str, Told] | None:
-    match = _matching(line)
+def _find(line: Line) -> tuple[str, Fields] | None:
+    match = _match(line)
     if match is None or line.fields.get("level") == "debug":
-        return match and (NOTHING, {})
+        return match and (IRRELEVANT, {})
     name, fields = match
     if name == "declare":
         vhost, _, queue = fields["cluster"].partition("_")
         fields = {**fields, "vhost": unquote(vhost), "queue": queue}
     if fields.get("queue"):
         group = fields["queue"] if fields["vhost"] == "/" else f"{fields['vhost']}/{fields['queue']}"
-        return (NOTHING if name == "others" else name), {**fields, "group": group}
+        return (IRRELEVANT if name == "others" else name), {**fields, "group": group}
     return name, fields
 
 
-_matching = matching(PATTERNS)
+_match = pattern_matcher(PATTERNS)
 
 
-class _Member(RaftMember):
+class _RabbitParser(RaftParser):
     """Parses the entries of one node about one queue."""
 
     def __init__(self, name: str, cluster: _Cluster) -> None:
         super().__init__(name, cluster.names)
         self.cluster = cluster
-        self.to_stand = cluster.stood.get(name, [])[::-1]
+        self.pending_candidacies = cluster.candidacies.get(name, [])[::-1]
         """Time and term of each candidacy that others' votes imply, latest first."""
 
-    def read(self, lines: Sequence[Found]) -> None:
-        first = next((entry for entry in lines if "term" in entry.told), lines[0])
-        self.found, self.term = first, self.cluster.begins[self.name]
-        if "term" in first.told and self.term == 0:
-            self.tell(What.STARTS)  # the queue is new
+    def read(self, entries: Sequence[LogEntry]) -> None:
+        first = next((entry for entry in entries if "term" in entry.fields), entries[0])
+        self.entry, self.term = first, self.cluster.first_terms[self.name]
+        if "term" in first.fields and self.term == 0:
+            self.add_fact(FactKind.STARTS)  # the queue is new
         is_leader = first.name in ("hand_over", "resume", "abdicate")
-        named = next((entry.told for entry in lines if entry.name == "leader"), None)
-        if named is not None and (first.name == "leader" or self.cluster.is_named_late(self.name, named)):
+        named = next((entry.fields for entry in entries if entry.name == "leader"), None)
+        if named is not None and (first.name == "leader" or self.cluster.names_stale_leader(self.name, named)):
             self.leader = named["sender"]
-        event = self.seen()
+        event = self.observe()
         event.time = 0
         event.given.update(term=self.term, role="LEADER" if is_leader else "FOLLOWER", leader=None, voted_for=None)
         self.known.update(event.given)
-        super().read(lines)
-        self.stand_until(None)
+        super().read(entries)
+        self.infer_candidacies(None)
 
-    def stand_until(self, term: int | None) -> None:
+    def infer_candidacies(self, term: int | None) -> None:
         """Add the pending candidacies up to ``term``, or all if it is None."""
-        while self.to_stand and (term is None or self.to_stand[-1][1] <= term):
-            when, pending_term = self.to_stand.pop()
-            if pending_term > self.stood:
-                self.stand(pending_term, when)
+        while self.pending_candidacies and (term is None or self.pending_candidacies[-1][1] <= term):
+            when, pending_term = self.pending_candidacies.pop()
+            if pending_term > self.candidacy_term:
+                self.become_candidate(pending_term, when)
 
-    def stand(self, term: int, when: float) -> None:
+    def become_candidate(self, term: int, when: float) -> None:
         """Start an election in ``term``. The node learned of skipped terms, or got no votes in them."""
         if self.term < term - 1:
-            self.hear(term - 1)
+            self.follow_in_term(term - 1)
             self.steps[-1].time = when
         if self.term < term:
             self.time_out().time = when
             self.term += 1
-            self.then(role="CANDIDATE", term=self.term)
-        self.stood = term
-        self.tell(What.SEEKS, term, "start" if term == 1 else "")
+            self.overwrite(role="CANDIDATE", term=self.term)
+        self.candidacy_term = term
+        self.add_fact(FactKind.SEEKS, term, "start" if term == 1 else "")
 
-    def hear(self, term: int, sender: str | None = None) -> None:
+    def follow_in_term(self, term: int, sender: str | None = None) -> None:
         self.hear_term(term, sender)
-        self.then(term=term, role="FOLLOWER", leader=None)
+        self.overwrite(term=term, role="FOLLOWER", leader=None)
 
-    def on_start(self, fields: Told) -> None:
+    def on_start(self, fields: Fields) -> None:
         if len(self.steps) > 1:
             self.restart()
         self.leader = None
 
-    def on_stop(self, fields: Told) -> None:
-        self.end("was stopped")
+    def on_stop(self, fields: Fields) -> None:
+        self.end_lead("was stopped")
 
-    def on_delete(self, fields: Told) -> None:
-        self.end("was deleted")
+    def on_delete(self, fields: Fields) -> None:
+        self.end_lead("was deleted")
 
-    def on_vote(self, fields: Told) -> None:
+    def on_vote(self, fields: Fields) -> None:
         term, old, candidate = int(fields["term"]), int(fields["old"]), fields["sender"]
-        self.stand_until(old)
+        self.infer_candidacies(old)
         if self.term < old:
-            self.hear(old)
+            self.follow_in_term(old)
         self.receive(candidate, "VOTE", term, self.cluster.may_lack(candidate, term)).sent = {"kind": "VOTE_RESP"}
         self.before(term=old)
-        self.then(term=term, voted_for=candidate, role="FOLLOWER", leader=None)
+        self.overwrite(term=term, voted_for=candidate, role="FOLLOWER", leader=None)
         self.term = term
 
-    def on_refuse(self, fields: Told) -> None:
+    def on_refuse(self, fields: Fields) -> None:
         """Handle a refused vote. The node still adopts the candidate's term."""
         term = int(fields["term"])
-        self.stand_until(term - 1)
+        self.infer_candidacies(term - 1)
         if term > self.term:
-            self.hear(term, fields["sender"])
+            self.follow_in_term(term, fields["sender"])
         else:
-            self.seen()
+            self.observe()
 
-    def on_win(self, fields: Told) -> None:
+    def on_win(self, fields: Fields) -> None:
         term = int(fields["term"])
-        self.stand_until(term)
-        if self.stood < term:
-            self.stand(term, self.found.line.time)
+        self.infer_candidacies(term)
+        if self.candidacy_term < term:
+            self.become_candidate(term, self.entry.line.time)
         votes = self.cluster.votes_for(self.name, term)
         for voter, is_logged in votes:
             self.receive(voter, "VOTE_RESP", term, unlogged=not is_logged)
         if not votes:
-            self.go_on()
+            self.extend()
         self.steps[-max(len(votes), 1)].given["voters"] = self.cluster.voters(self.name, term)
-        self.then(role="LEADER", term=term)
+        self.overwrite(role="LEADER", term=term)
         self.win(term)
 
     def win(self, term: int) -> None:
-        self.leads, self.leader = True, self.name
-        self.tell(What.LEADS, term)
+        self.is_leader, self.leader = True, self.name
+        self.add_fact(FactKind.LEADS, term)
 
-    def on_hand_over(self, fields: Told) -> None:
-        self.seen()
+    def on_hand_over(self, fields: Fields) -> None:
+        self.observe()
         self.before(role="LEADER", term=int(fields["term"]))
-        self.end(STEPS_DOWN["hand_over"])
+        self.end_lead(STEPS_DOWN["hand_over"])
 
-    def on_resume(self, fields: Told) -> None:
+    def on_resume(self, fields: Fields) -> None:
         """Handle a leadership transfer that nobody accepted."""
-        self.seen()
+        self.observe()
         self.before(role="LEADER", term=int(fields["term"]))
         self.win(int(fields["term"]))
 
-    def on_abdicate(self, fields: Told) -> None:
-        self.stand_until(int(fields["old"]))
-        self.hear(int(fields["term"]), fields.get("sender"))
+    def on_abdicate(self, fields: Fields) -> None:
+        self.infer_candidacies(int(fields["old"]))
+        self.follow_in_term(int(fields["term"]), fields.get("sender"))
         self.before(term=int(fields["old"]))
-        self.end(STEPS_DOWN["abdicate"])
+        self.end_lead(STEPS_DOWN["abdicate"])
 
-    def on_give_up(self, fields: Told) -> None:
+    def on_give_up(self, fields: Fields) -> None:
         old = int(fields["old"])
-        self.stand_until(old)
-        if self.stood < old:
-            self.stand(old, self.found.line.time)
-        self.hear(int(fields["term"]))
+        self.infer_candidacies(old)
+        if self.candidacy_term < old:
+            self.become_candidate(old, self.entry.line.time)
+        self.follow_in_term(int(fields["term"]))
         self.before(term=old)
-        self.tell(What.GIVES_UP, old)
+        self.add_fact(FactKind.GIVES_UP, old)
 
-    def on_end(self, fields: Told) -> None:
-        self.go_on()
-        self.end(STEPS_DOWN["end"])
+    def on_end(self, fields: Fields) -> None:
+        self.extend()
+        self.end_lead(STEPS_DOWN["end"])
 
-    def on_lost(self, fields: Told) -> None:
-        self.tell(What.SEEKS, self.term + 1)
+    def on_lost(self, fields: Fields) -> None:
+        self.add_fact(FactKind.SEEKS, self.term + 1)
 
-    def on_leader(self, fields: Told) -> None:
+    def on_leader(self, fields: Fields) -> None:
         """Handle a new leader. The line may be stale, and name the node itself or the previous term's leader."""
         leader, term = fields["sender"], int(fields["term"])
-        self.stand_until(term - 1)
-        if self.following != "lost":
-            self.tell(What.GIVES_UP, term)
+        self.infer_candidacies(term - 1)
+        if self.next_name != "lost":
+            self.add_fact(FactKind.GIVES_UP, term)
         if leader == (self.name if (leader, term) in self.cluster.won else self.leader):
-            self.seen()
+            self.observe()
             self.before(term=term)
             return
-        self.receive(leader, "APP", term, unlogged=not self.cluster.tells_of_win(leader, term))
-        self.then(term=term, leader=leader, role="FOLLOWER")
+        self.receive(leader, "APP", term, unlogged=not self.cluster.must_log_win(leader, term))
+        self.overwrite(term=term, leader=leader, role="FOLLOWER")
         self.leader, self.term = leader, term
 
 
 class _Cluster:
-    def __init__(self, members: Members, size: int) -> None:
-        self.found, self.missing = members.found, members.missing
-        self.names = (*members.found, *members.missing)
+    def __init__(self, members: MemberLogs, size: int) -> None:
+        self.entries, self.missing = members.entries, members.missing
+        self.names = (*members.entries, *members.missing)
         self.won: dict[tuple[str, int], float] = {}
         self.votes: dict[tuple[str, int], dict[str, float]] = {}
-        self.stood: dict[str, list[tuple[float, int]]] = {}
+        self.candidacies: dict[str, list[tuple[float, int]]] = {}
         self.winners: dict[int, set[str]] = {}
-        self.gone: dict[tuple[str, int], str] = {}
+        self.lost_leaders: dict[tuple[str, int], str] = {}
         """For each victory, the leader that the winner had just lost, and that is thus unlikely to have voted."""
         self.size = size
-        for name, entries in members.found.items():
+        for name, entries in members.entries.items():
             leader = previous = ""
             for entry in entries:
-                term = int(entry.told.get("term") or 0)
+                term = int(entry.fields.get("term") or 0)
                 if entry.name == "win":
                     self.won[name, term] = entry.line.time
                     self.winners.setdefault(term, set()).add(name)
-                    self.gone[name, term] = leader if previous == "lost" else ""
-                leader, previous = (entry.told["sender"] if entry.name == "leader" else leader), entry.name
+                    self.lost_leaders[name, term] = leader if previous == "lost" else ""
+                leader, previous = (entry.fields["sender"] if entry.name == "leader" else leader), entry.name
                 if entry.name == "vote":
-                    self.votes.setdefault((entry.told["sender"], term), {})[name] = entry.line.time
+                    self.votes.setdefault((entry.fields["sender"], term), {})[name] = entry.line.time
         for (name, term), when in self.votes.items():
-            self.stood.setdefault(name, []).append((min(when.values()), term))
-        for elections in self.stood.values():
+            self.candidacies.setdefault(name, []).append((min(when.values()), term))
+        for elections in self.candidacies.values():
             elections.sort(key=lambda pair: pair[1])
-        self.begins = {name: self._first_term(entries) for name, entries in members.found.items()}
-        self.ends = {
+        self.first_terms = {name: self._first_term(entries) for name, entries in members.entries.items()}
+        self.last_terms = {
             name: inf
             if any(entry.name == "stop" for entry in entries[-1:])
-            else max(int(entry.told.get("term") or 0) for entry in entries)
-            for name, entries in members.found.items()
+            else max(int(entry.fields.get("term") or 0) for entry in entries)
+            for name, entries in members.entries.items()
         }
         """The last logged term of each node, after which it may have been killed."""
-        self.killed = {name: list(_killed(entries)) for name, entries in members.found.items()}
+        self.killed = {name: list(_kills(entries)) for name, entries in members.entries.items()}
         """The terms around each kill. RabbitMQ flushes its log every 2 s, so the last lines may be lost."""
 
-    def _first_term(self, entries: Sequence[Found]) -> int:
-        first = next((entry for entry in entries if "term" in entry.told), None)
+    def _first_term(self, entries: Sequence[LogEntry]) -> int:
+        first = next((entry for entry in entries if "term" in entry.fields), None)
         if first is None:
             return 0
-        term = int(first.told.get("old") or first.told["term"])
+        term = int(first.fields.get("old") or first.fields["term"])
         is_new = first.name == "leader" and term == 1 and entries[0].name == "start"
         return term - 1 if is_new or first.name in ("win", "refuse") else term
 
@@ -261,8 +261,8 @@ class _Cluster:
         """Return the other members of the winner's majority, each with whether its vote must be logged."""
         needed = self.voters(name, term) // 2
         logged = [(voter, True) for voter in self.votes.get((name, term), ())]
-        lost_leader = self.gone.get((name, term))
-        silent = [(voter, False) for voter in self.names if voter != name and self._may_have_lost(voter, term, name)]
+        lost_leader = self.lost_leaders.get((name, term))
+        silent = [(voter, False) for voter in self.names if voter != name and self._may_lack_support(voter, term, name)]
         silent = [vote for vote in silent if vote[0] != lost_leader or lost_leader in self.missing]
         fallback = [(voter, True) for voter in self.names if voter != name]
         votes: dict[str, bool] = {}
@@ -274,16 +274,16 @@ class _Cluster:
         """Return the size of the queue's group in ``term``. It may start on one node and grow."""
         return min(self.size or len(self.names), len(self.names)) if term == 1 else len(self.names)
 
-    def is_named_late(self, name: str, fields: Told) -> bool:
+    def names_stale_leader(self, name: str, fields: Fields) -> bool:
         """Return whether a node pairs the leader from before its log with a term that another node won."""
         leader, term = fields["sender"], int(fields["term"])
         winners = self.winners.get(term, set())
-        return self.begins[name] > 0 and bool(winners) and leader not in winners
+        return self.first_terms[name] > 0 and bool(winners) and leader not in winners
 
-    def tells_of_win(self, name: str, term: int) -> bool:
-        return (name, term) in self.won or not self._may_have_lost(name, term, name)
+    def must_log_win(self, name: str, term: int) -> bool:
+        return (name, term) in self.won or not self._may_lack_support(name, term, name)
 
-    def _may_have_lost(self, name: str, term: int, leader: str) -> bool:
+    def _may_lack_support(self, name: str, term: int, leader: str) -> bool:
         """Return whether a node's log may lack its support for ``leader`` in a term without rival candidates."""
         was_rival = name != leader and (name, term) in self.votes
         if was_rival or self.winners.get(term, set()) - {leader}:
@@ -292,58 +292,62 @@ class _Cluster:
 
     def may_lack(self, name: str, term: int) -> bool:
         """Return whether the node's log of ``term`` may be missing or incomplete."""
-        if name in self.missing or term <= self.begins[name]:
+        if name in self.missing or term <= self.first_terms[name]:
             return True
         index = bisect_right(self.killed[name], term, key=lambda kill: kill[0])
         if index == 0 or term > self.killed[name][index - 1][1]:
-            return term > self.ends[name]
+            return term > self.last_terms[name]
         won = (self.won[winner, term] for winner in self.winners.get(term, ()))
         return min(won, default=0) <= self.killed[name][index - 1][2]
 
 
-def _killed(entries: Sequence[Found]) -> Iterator[tuple[int, float, float]]:
+def _kills(entries: Sequence[LogEntry]) -> Iterator[tuple[int, float, float]]:
     """Yield for each kill the last term before it, the first term after it, and the time of the restart."""
     term, last, up_at = 0, "stop", None
     for entry in entries:
         up_at = entry.line.time if entry.name == "start" and last != "stop" else up_at
         last = entry.name
-        if "term" in entry.told:
-            yield from [(term, int(entry.told.get("old") or entry.told["term"]), up_at)] if up_at is not None else []
-            term, up_at = max(term, int(entry.told["term"])), None
+        if "term" in entry.fields:
+            yield from (
+                [(term, int(entry.fields.get("old") or entry.fields["term"]), up_at)] if up_at is not None else []
+            )
+            term, up_at = max(term, int(entry.fields["term"])), None
     yield from [(term, inf, up_at)] if up_at is not None else []
 
 
-def _of_queues(files: ByFile) -> ByFile:
+def _only_queues(files: ByFile) -> ByFile:
     """Drop the lines that declare Raft groups which are not queues."""
-    queues = {None} | {e.told.get("group") for entries in files.values() for e in entries if e.name != "declare"}
-    return {file: [entry for entry in entries if entry.told.get("group") in queues] for file, entries in files.items()}
-
-
-def _others(entries: Sequence[Found]) -> Iterator[str]:
-    return (entry.told["sender"] for entry in entries if entry.told.get("sender"))
-
-
-def _read(by_address: Members) -> Logs:
-    members = named(by_address, _others)
-    size = next((int(fields["size"]) for fields in members.told if "size" in fields), 0)
-    relevant = {
-        name: [e for e in entries if e.name not in ("node", "declare")] for name, entries in members.found.items()
+    queues = {None} | {e.fields.get("group") for entries in files.values() for e in entries if e.name != "declare"}
+    return {
+        file: [entry for entry in entries if entry.fields.get("group") in queues] for file, entries in files.items()
     }
-    steps = replace(members, found={name: entries for name, entries in relevant.items() if entries})
-    empty = [name for name in relevant if name not in steps.found]
+
+
+def _peer_addresses(entries: Sequence[LogEntry]) -> Iterator[str]:
+    return (entry.fields["sender"] for entry in entries if entry.fields.get("sender"))
+
+
+def _read(by_address: MemberLogs) -> Logs:
+    members = resolve_addresses(by_address, _peer_addresses)
+    size = next((int(fields["size"]) for fields in members.all_fields if "size" in fields), 0)
+    relevant = {
+        name: [e for e in entries if e.name not in ("node", "declare")] for name, entries in members.entries.items()
+    }
+    steps = replace(members, entries={name: entries for name, entries in relevant.items() if entries})
+    empty = [name for name in relevant if name not in steps.entries]
     cluster = _Cluster(replace(steps, missing=(*members.missing, *empty)), size)
-    parsers = read_each(steps, lambda name: _Member(name, cluster))
-    logs = logs_of(parsers, cluster.missing, {**RAFT, "prevote": False}, evidence(members))
+    parsers = parse_members(steps, lambda name: _RabbitParser(name, cluster))
+    logs = build_logs(parsers, cluster.missing, {**RAFT, "prevote": False}, evidence(members))
     return replace(logs, missing=members.missing)
 
 
-FORMAT = Format(
+FORMAT = LogFormat(
     "RabbitMQ",
     ("in vhost '", " node  ", "SIGTERM received", "is asked to stop", "rabbit on node", "started cluster"),
     _find,
-    lambda line: bool(LOOKS.search(line.message)),
+    lambda line: bool(RELEVANT.search(line.message)),
     _read,
     members=("me", "sender"),
     model="raft",
-    prepare=_of_queues,
+    prepare=_only_queues,
 )

@@ -4,92 +4,92 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from conclave.systems.logs.acts import Act, Does, Evidence
-from conclave.systems.logs.format import Found, Members
+from conclave.systems.logs.acts import Act, ActKind, Evidence
+from conclave.systems.logs.format import LogEntry, MemberLogs
 
-CORRECTED_WITHIN = 2.0
+CORRECTION_SECONDS = 2.0
 """A node that pairs the previous leader with a new term logs its next line about the queue within this time."""
 
 STEPS_DOWN = {"hand_over": "handed over", "abdicate": "heard of a later term", "end": "stepped down"}
 
 
-def evidence(members: Members) -> Evidence:
-    entries = members.lines
-    sizes = {int(entry.told["size"]) for entry in entries if entry.name == "declare"}
-    nodes = {entry.told["node"] for entry in entries if entry.name == "node"}
-    with_logs = {*members.found, *members.ids.values()}
-    is_known = bool(sizes or nodes) and sizes <= {len(members.found)} and nodes <= with_logs and not members.missing
+def evidence(members: MemberLogs) -> Evidence:
+    entries = members.all_entries
+    sizes = {int(entry.fields["size"]) for entry in entries if entry.name == "declare"}
+    nodes = {entry.fields["node"] for entry in entries if entry.name == "node"}
+    with_logs = {*members.entries, *members.ids.values()}
+    is_known = bool(sizes or nodes) and sizes <= {len(members.entries)} and nodes <= with_logs and not members.missing
     declared = min((entry.line.time for entry in entries if entry.name == "declare"), default=0) if is_known else 0
-    acts = {name: list(_acts(name, log, declared)) for name, log in members.found.items()}
-    always = frozenset({Does.WIN, *([Does.VOTE] if members.has("vote", "start") else [])})
+    acts = {name: list(_acts(name, log, declared)) for name, log in members.entries.items()}
+    always = frozenset({ActKind.WIN, *([ActKind.VOTE] if members.has("vote", "start") else [])})
     return Evidence(
-        acts, members.unsure, always if members.has("win", "start") else frozenset(), tuple(acts) if is_known else ()
+        acts, members.ambiguous, always if members.has("win", "start") else frozenset(), tuple(acts) if is_known else ()
     )
 
 
-def _acts(name: str, entries: Sequence[Found], declared: float) -> Iterator[Act]:
+def _acts(name: str, entries: Sequence[LogEntry], declared: float) -> Iterator[Act]:
     """Yield one node's acts. ``declared`` is when the queue was created on all nodes; 0 if unknown."""
     leader = ""
     is_stopped = has_term = is_followed = False
     for index, entry in enumerate(entries):
-        line, fields, sender = entry.line, entry.told, entry.told.get("sender")
+        line, fields, sender = entry.line, entry.fields, entry.fields.get("sender")
         term, old = (int(fields[key]) if fields.get(key) else None for key in ("term", "old"))
         if old is not None:
-            yield Act(Does.TERM, line, old)
+            yield Act(ActKind.TERM, line, old)
         if term is not None and entry.name != "refuse":
-            yield Act(Does.TERM, line, term)
+            yield Act(ActKind.TERM, line, term)
             has_term = True
         match entry.name:
             case "start":
                 is_new = not has_term and line.time < declared
-                yield Act(Does.START, line, 0 if is_new else None, is_whole=is_stopped)
+                yield Act(ActKind.START, line, 0 if is_new else None, is_whole=is_stopped)
                 leader, is_stopped, is_followed = "", False, True
             case "stop":
                 is_stopped = True
             case "declare":
-                yield Act(Does.SIZE, line, voters=int(fields["size"]))
+                yield Act(ActKind.SIZE, line, voters=int(fields["size"]))
             case "hand_over" | "abdicate" | "end":
-                yield Act(Does.IMPLY, line, old or term, why=STEPS_DOWN[entry.name])
+                yield Act(ActKind.IMPLY, line, old or term, why=STEPS_DOWN[entry.name])
             case "delete":
-                yield Act(Does.RESET, line)
+                yield Act(ActKind.RESET, line)
             case "vote":
-                yield Act(Does.VOTE, line, term, sender)
+                yield Act(ActKind.VOTE, line, term, sender)
             case "refuse":
                 why = "it is in a later term" if fields["how"] == "to" else "its log is newer"
-                yield Act(Does.REFUSE, line, term, sender, why=why)
+                yield Act(ActKind.REFUSE, line, term, sender, why=why)
             case "give_up":
-                yield Act(Does.STAND, line, old)
-                yield Act(Does.FAIL, line, why="heard of a later term")
+                yield Act(ActKind.STAND, line, old)
+                yield Act(ActKind.FAIL, line, why="heard of a later term")
             case "lost":
-                yield Act(Does.FAIL, line, why="lost its leader")
+                yield Act(ActKind.FAIL, line, why="lost its leader")
             case "win":
-                yield Act(Does.VOTE, line, term, name)
-                yield Act(Does.WIN, line, term)
+                yield Act(ActKind.VOTE, line, term, name)
+                yield Act(ActKind.WIN, line, term)
                 leader, is_followed = name, True
             case "leader":  # a node may pair the previous leader with the new term
                 if is_followed and sender not in (leader, name):
-                    yield Act(Does.FOLLOW, line, term, sender)
+                    yield Act(ActKind.FOLLOW, line, term, sender)
                 elif kind := _repeated_leader(entries, index):
                     yield Act(kind, line, term, sender)
                 if sender != name:
-                    yield Act(Does.IMPLY, line, term, sender)
+                    yield Act(ActKind.IMPLY, line, term, sender)
                 leader, is_followed = fields["sender"], True
 
 
-def _repeated_leader(entries: Sequence[Found], index: int) -> Does | None:
+def _repeated_leader(entries: Sequence[LogEntry], index: int) -> ActKind | None:
     """Classify a line that may pair the previous leader with a new term; return None if a later line corrects it.
 
     Either the new leader's first message or the loss of the previous leader follows at once. If the log goes on without
     either, the node does follow the leader that it named.
     """
     named = entries[index]
-    term, deadline = int(named.told["term"]), named.line.time + CORRECTED_WITHIN
+    term, deadline = int(named.fields["term"]), named.line.time + CORRECTION_SECONDS
     is_timely = log_continues = False
     for later in (entries[k] for k in range(index + 1, len(entries))):
         is_timely |= later.name != "node" and later.line.time <= deadline
         log_continues |= later.name != "start" and later.line.time > deadline
-        if later.name == "leader" and int(later.told["term"]) == term:
-            return None if is_timely else Does.RECALL
-        if later.name == "start" or int(later.told.get("term") or 0) > term:
+        if later.name == "leader" and int(later.fields["term"]) == term:
+            return None if is_timely else ActKind.RECALL
+        if later.name == "start" or int(later.fields.get("term") or 0) > term:
             break
-    return Does.FOLLOW if log_continues and not is_timely else Does.RECALL
+    return ActKind.FOLLOW if log_continues and not is_timely else ActKind.RECALL

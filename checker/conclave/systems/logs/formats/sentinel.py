@@ -12,13 +12,13 @@ from typing import Any
 
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
-from conclave.runs.words import listed
-from conclave.systems.logs.event import PERHAPS_AGAIN, Event, Logs, What
-from conclave.systems.logs.format import UNNAMED, Format, Found, Members, Told, matching
+from conclave.runs.trace_text import join_with_and
+from conclave.systems.logs.event import MAYBE_RESTART, Event, FactKind, Logs
+from conclave.systems.logs.event_parser import EventParser, build_logs, parse_members
+from conclave.systems.logs.format import UNNAMED, Fields, LogEntry, LogFormat, MemberLogs, pattern_matcher
 from conclave.systems.logs.formats.sentinel_acts import evidence
-from conclave.systems.logs.formats.sentinel_lines import OLDER, PATTERNS, UNDER_WAY, looks, prepare
-from conclave.systems.logs.naming import named
-from conclave.systems.logs.telling import Telling, logs_of, read_each
+from conclave.systems.logs.formats.sentinel_lines import OLDER, PATTERNS, UNDER_WAY, is_relevant, prepare
+from conclave.systems.logs.naming import resolve_addresses
 
 IN_FAILOVER = ("start", "stand", "update", *UNDER_WAY)
 """The lines that show the progress of a failover."""
@@ -27,7 +27,7 @@ PROMOTED = ("promote", "switch")
 """The lines that name a new primary; all others name the current one."""
 
 
-class _Member(Telling):
+class _SentinelParser(EventParser):
     """Parses the entries of one sentinel. ``term`` is the epoch of its last failover."""
 
     ignored = ("sentinel", "away", "manual")
@@ -41,28 +41,28 @@ class _Member(Telling):
         self.has_other_votes = False
         """Whether it has votes that the model cannot count: from a later epoch, or from before the logs."""
 
-    def read(self, lines: Sequence[Found]) -> None:
+    def read(self, entries: Sequence[LogEntry]) -> None:
         self.won_at_once = {
             entry.line
-            for entry, *later in (lines[k : k + 4] for k in range(len(lines)))
+            for entry, *later in (entries[k : k + 4] for k in range(len(entries)))
             if entry.name == "stand" and "win" in (names := [line.name for line in later]) and "answer" not in names
         }
-        if lines[0].name != "start":
-            self.join(lines)
-        super().read(lines)
+        if entries[0].name != "start":
+            self.join(entries)
+        super().read(entries)
 
-    def join(self, entries: Sequence[Found]) -> None:
+    def join(self, entries: Sequence[LogEntry]) -> None:
         """Infer the initial state of a sentinel whose log begins mid-run from its next lines."""
-        self.found = entries[0]
-        given = self.seen().given
+        self.entry = entries[0]
+        given = self.observe().given
         given["is_down"] = next((e.name for e in entries if e.name in ("down", "up", *IN_FAILOVER)), "up") != "down"
-        server = next((entry for entry in entries if entry.told.get("host")), None)
+        server = next((entry for entry in entries if entry.fields.get("host")), None)
         if server is not None and server.name not in PROMOTED:
-            given["primary"] = self.cluster.server(server.told)
-        first = next((entry for entry in entries if entry.told.get("epoch")), None)
+            given["primary"] = self.cluster.server(server.fields)
+        first = next((entry for entry in entries if entry.fields.get("epoch")), None)
         index, step = next(((k, entry.name) for k, entry in enumerate(entries) if entry.name in IN_FAILOVER), (0, ""))
         if first is not None:
-            self.term = int(first.told["epoch"]) - (first.name == "epoch")
+            self.term = int(first.fields["epoch"]) - (first.name == "epoch")
             given["epoch"] = given["failover_epoch"] = max(self.term, 0)
         if step in UNDER_WAY:
             given.update(phase="CANDIDATE" if step in ("win", "abort") else "ELECTED", votes=[self.name])
@@ -71,137 +71,139 @@ class _Member(Telling):
             if all(entry.name != "epoch" for entry in entries[:index]) and first not in entries[:index]:
                 self.term = 0  # the epoch of this failover is not logged
 
-    def on_start(self, fields: Told) -> None:
+    def on_start(self, fields: Fields) -> None:
         if self.steps:
             self.restart()
         else:
-            self.seen()
-            self.tell(What.STARTS, why=PERHAPS_AGAIN)
+            self.observe()
+            self.add_fact(FactKind.STARTS, why=MAYBE_RESTART)
 
-    def on_monitor(self, fields: Told) -> None:
-        self.seen().given["primary"] = self.cluster.server(fields)
+    def on_monitor(self, fields: Fields) -> None:
+        self.observe().given["primary"] = self.cluster.server(fields)
 
-    def on_reset(self, fields: Told) -> None:
+    def on_reset(self, fields: Fields) -> None:
         """Handle an operator's reset, which clears the sentinel's observations and its failover."""
-        self.seen().given.update(is_down=False, phase="WATCH")
-        self.end("was reset")
+        self.observe().given.update(is_down=False, phase="WATCH")
+        self.end_lead("was reset")
 
-    def on_down(self, fields: Told) -> None:
+    def on_down(self, fields: Fields) -> None:
         """Record the sentinel's view of the primary, whose true state is not logged."""
-        self.seen().given["is_down"] = self.found.name != "up"
+        self.observe().given["is_down"] = self.entry.name != "up"
 
     on_up = on_odown = on_down
 
-    def on_epoch(self, fields: Told) -> None:
+    def on_epoch(self, fields: Fields) -> None:
         """Handle a new epoch. The next line shows whether the sentinel started it itself."""
         self.epoch = int(fields["epoch"])
-        if self.following == "stand":
-            self.seen().given["epoch"] = max(self.epoch - 1, 0)
+        if self.next_name == "stand":
+            self.observe().given["epoch"] = max(self.epoch - 1, 0)
         elif fields.get("is_shared") or self.cluster.may_have_begun(self.epoch):
-            self.seen().given["epoch"] = self.epoch
+            self.observe().given["epoch"] = self.epoch
         else:
             self.begin("hear_epoch")
             self.after(epoch=self.epoch)
 
-    def on_stand(self, fields: Told) -> None:
+    def on_stand(self, fields: Fields) -> None:
         """Handle the start of a failover. It rests on earlier answers, whose quorum ``rules.py`` checks."""
         is_manual = fields["is_manual"]
-        self.is_manual = self.found.line in self.won_at_once if is_manual is None else is_manual
+        self.is_manual = self.entry.line in self.won_at_once if is_manual is None else is_manual
         event = self.begin("manual_failover" if self.is_manual else "rival", message=None)
         event.given.update({} if self.is_manual else {"is_down": True}, primary=self.cluster.server(fields))
         if self.cluster.may_see_down - {self.name}:
-            event.under = {"quorum": 1}
+            event.overrides = {"quorum": 1}
         if self.epoch is not None:
             event.given["epoch"] = max(self.epoch - 1, 0)
             self.after(epoch=self.epoch)
         self.term, self.granted, self.has_other_votes = self.epoch or self.term + 1, set(), self.epoch is None
-        self.tell(What.SEEKS, self.term, "an operator asked for it" if self.is_manual else "the primary is down")
+        self.add_fact(
+            FactKind.SEEKS, self.term, "an operator asked for it" if self.is_manual else "the primary is down"
+        )
 
-    def on_vote(self, fields: Told) -> None:
+    def on_vote(self, fields: Fields) -> None:
         epoch, leader = int(fields["epoch"]), fields["leader"]
         if fields.get("is_shared"):
             return
         if leader == self.name:
-            self.seen().given.update({} if self.epoch else {"epoch": epoch, "voted_in": epoch, "voted_for": leader})
+            self.observe().given.update({} if self.epoch else {"epoch": epoch, "voted_in": epoch, "voted_for": leader})
         else:
             event = self.begin("on_ask", leader, {"kind": "ASK", "epoch": epoch}, unlogged=True)
             event.sent = {"kind": "VOTE", "candidate": leader}
             event.given["epoch"] = self.epoch or epoch
         self.after(voted_for=leader, voted_in=epoch)
 
-    def on_answer(self, fields: Told) -> None:
+    def on_answer(self, fields: Fields) -> None:
         epoch, sender, is_mine = int(fields["epoch"]), fields["sender"], fields["leader"] == self.name
-        is_logged = is_mine and not fields.get("is_shared") and self.cluster.tells_vote(sender, epoch)
+        is_logged = is_mine and not fields.get("is_shared") and self.cluster.must_log_vote(sender, epoch)
         message = {"kind": "VOTE", "epoch": epoch, "candidate": fields["leader"]}
         self.begin("on_vote", sender, message, unlogged=not is_logged)
         if is_mine:
             self.granted.add(sender)
             self.has_other_votes |= epoch != self.term
 
-    def on_win(self, fields: Told) -> None:
+    def on_win(self, fields: Fields) -> None:
         if self.is_manual:
-            self.seen()
+            self.observe()
         else:
             event = self.begin("win", message=None)
-            if self.has_other_votes or (self.granted and self.cluster.has_too_many):
+            if self.has_other_votes or (self.granted and self.cluster.may_have_aliases):
                 event.given["votes"] = self.cluster.names  # ``rules.py`` counts them
-        self.leads, self.is_manual = True, False
+        self.is_leader, self.is_manual = True, False
         self.after(phase="ELECTED")
-        self.tell(What.LEADS, self.term)
+        self.add_fact(FactKind.LEADS, self.term)
 
-    def on_abort(self, fields: Told) -> None:
+    def on_abort(self, fields: Fields) -> None:
         self.begin("abort", message=None)
 
-    def on_no_replica(self, fields: Told) -> None:
+    def on_no_replica(self, fields: Fields) -> None:
         self.begin("abort", message=None)
-        self.end("found no replica")
+        self.end_lead("found no replica")
 
-    def on_promote(self, fields: Told) -> None:
+    def on_promote(self, fields: Fields) -> None:
         server = self.cluster.server(fields)
         event = self.begin("promote", message=None)
         if self.has_other_votes:
             event.given["primary"] = (server + 1) % self.cluster.size
         self.after(primary=server)
-        self.end("done")
+        self.end_lead("done")
 
-    def on_update(self, fields: Told) -> None:
+    def on_update(self, fields: Fields) -> None:
         """Handle a configuration update; the next line names the new primary."""
-        self.end("heard of another one")
-        self.has_news = True
+        self.end_lead("heard of another one")
+        self.has_update = True
 
-    has_news = False
+    has_update = False
 
-    def on_switch(self, fields: Told) -> None:
+    def on_switch(self, fields: Fields) -> None:
         """Handle a switch of primary. A failover from before the logs is accepted unchecked."""
         server = self.cluster.server(fields)
-        if self.has_news and self.cluster.tells_promotion(server, self.found.line.time):
+        if self.has_update and self.cluster.must_log_promotion(server, self.entry.line.time):
             self.begin("hello", given={"version": 0})
-        elif self.has_news or len(self.steps) < 3:
-            self.seen().given.update(primary=server, phase="WATCH")
+        elif self.has_update or len(self.steps) < 3:
+            self.observe().given.update(primary=server, phase="WATCH")
         else:
-            self.seen()
+            self.observe()
         self.after(primary=server)
-        self.seen().given["is_down"] = False
-        self.has_news = False
+        self.observe().given["is_down"] = False
+        self.has_update = False
 
 
 class _Cluster:
-    def __init__(self, members: Members) -> None:
-        self.names = [*members.found, *members.missing]
-        entries = members.lines
-        with_host = sorted((e for e in entries if e.told.get("host")), key=lambda e: e.name in PROMOTED)
-        endpoints = dict.fromkeys((entry.told["host"], entry.told["port"]) for entry in with_host)
+    def __init__(self, members: MemberLogs) -> None:
+        self.names = [*members.entries, *members.missing]
+        entries = members.all_entries
+        with_host = sorted((e for e in entries if e.fields.get("host")), key=lambda e: e.name in PROMOTED)
+        endpoints = dict.fromkeys((entry.fields["host"], entry.fields["port"]) for entry in with_host)
         self.servers = {endpoint: number for number, endpoint in enumerate(endpoints)}
         """Server numbers by address. Server 0 is the initial primary."""
         self.size = max(len(self.servers), 2)
-        self.is_whole = not members.missing and all(log[0].name == "start" for log in members.found.values())
+        self.is_complete = not members.missing and all(log[0].name == "start" for log in members.entries.values())
         self.epochs = {
-            name: [int(entry.told["epoch"]) for entry in log if entry.name == "epoch"]
-            for name, log in members.found.items()
+            name: [int(entry.fields["epoch"]) for entry in log if entry.name == "epoch"]
+            for name, log in members.entries.items()
         }
         self.begun = {
-            int(entry.told["epoch"])
-            for log in members.found.values()
+            int(entry.fields["epoch"])
+            for log in members.entries.values()
             for entry, following in pairwise(log)
             if entry.name == "epoch" and following.name == "stand"
         }
@@ -209,50 +211,50 @@ class _Cluster:
         self.promoted: dict[int, float] = {}
         for entry in sorted(entries, key=lambda entry: entry.line.time):
             if entry.name == "promote":
-                self.promoted.setdefault(self.server(entry.told), entry.line.time)
+                self.promoted.setdefault(self.server(entry.fields), entry.line.time)
         self.may_see_down = {*members.missing} | {
             name
-            for name, log in members.found.items()
+            for name, log in members.entries.items()
             if log[0].name != "start" or any(entry.name == "down" for entry in log)
         }
-        addresses = {entry.told["place"] for entry in entries if entry.told.get("place")}
-        self.has_too_many = not self.is_whole or 0 < len(addresses) < len(self.names)
+        addresses = {entry.fields["place"] for entry in entries if entry.fields.get("place")}
+        self.may_have_aliases = not self.is_complete or 0 < len(addresses) < len(self.names)
         """Whether there may be more names than sentinels, since a replaced sentinel gets a new ID."""
 
-    def server(self, fields: Told) -> int:
+    def server(self, fields: Fields) -> int:
         return self.servers[fields["host"], fields["port"]]
 
     def may_have_begun(self, epoch: int) -> bool:
         """Return whether some sentinel started ``epoch``, or may have without a line."""
-        return epoch in self.begun or not self.is_whole or self.first_begun is None or epoch < self.first_begun
+        return epoch in self.begun or not self.is_complete or self.first_begun is None or epoch < self.first_begun
 
-    def tells_vote(self, name: str, epoch: int) -> bool:
+    def must_log_vote(self, name: str, epoch: int) -> bool:
         """Return whether the log of a sentinel begins before ``epoch``."""
         return bool(self.epochs.get(name)) and self.epochs[name][0] <= epoch
 
-    def tells_promotion(self, server: int, time: float) -> bool:
-        return self.promoted.get(server, time) < time or (self.is_whole and self.first_begun == 1)
+    def must_log_promotion(self, server: int, time: float) -> bool:
+        return self.promoted.get(server, time) < time or (self.is_complete and self.first_begun == 1)
 
 
-def _others(entries: Sequence[Found], all_fields: Sequence[Told]) -> Iterator[str]:
+def _peer_ids(entries: Sequence[LogEntry], all_fields: Sequence[Fields]) -> Iterator[str]:
     """Yield sentinels that cannot have written ``entries``: those that they name, and those that voted differently."""
-    yield from (name for entry in entries for key in ("sender", "target", "leader") if (name := entry.told.get(key)))
-    votes = {entry.told["epoch"]: entry.told["leader"] for entry in entries if entry.name == "vote"}
-    epochs = {entry.told["epoch"] for entry in entries if entry.name == "epoch"}
+    yield from (name for entry in entries for key in ("sender", "target", "leader") if (name := entry.fields.get(key)))
+    votes = {entry.fields["epoch"]: entry.fields["leader"] for entry in entries if entry.name == "vote"}
+    epochs = {entry.fields["epoch"] for entry in entries if entry.name == "epoch"}
     for fields in all_fields:
         if "sender" in fields and fields.get("epoch") in epochs and votes.get(fields["epoch"]) != fields["leader"]:
             yield fields["sender"]
 
 
-def _nameless(members: Members) -> list[str]:
-    mentioned = {name for fields in members.told for name in fields.values()}
-    return sorted(members.unsure - mentioned)
+def _unidentified(members: MemberLogs) -> list[str]:
+    mentioned = {name for fields in members.all_fields for name in fields.values()}
+    return sorted(members.ambiguous - mentioned)
 
 
-def _read(by_id: Members) -> Logs:
-    members = named(by_id, lambda entries: _others(entries, by_id.told))
+def _read(by_id: MemberLogs) -> Logs:
+    members = resolve_addresses(by_id, lambda entries: _peer_ids(entries, by_id.all_fields))
     cluster = _Cluster(members)
-    parsers = read_each(members, lambda name: _Member(name, cluster))
+    parsers = parse_members(members, lambda name: _SentinelParser(name, cluster))
     steps: list[Event] = [event for member in parsers for event in member.steps]
     parameters: dict[str, Any] = {
         "servers": cluster.size,
@@ -263,26 +265,27 @@ def _read(by_id: Members) -> Logs:
         "order": Order.ANY,
         "losses": UNLIMITED,
     }
-    if quorums := [max(int(fields["quorum"]), 1) for fields in members.told if fields.get("quorum")]:
+    if quorums := [max(int(fields["quorum"]), 1) for fields in members.all_fields if fields.get("quorum")]:
         parameters["quorum"] = min(quorums)
-    logs = replace(logs_of(parsers, members.missing, parameters, evidence(members)), term="epoch", needs_order=True)
-    elected = [fact.term for fact in logs.facts if fact.what is What.LEADS and fact.term]
+    logs = replace(build_logs(parsers, members.missing, parameters, evidence(members)), term="epoch", needs_order=True)
+    elected = [fact.term for fact in logs.facts if fact.kind is FactKind.LEADS and fact.term]
     if parameters["manual_failovers"] and len(set(elected)) < len(elected):
         logs = replace(
             logs, notes=("two sentinels act in one epoch: a failover that an operator asks for takes no votes",)
         )
-    nameless = _nameless(members)
+    nameless = _unidentified(members)
     if nameless and any(name not in members.down and not name.startswith(UNNAMED) for name in members.missing):
-        which = f"whose log{'s' if len(nameless) > 1 else ''} {listed(nameless)} {'are' if len(nameless) > 1 else 'is'}"
+        noun, verb = ("logs", "are") if len(nameless) > 1 else ("log", "is")
+        which = f"whose {noun} {join_with_and(nameless)} {verb}"
         return replace(logs, hint=f"no line tells {which}: add the older part, with 'Sentinel ID is'")
     return logs
 
 
-FORMAT = Format(
+FORMAT = LogFormat(
     "Redis Sentinel",
     ("Sentinel ID", "Sentinel runid", " +", " -", "FAILOVER", "voted for"),
-    matching(PATTERNS),
-    looks,
+    pattern_matcher(PATTERNS),
+    is_relevant,
     _read,
     members=("me", "sender", "leader", "target"),
     addressed=("target",),

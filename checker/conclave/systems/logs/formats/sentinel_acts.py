@@ -7,25 +7,25 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from conclave.systems.logs.acts import Act, Does, Evidence
+from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.event import Line
-from conclave.systems.logs.format import Found, Members
+from conclave.systems.logs.format import LogEntry, MemberLogs
 
 NO_MAJORITY = "had the quorum of {quorum} and still lost: it also needs a majority of all the sentinels that it knows"
 
 
-def evidence(members: Members) -> Evidence:
-    by_member = members.found
+def evidence(members: MemberLogs) -> Evidence:
+    by_member = members.entries
     logs_votes, logs_failovers = members.has("answer", "start"), members.has("stand")
-    peers = {name: {e.told["sender"] for e in log if e.name == "sentinel"} for name, log in by_member.items()}
+    peers = {name: {e.fields["sender"] for e in log if e.name == "sentinel"} for name, log in by_member.items()}
     is_known = all(log[0].name == "start" and peers[name] == set(by_member) - {name} for name, log in by_member.items())
     acts = {name: list(_acts(name, entries, logs_votes, logs_failovers)) for name, entries in by_member.items()}
-    always = frozenset({Does.VOTE} if members.has("vote") else ())
+    always = frozenset({ActKind.VOTE} if members.has("vote") else ())
     voters = tuple(by_member) if is_known and not members.missing else ()
-    return Evidence(acts, members.unsure, always, voters, term="epoch")
+    return Evidence(acts, members.ambiguous, always, voters, term="epoch")
 
 
-def _next(entries: Sequence[Found], names: Sequence[str]) -> list[str]:
+def _next_of_kinds(entries: Sequence[LogEntry], names: Sequence[str]) -> list[str]:
     """Return for each entry the name of the next entry that is in ``names``, or ""."""
     upcoming = [""]
     for entry in reversed(entries[1:]):
@@ -33,7 +33,7 @@ def _next(entries: Sequence[Found], names: Sequence[str]) -> list[str]:
     return upcoming[::-1]
 
 
-def _acts(name: str, log: Sequence[Found], logs_votes: bool, logs_failovers: bool) -> Iterator[Act]:
+def _acts(name: str, log: Sequence[LogEntry], logs_votes: bool, logs_failovers: bool) -> Iterator[Act]:
     """Yield one sentinel's acts. The flags are false if a log level or a filter may have removed such lines."""
     idle: Line | None = None
     epoch: int | None = None
@@ -45,66 +45,71 @@ def _acts(name: str, log: Sequence[Found], logs_votes: bool, logs_failovers: boo
     previous = ""
     agreeing = 0
     granted: set[str] = set()
-    views, ends = _next(log, ("down", "up", "odown", "switch", "start")), _next(log, ("promote", "stand", "start"))
+    views, ends = (
+        _next_of_kinds(log, ("down", "up", "odown", "switch", "start")),
+        _next_of_kinds(log, ("promote", "stand", "start")),
+    )
     for entry, view, end in zip(log, views, ends, strict=True):
-        line, fields = entry.line, entry.told
+        line, fields = entry.line, entry.fields
         quorum = int(fields.get("quorum") or quorum)
         peers |= {fields["place"]} if fields.get("place") else set()
         match entry.name:
             case "start":
-                yield Act(Does.START, line)
+                yield Act(ActKind.START, line)
                 epoch, failover_epoch, peers, up_since = None, None, set(), None
             case "reset":
                 peers, up_since = set(), None
             case "monitor" | "switch":
                 up_since = line
                 if entry.name == "switch":
-                    yield Act(Does.FOLLOW, line, epoch)
+                    yield Act(ActKind.FOLLOW, line, epoch)
             case "down" | "up" | "odown":
                 up_since = None
                 if entry.name == "odown":
                     agreeing = int(fields["agreeing"])
-                    yield Act(Does.SIZE, line, voters=agreeing)
+                    yield Act(ActKind.SIZE, line, voters=agreeing)
             case "epoch":
                 epoch = int(fields["epoch"])
-                yield Act(Does.TERM, line, epoch - 1)  # at most
-                yield Act(Does.TERM, line, epoch)
+                yield Act(ActKind.TERM, line, epoch - 1)  # at most
+                yield Act(ActKind.TERM, line, epoch)
             case "stand":
                 failover_epoch, is_manual = (epoch if previous == "epoch" else None), fields["is_manual"] is not False
                 granted = {name}
                 needed = quorum if end == "promote" and not is_manual else 0
-                yield Act(Does.STAND, line, failover_epoch, is_whole=logs_votes and not is_manual, needed=needed)
+                yield Act(ActKind.STAND, line, failover_epoch, is_whole=logs_votes and not is_manual, needed=needed)
             case "vote" if fields.get("is_shared"):
-                yield Act(Does.VOTE, line, int(fields["epoch"]))
+                yield Act(ActKind.VOTE, line, int(fields["epoch"]))
             case "vote":
                 term = int(fields["epoch"])
-                yield Act(Does.TERM, line, term)
-                yield Act(Does.VOTE, line, term, fields["leader"])
+                yield Act(ActKind.TERM, line, term)
+                yield Act(ActKind.VOTE, line, term, fields["leader"])
                 if up_since is not None and fields["leader"] != name and view == "switch":
-                    yield Act(Does.DISSENT, up_since, term, fields["leader"])
+                    yield Act(ActKind.DISSENT, up_since, term, fields["leader"])
             case "answer" if fields["leader"] == name:
                 granted |= {fields["sender"]} if int(fields["epoch"]) == epoch else set()
-                yield Act(Does.COUNT, line, None if fields.get("is_shared") else int(fields["epoch"]), fields["sender"])
+                yield Act(
+                    ActKind.COUNT, line, None if fields.get("is_shared") else int(fields["epoch"]), fields["sender"]
+                )
             case "answer" if int(fields["epoch"]) == epoch:
-                yield Act(Does.MISS, line, epoch, fields["sender"], why=f"voted for {fields['leader']}")
+                yield Act(ActKind.MISS, line, epoch, fields["sender"], why=f"voted for {fields['leader']}")
             case "win":  # an operator's failover takes no votes
-                yield from [Act(Does.YIELD, idle), Act(Does.LEAD, line)] if idle and logs_failovers else []
+                yield from [Act(ActKind.YIELD, idle), Act(ActKind.LEAD, line)] if idle and logs_failovers else []
                 is_plain = failover_epoch is not None and failover_epoch == epoch and not is_manual
-                yield Act(Does.WIN, line, failover_epoch if is_plain else None, voters=len(peers) + 1, needed=quorum)
+                yield Act(ActKind.WIN, line, failover_epoch if is_plain else None, voters=len(peers) + 1, needed=quorum)
                 failover_epoch = None
             case "abort":
                 why = NO_MAJORITY.format(quorum=quorum) if len(granted) >= quorum > 0 else "was not elected in time"
                 yield Act(
-                    Does.FAIL,
+                    ActKind.FAIL,
                     line,
                     voters=max(len(peers) + 1, agreeing, len(granted) if agreeing else 0),
                     needed=quorum,
                     why=why,
                 )
             case "promote":
-                yield Act(Does.IMPLY, line, why="promoted a replica")
+                yield Act(ActKind.IMPLY, line, why="promoted a replica")
             case "no_replica":
-                yield Act(Does.FAIL, line, why="was elected, and found no replica to promote")
+                yield Act(ActKind.FAIL, line, why="was elected, and found no replica to promote")
         if entry.name in ("start", "switch", "abort", "no_replica", "stand"):
             idle = None if entry.name == "stand" else line
         previous = entry.name

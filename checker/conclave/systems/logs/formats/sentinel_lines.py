@@ -11,20 +11,20 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from conclave.systems.logs.event import Line
-from conclave.systems.logs.format import NOTHING, ByFile, Found
+from conclave.systems.logs.format import IRRELEVANT, ByFile, LogEntry
 
 ID = r"[0-9a-f]{40}"
 ADDRESS = r"(?P<host>\S+) (?P<port>\d+)"
 PRIMARY = rf"master (?P<group>\S+) {ADDRESS}"
-OF = r" @ (?P<group>\S+)"
-OTHER = rf"sentinel (?P<sender>{ID}) (?P<place>\S+ \d+){OF}"
+AT_GROUP = r" @ (?P<group>\S+)"
+PEER = rf"sentinel (?P<sender>{ID}) (?P<place>\S+ \d+){AT_GROUP}"
 PATTERNS = {
     name: re.compile(pattern)
     for name, pattern in {
         "start": rf"Sentinel ID is (?P<me>{ID})",
         "monitor": rf"\+monitor {PRIMARY} quorum (?P<quorum>\d+)",
-        "sentinel": rf"\+sentinel {OTHER}",
-        "away": rf"\+sdown {OTHER.replace('sender', 'target')}",
+        "sentinel": rf"\+sentinel {PEER}",
+        "away": rf"\+sdown {PEER.replace('sender', 'target')}",
         "reset": r"\+reset-master master (?P<group>\S+)",
         "down": rf"\+sdown {PRIMARY}",
         "up": rf"-sdown {PRIMARY}",
@@ -37,11 +37,11 @@ PATTERNS = {
         "win": rf"\+elected-leader {PRIMARY}",
         "abort": rf"-failover-abort-not-elected {PRIMARY}",
         "no_replica": rf"-failover-abort-(?:no-good-slave|slave-timeout) {PRIMARY}",
-        "promote": rf"\+promoted-slave slave \S+ {ADDRESS}{OF}",
-        "update": rf"\+config-update-from {OTHER}",
+        "promote": rf"\+promoted-slave slave \S+ {ADDRESS}{AT_GROUP}",
+        "update": rf"\+config-update-from {PEER}",
         "switch": rf"\+switch-master (?P<group>\S+) \S+ \d+ {ADDRESS}",
-        NOTHING: r"[+-](?:odown|slave|sdown|reboot|tilt|failover-|selected-slave|convert|fix|role|sentinel|dup|monitor"
-        r"|set|reset|script|redirect|pubsub|cmd|link|auth)|Next failover delay",
+        IRRELEVANT: r"[+-](?:odown|slave|sdown|reboot|tilt|failover-|selected-slave|convert|fix|role|sentinel|dup"
+        r"|monitor|set|reset|script|redirect|pubsub|cmd|link|auth)|Next failover delay",
     }.items()
 }
 OLDER = {
@@ -50,13 +50,13 @@ OLDER = {
 }
 """These versions name other sentinels by their addresses."""
 
-LOOKS = re.compile(
+RELEVANT = re.compile(
     r"(?:^|[#*] )[+-](?:new-epoch|vote-for|elected|try-failover|promoted|switch-master|config-update)|voted for"
 )
 
 
-def looks(line: Line) -> bool:
-    return bool(LOOKS.search(line.message))
+def is_relevant(line: Line) -> bool:
+    return bool(RELEVANT.search(line.message))
 
 
 def prepare(files: ByFile) -> ByFile:
@@ -64,31 +64,31 @@ def prepare(files: ByFile) -> ByFile:
 
     ``is_shared`` marks a vote or an epoch that may concern any of several primaries.
     """
-    files = {file: _by_origin(entries) for file, entries in files.items()}
-    if len({entry.told.get("group") for entries in files.values() for entry in entries} - {None}) < 2:
+    files = {file: _annotate(entries) for file, entries in files.items()}
+    if len({entry.fields.get("group") for entries in files.values() for entry in entries} - {None}) < 2:
         return files
     requests: dict[tuple[str, str], set[str]] = {}
     for entries in files.values():
-        for key, group in _asked(entries):
+        for key, group in _vote_requests(entries):
             requests.setdefault(key, set()).add(group)
 
-    def with_group(e: Found) -> Found:
-        if e.name not in ("vote", "answer", "epoch") or e.told.get("group"):
+    def with_group(e: LogEntry) -> LogEntry:
+        if e.name not in ("vote", "answer", "epoch") or e.fields.get("group"):
             return e
-        groups = requests.get((e.told.get("leader", ""), e.told["epoch"]), ())
-        return replace(e, told={**e.told, **({"group": min(groups)} if len(groups) == 1 else {"is_shared": True})})
+        groups = requests.get((e.fields.get("leader", ""), e.fields["epoch"]), ())
+        return replace(e, fields={**e.fields, **({"group": min(groups)} if len(groups) == 1 else {"is_shared": True})})
 
     return {file: list(map(with_group, entries)) for file, entries in files.items()}
 
 
-def _by_origin(entries: Sequence[Found]) -> list[Found]:
+def _annotate(entries: Sequence[LogEntry]) -> list[LogEntry]:
     """Set ``me`` from a candidate's immediate vote for itself, and ``is_manual`` (None if no line shows it)."""
     annotated = []
     is_named = any(entry.name == "start" for entry in entries)
-    last: dict[str, Found] = {}
+    last: dict[str, LogEntry] = {}
     causes: dict[tuple[str, str], bool] = {}
     for entry in entries:
-        origin, fields = entry.line.origin, dict(entry.told)
+        origin, fields = entry.line.origin, dict(entry.fields)
         key = origin, fields.get("group", "")
         if entry.name in ("manual", "odown"):
             causes[key] = entry.name == "manual"
@@ -99,27 +99,29 @@ def _by_origin(entries: Sequence[Found]) -> list[Found]:
             if causes.get(key):
                 del causes[key]
         elif entry.name == "vote" and origin in last and last[origin].name == "stand":
-            fields["group"] = last[origin].told["group"]
+            fields["group"] = last[origin].fields["group"]
             fields |= {} if is_named else {"me": fields["leader"]}
         last[origin] = entry
-        annotated.append(replace(entry, told=fields))
+        annotated.append(replace(entry, fields=fields))
     return annotated
 
 
-def _asked(entries: Sequence[Found]) -> Iterator[tuple[tuple[str, str], str]]:
+def _vote_requests(entries: Sequence[LogEntry]) -> Iterator[tuple[tuple[str, str], str]]:
     """Yield ((sentinel, epoch), primary) for each epoch in which a sentinel had a failover in progress."""
     for origin in dict.fromkeys(entry.line.origin for entry in entries):
         log = [entry for entry in entries if entry.line.origin == origin]
-        me = next((entry.told["me"] for entry in log if entry.told.get("me")), "")
+        me = next((entry.fields["me"] for entry in log if entry.fields.get("me")), "")
         epoch = ""
-        begun = {entry.told.get("group"): entry.name for entry in reversed(log) if entry.name in ("stand", *UNDER_WAY)}
+        begun = {
+            entry.fields.get("group"): entry.name for entry in reversed(log) if entry.name in ("stand", *UNDER_WAY)
+        }
         groups = {group for group, name in begun.items() if group and name != "stand"}
         for entry in log:
-            me, epoch = entry.told.get("me") or me, entry.told["epoch"] if entry.name == "epoch" else epoch
+            me, epoch = entry.fields.get("me") or me, entry.fields["epoch"] if entry.name == "epoch" else epoch
             if entry.name == "stand":
-                groups.add(entry.told["group"])
+                groups.add(entry.fields["group"])
             elif entry.name in ("abort", "no_replica", "switch", "start"):
-                groups = groups - {entry.told["group"]} if entry.name != "start" else set()
+                groups = groups - {entry.fields["group"]} if entry.name != "start" else set()
             yield from (((me, epoch), group) for group in groups if me)
 
 

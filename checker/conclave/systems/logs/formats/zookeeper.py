@@ -14,26 +14,26 @@ from typing import Any
 from conclave.base.errors import UsageError
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
-from conclave.runs.words import listed
-from conclave.systems.logs.event import HEARD, PERHAPS_AGAIN, RESTARTED, Event, Line, Logs, What, add
-from conclave.systems.logs.format import NOTHING, Format, Found, Members, Told, matching
-from conclave.systems.logs.formats.zookeeper_acts import evidence, number
-from conclave.systems.logs.telling import Telling
+from conclave.runs.trace_text import join_with_and
+from conclave.systems.logs.event import HEARD, MAYBE_RESTART, RESTARTED, Event, FactKind, Line, Logs, merge_value
+from conclave.systems.logs.event_parser import EventParser
+from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, pattern_matcher
+from conclave.systems.logs.formats.zookeeper_acts import evidence, parse_hex
 
 LOGGER = "org.apache.zookeeper.server.quorum.FastLeaderElection"
 _HEX = r"0x(?P<{}>[0-9a-f]+)\b"
 _ZXID, _ROUND, _EPOCH = (_HEX.format(name) for name in ("zxid", "round", "epoch"))
-_OWN = r"(?P<own>LOOKING|FOLLOWING|LEADING|OBSERVING)"
-_STATE = _OWN.replace("own", "state")
+_MY_STATE = r"(?P<own>LOOKING|FOLLOWING|LEADING|OBSERVING)"
+_STATE = _MY_STATE.replace("own", "state")
 
 PATTERNS = {
     name: re.compile(pattern)
     for name, pattern in {
         "start": r"Starting quorum peer(?:, myid=(?P<me>\d+))?\s*$",
-        "hear": rf"Notification: my state: ?{_OWN}; n.sid: ?(?P<sender>\d+), n.state: ?{_STATE}, "
+        "hear": rf"Notification: my state: ?{_MY_STATE}; n.sid: ?(?P<sender>\d+), n.state: ?{_STATE}, "
         rf"n.leader: ?(?P<leader>-?\d+), n.round: ?{_ROUND}, n.peerEpoch: ?{_EPOCH}, n.zxid: ?{_ZXID}",
         "hear_3_4": rf"Notification: .*?(?P<leader>-?\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_ROUND} \(n.round\), "
-        rf"{_STATE} \(n.state\), (?P<sender>\d+) \(n.sid\), {_EPOCH} \(n.peer[eE]poch\),? {_OWN} \(my state\)",
+        rf"{_STATE} \(n.state\), (?P<sender>\d+) \(n.sid\), {_EPOCH} \(n.peer[eE]poch\),? {_MY_STATE} \(my state\)",
         "propose": rf"Updating proposal: (?P<leader>-?\d+) \(newleader\), {_ZXID}",
         "look": r"New election. My id = +(?P<me>\d+), proposed zxid=0x(?P<zxid>[0-9a-f]+)",
         "send": rf"Sending Notification: (?P<leader>-?\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_ROUND} \(n.round\), "
@@ -50,18 +50,18 @@ PATTERNS = {
         "no_answer": r"Cannot open (?:secure )?channel to (?P<target>\d+) at election address",
         "observe": r"I(?: a|')m an observer",
         "weights": r"QuorumHierarchical|QuorumOracleMaj|Oracle indicates",
-        NOTHING: r"Sending new notification|Receive new notification|Notification time ?out"
+        IRRELEVANT: r"Sending new notification|Receive new notification|Notification time ?out"
         r"|Notification election epoch is smaller|I(?: a|')m a participant|LEADER ELECTION TOOK"
         r"|Ignoring notification|Backward compatibility|peer state:|Connected to leader",
     }.items()
 }
-LOOKS = re.compile(r"Notification:|Adding vote|Updating propos|Sending Notif|leave FLE|New election|proposed leader")
+RELEVANT = re.compile(r"Notification:|Adding vote|Updating propos|Sending Notif|leave FLE|New election|proposed leader")
 MYID = re.compile(r"\[myid[:=](\d+)\]")
-_matching = matching(PATTERNS)
+_match = pattern_matcher(PATTERNS)
 
 
-def _find(line: Line) -> tuple[str, Told] | None:
-    match = _matching(line)
+def _find(line: Line) -> tuple[str, Fields] | None:
+    match = _match(line)
     if match is None:
         return None
     name, fields = match
@@ -70,7 +70,7 @@ def _find(line: Line) -> tuple[str, Told] | None:
     return {"hear_3_4": "hear", "send_3_9": "send"}.get(name, name), fields
 
 
-class _Server(Telling):
+class _ZooKeeperParser(EventParser):
     def __init__(self, name: str, cluster: _Cluster) -> None:
         super().__init__(name)
         self.cluster = cluster
@@ -79,58 +79,58 @@ class _Server(Telling):
         self.is_up = False
         self.round = 0
         self.vote: dict[str, Any] = {}
-        self.queue: list[Found] = []
+        self.queue: list[LogEntry] = []
         """Notifications received and not yet processed."""
-        self.heard: list[tuple[Event, Told]] = []
+        self.heard: list[tuple[Event, Fields]] = []
         self.votes: dict[str, dict[str, Any]] = {}
-        self.waits = False
+        self.in_final_wait = False
         """Whether a majority agrees with its vote, so that it only waits for a better one."""
-        self.adopted: list[Found] = []
+        self.adopted: list[LogEntry] = []
         """Entries about a new vote that are not yet assigned to a step."""
 
-    has_all = False
+    queue_is_complete = False
     """Whether the log contains every notification that the server may still process."""
 
-    def on_start(self, fields: Told) -> None:
-        self.has_all = True
+    def on_start(self, fields: Fields) -> None:
+        self.queue_is_complete = True
         if self.is_up and self.steps:
             self.stop()
             self.begin("crash")
             self.begin("restart")
-            self.lead("")
+            self.update_leadership("")
             self.state, self.round = "DOWN", 0
             self.queue.clear()
         elif not self.state:
             self.state = "DOWN"
         if not self.is_up or self.state == "DOWN":
-            self.is_up = self.following != "start"  # version 3.4 logs the start twice
-        self.tell(What.STARTS, why="again" if self.steps else PERHAPS_AGAIN)
+            self.is_up = self.next_name != "start"  # version 3.4 logs the start twice
+        self.add_fact(FactKind.STARTS, why="again" if self.steps else MAYBE_RESTART)
 
-    def on_state(self, fields: Told) -> None:
+    def on_state(self, fields: Fields) -> None:
         if fields["state"] != "LOOKING" and self.state in ("FOLLOWING", "LEADING") and fields["state"] != self.state:
-            self.seen().had["state"] = fields["state"]
-        self.lead(fields["state"])
+            self.observe().had["state"] = fields["state"]
+        self.update_leadership(fields["state"])
 
-    def lead(self, state: str) -> None:
+    def update_leadership(self, state: str) -> None:
         """Record a change of leadership. It is logged at every level, often twice."""
-        if state == "LEADING" and self.leads is False:
-            self.tell(What.LEADS, self.round)
-        elif state != "LEADING" and self.leads:
-            self.tell(What.ENDS, self.round, "lost its majority" if state else RESTARTED)
-        self.leads = state == "LEADING"
+        if state == "LEADING" and self.is_leader is False:
+            self.add_fact(FactKind.LEADS, self.round)
+        elif state != "LEADING" and self.is_leader:
+            self.add_fact(FactKind.ENDS, self.round, "lost its majority" if state else RESTARTED)
+        self.is_leader = state == "LEADING"
 
-    def proposed(self) -> dict[str, Any]:
+    def take_proposal(self) -> dict[str, Any]:
         """Return the server's vote merged with the ``adopted`` entries, and clear these."""
         vote = dict(self.vote)
         for entry in self.adopted:
-            add(vote, "leader", entry.told["leader"])
+            merge_value(vote, "leader", entry.fields["leader"])
         self.adopted.clear()
         return {"vote": vote}
 
-    def on_look(self, fields: Told) -> None:
+    def on_look(self, fields: Fields) -> None:
         """Start a round, whose number appears only in the notifications that follow."""
-        self.lead("LOOKING")
-        self.tell(What.SEEKS, self.round + 1)
+        self.update_leadership("LOOKING")
+        self.add_fact(FactKind.SEEKS, self.round + 1)
         event = self.begin("look", message=None)
         event.lines[:0] = [entry.line for entry in self.adopted]
         event.given = {
@@ -140,182 +140,182 @@ class _Server(Telling):
         if self.state not in ("DOWN", "LOOKING"):
             event.given["state"] = "FOLLOWING"
         self.vote = {"leader": self.name, "zxid": self.cluster.zxids[fields["zxid"]]}
-        event.has = {"state": "LOOKING"} | self.proposed()
-        self.new = event
-        self.state, self.waits = "LOOKING", False
+        event.has = {"state": "LOOKING"} | self.take_proposal()
+        self.round_start = event
+        self.state, self.in_final_wait = "LOOKING", False
         self.votes.clear()
 
-    new: Event | None = None
+    round_start: Event | None = None
     """The step that started a round whose number is not yet known."""
 
-    def on_propose(self, fields: Told) -> None:
+    def on_propose(self, fields: Fields) -> None:
         self.adopt()
 
     def adopt(self) -> None:
         """Record an entry about a new vote. Later notifications may be responses to it."""
         if not self.adopted:
-            self.since = len(self.steps)
-        self.adopted.append(self.found)
+            self.adopted_at = len(self.steps)
+        self.adopted.append(self.entry)
 
-    since = 0
+    adopted_at = 0
     """Number of steps before the new vote."""
 
-    def on_send(self, fields: Told) -> None:
+    def on_send(self, fields: Fields) -> None:
         """Handle a sent notification, which has a new vote or repeats the current one."""
         if self.state != "LOOKING":
             return
-        round, epoch = number(fields["round"]), self.cluster.epochs[fields["epoch"]]
+        round, epoch = parse_hex(fields["round"]), self.cluster.epochs[fields["epoch"]]
         vote = {"leader": fields["leader"], "zxid": self.cluster.zxids[fields["zxid"]], "epoch": epoch}
-        if self.new is not None:
-            self.new.lines.append(self.found.line)
-            self.new.given |= {"epoch": epoch, "round": round - 1}
-            self.new.has["round"] = round
-            add(self.new.has, "vote", vote)
-            self.new = None
+        if self.round_start is not None:
+            self.round_start.lines.append(self.entry.line)
+            self.round_start.given |= {"epoch": epoch, "round": round - 1}
+            self.round_start.has["round"] = round
+            merge_value(self.round_start.has, "vote", vote)
+            self.round_start = None
         elif self.adopted:
             self.adopt()
         elif (vote, round) != (self.vote, self.round):
-            self.seen().had.update(round=round, vote=vote)
+            self.observe().had.update(round=round, vote=vote)
         self.round, self.vote = round, vote
 
-    def on_hear(self, fields: Told) -> None:
+    def on_hear(self, fields: Fields) -> None:
         self.heard.append((self.begin(HEARD, fields["sender"], self.cluster.message(fields)), fields))
         if fields["own"] == "LOOKING":
-            self.queue.append(self.found)
+            self.queue.append(self.entry)
 
-    def on_compare(self, fields: Told) -> None:
+    def on_compare(self, fields: Fields) -> None:
         """In the final wait, a server compares each notification and discards it. A better vote ends the wait."""
-        if not self.waits:
+        if not self.in_final_wait:
             return  # the next lines show the step
         key = fields["leader"], fields["zxid"]
-        index = next((k for k, e in enumerate(self.queue) if (e.told["leader"], e.told["zxid"]) == key), None)
+        index = next((k for k, e in enumerate(self.queue) if (e.fields["leader"], e.fields["zxid"]) == key), None)
         if index is None:
             return
         heard = self.queue.pop(index)
-        if self.cluster.worth(self.cluster.message(heard.told)) > self.cluster.worth(self.vote):
-            self.waits = False
+        if self.cluster.vote_key(self.cluster.message(heard.fields)) > self.cluster.vote_key(self.vote):
+            self.in_final_wait = False
             self.queue.append(heard)
 
-    def on_count(self, fields: Told) -> None:
+    def on_count(self, fields: Fields) -> None:
         """Count the vote of another looking server. All earlier notifications have been processed by then."""
         if self.state != "LOOKING":
             return
-        later = self.steps[self.since :] if self.adopted else []
+        later = self.steps[self.adopted_at :] if self.adopted else []
         del self.steps[len(self.steps) - len(later) :]
-        self.deal_with(fields)
+        self.process_until(fields)
         self.steps += later
 
-    def deal_with(self, fields: Told) -> None:
+    def process_until(self, fields: Fields) -> None:
         """Add the steps for the queued notifications, up to the vote that is counted."""
         names = ("sender", "leader", "zxid", "round")
-        matches = (k for k, entry in enumerate(self.queue) if all(entry.told[name] == fields[name] for name in names))
-        index = next((k for k in matches if self.queue[k].told["state"] == "LOOKING"), None)
-        if index is None and self.has_all:
+        matches = (k for k, entry in enumerate(self.queue) if all(entry.fields[name] == fields[name] for name in names))
+        index = next((k for k in matches if self.queue[k].fields["state"] == "LOOKING"), None)
+        if index is None and self.queue_is_complete:
             event = self.count({**fields, "state": "LOOKING"})
             event.had["votes"] = f"this one, for {fields['sender']} has not said so"
             return
         if index is None:  # it was received before the log begins
             index = 0
-            self.queue.insert(0, replace(self.found, told={**fields, "state": "LOOKING"}))
+            self.queue.insert(0, replace(self.entry, fields={**fields, "state": "LOOKING"}))
         earlier, vote, self.queue = self.queue[:index], self.queue[index], self.queue[index + 1 :]
         for entry in earlier:
-            self.answer(entry)
-        event = self.count(vote.told)
+            self.process_reply(entry)
+        event = self.count(vote.fields)
         event.lines.insert(0, vote.line)
         self.votes[fields["sender"]] = event.message
         agreeing = [v for v in self.votes.values() if v | self.vote == v and v["round"] == self.round]
-        self.waits = 2 * len(agreeing) > len(self.cluster.names)
+        self.in_final_wait = 2 * len(agreeing) > len(self.cluster.names)
 
-    def count(self, note: Told) -> Event:
+    def count(self, note: Fields) -> Event:
         """Add the step that counts a vote, together with the entries adopted since the previous one."""
-        event = self.take("on_looking", note)
+        event = self.process("on_looking", note)
         event.lines[:0] = [entry.line for entry in self.adopted]
-        event.has = {"round": self.round} | self.proposed()
+        event.has = {"round": self.round} | self.take_proposal()
         return event
 
-    def take(self, step: str, note: Told) -> Event:
+    def process(self, step: str, note: Fields) -> Event:
         event = self.begin(step, note["sender"], self.cluster.message(note))
         event.given["waiting"] = False  # a vote counts only if a better one has ended the final wait
         self.heard.append((event, note))
         return event
 
-    def answer(self, entry: Found) -> None:
+    def process_reply(self, entry: LogEntry) -> None:
         """Process a notification if its sender already has a leader."""
-        if entry.told["state"] != "LOOKING":
-            event = self.take("on_answer", entry.told)
+        if entry.fields["state"] != "LOOKING":
+            event = self.process("on_answer", entry.fields)
             event.lines[:] = [entry.line]
             if event.message["round"] == self.round:
-                self.votes[entry.told["sender"]] = event.message
+                self.votes[entry.fields["sender"]] = event.message
 
-    def on_leave(self, fields: Told) -> None:
+    def on_leave(self, fields: Fields) -> None:
         """End the election, by a majority of votes or because the others have a leader."""
         state = fields["state"]
         if self.state == "LOOKING":
             has = {"state": state, "vote": {"leader": fields["leader"]}}
             rounds = {self.round}
-            if self.waits:
+            if self.in_final_wait:
                 self.begin("decide", message=None, has=has)
             else:
                 for entry in self.queue:
-                    self.answer(entry)
-                self.seen().had.update(has)
-                rounds |= {number(entry.told["round"]) for entry in self.queue}  # it may have joined a later one
-            self.cluster.led[self.name] |= {(state, fields["leader"], round) for round in rounds}
+                    self.process_reply(entry)
+                self.observe().had.update(has)
+                rounds |= {parse_hex(entry.fields["round"]) for entry in self.queue}  # it may have joined a later one
+            self.cluster.outcomes[self.name] |= {(state, fields["leader"], round) for round in rounds}
         self.adopted.clear()
         self.queue.clear()
-        self.waits, self.has_all = False, True
+        self.in_final_wait, self.queue_is_complete = False, True
         self.state = state
-        self.lead(state)
+        self.update_leadership(state)
 
     def stop(self) -> None:
         """Finish the lines of one process. A new vote that it has sent must have been adopted."""
-        if any(entry.name == "send" for entry in self.adopted) and self.state == "LOOKING" and self.new is None:
+        if any(entry.name == "send" for entry in self.adopted) and self.state == "LOOKING" and self.round_start is None:
             fields = {"sender": None, "state": "LOOKING", "round": f"{self.round:x}"}
             last = next(entry for entry in reversed(self.adopted) if entry.name == "send")
-            self.count({**last.told, **fields})
+            self.count({**last.fields, **fields})
         self.adopted.clear()
 
 
 class _Cluster:
-    def __init__(self, members: Members) -> None:
-        records = members.told
-        self.names = sorted([*members.found, *members.missing], key=lambda name: _id(members.ids.get(name, name)))
+    def __init__(self, members: MemberLogs) -> None:
+        records = members.all_fields
+        self.names = sorted([*members.entries, *members.missing], key=lambda name: _id(members.ids.get(name, name)))
         self.missing = members.missing
         self.zxids, self.epochs = _ranks(records, "zxid"), _ranks(records, "epoch")
-        self.said: dict[str, set[tuple[str, int, str]]] = {}
+        self.sent: dict[str, set[tuple[str, int, str]]] = {}
         """The (leader, round, epoch) triples that each server sent while looking."""
-        self.changes: dict[str, set[tuple[str, int]]] = {}
+        self.torn: dict[str, set[tuple[str, int]]] = {}
         """The (leader, round) pairs that it may have sent during an update, mixing old and new values."""
-        self.led: dict[str, set[tuple[str, str, int]]] = {name: set() for name in members.found}
+        self.outcomes: dict[str, set[tuple[str, str, int]]] = {name: set() for name in members.entries}
         """State, leader and round after each of its elections. The parsers fill this in."""
-        self.first: dict[str, tuple[float, int]] = {}
+        self.first_round: dict[str, tuple[float, int]] = {}
         """Time and number of its first logged round. It may have sent anything before."""
         self.first_epoch: dict[str, int] = {}
-        for name, entries in members.found.items():
-            self._note(name, entries)
-        self.rounds = {name: {round_ for _, round_, _ in sent} for name, sent in self.said.items()}
+        for name, entries in members.entries.items():
+            self._index_sent(name, entries)
+        self.rounds = {name: {round_ for _, round_, _ in sent} for name, sent in self.sent.items()}
 
-    def _note(self, name: str, entries: Sequence[Found]) -> None:
+    def _index_sent(self, name: str, entries: Sequence[LogEntry]) -> None:
         sent, torn = set(), set()
         last, is_looking = ("", 0), False
         for entry in entries:
             is_looking = is_looking or entry.name == "look"
             if entry.name == "send" and is_looking:
-                current = entry.told["leader"], number(entry.told["round"])
-                sent.add((*current, entry.told["epoch"]))
-                self.first_epoch.setdefault(name, number(entry.told["epoch"]))
+                current = entry.fields["leader"], parse_hex(entry.fields["round"])
+                sent.add((*current, entry.fields["epoch"]))
+                self.first_epoch.setdefault(name, parse_hex(entry.fields["epoch"]))
                 if last[1] != current[1]:
-                    self.first.setdefault(name, (entry.line.time, current[1]))
+                    self.first_round.setdefault(name, (entry.line.time, current[1]))
                     torn |= {(last[0], current[1]), (current[0], last[1])}
                 last = current
             if entry.name == "leave" and is_looking:
-                last = entry.told["leader"], last[1]
+                last = entry.fields["leader"], last[1]
                 torn.add(last)  # its leader's epoch differs from that of its vote
-        self.said[name], self.changes[name] = sent, torn
+        self.sent[name], self.torn[name] = sent, torn
 
-    def message(self, note: Told) -> dict[str, Any]:
+    def message(self, note: Fields) -> dict[str, Any]:
         """Convert a notification to the fields of a message of the model."""
-        message: dict[str, Any] = {"leader": note["leader"], "round": number(note["round"])}
+        message: dict[str, Any] = {"leader": note["leader"], "round": parse_hex(note["round"])}
         message["state"] = note.get("state") or "LOOKING"
         if note.get("zxid"):
             message["zxid"] = self.zxids[note["zxid"]]
@@ -323,29 +323,29 @@ class _Cluster:
             message["epoch"] = self.epochs[note["epoch"]]
         return message
 
-    def worth(self, vote: Mapping[str, Any]) -> tuple[int, ...]:
+    def vote_key(self, vote: Mapping[str, Any]) -> tuple[int, ...]:
         """Order votes by epoch, then zxid, then server ID."""
         return vote.get("epoch", 0), vote["zxid"], self.names.index(vote["leader"])
 
-    def is_amid(self, note: Told, time: float) -> bool:
+    def may_be_unlogged(self, note: Fields, time: float) -> bool:
         """Return whether the sender may have sent a notification without logging it.
 
         That holds for replies of servers that have a leader, and for notifications that mix old and new values.
         """
-        sender, leader, round = note["sender"], note["leader"], number(note["round"])
+        sender, leader, round = note["sender"], note["leader"], parse_hex(note["round"])
         if sender is None:
             return False
-        first = self.first.get(sender, (UNKNOWN, UNKNOWN))
+        first = self.first_round.get(sender, (UNKNOWN, UNKNOWN))
         if sender not in self.first_epoch or time < first[0] or round < first[1]:
             return True
-        epoch = number(note.get("epoch") or "0")
+        epoch = parse_hex(note.get("epoch") or "0")
         if epoch < self.first_epoch[sender] or (
             0 < epoch == self.first_epoch[sender] and round not in self.rounds[sender]
         ):
             return True  # sent by a process from before the log: a restart resets the round
         if (note.get("state") or "LOOKING") != "LOOKING":
-            return (note["state"], leader, round) in self.led[sender]
-        return (leader, round) in self.changes[sender] and (leader, round, note.get("epoch")) not in self.said[sender]
+            return (note["state"], leader, round) in self.outcomes[sender]
+        return (leader, round) in self.torn[sender] and (leader, round, note.get("epoch")) not in self.sent[sender]
 
 
 UNKNOWN = 1 << 62
@@ -359,55 +359,60 @@ def _id(name: str) -> int:
     return int(name) if name.isdigit() else UNKNOWN
 
 
-def _observes(entries: Sequence[Found]) -> bool:
+def _is_observer(entries: Sequence[LogEntry]) -> bool:
     """An observer says that it is one, or proposes no zxid when it looks for a leader."""
-    states = {entry.told.get("own") or entry.told.get("state") for entry in entries}
-    proposed = {entry.told["zxid"] for entry in entries if entry.name == "look"}
+    states = {entry.fields.get("own") or entry.fields.get("state") for entry in entries}
+    proposed = {entry.fields["zxid"] for entry in entries if entry.name == "look"}
     is_declared = "OBSERVING" in states or NO_LOG in proposed or any(entry.name == "observe" for entry in entries)
     return is_declared and proposed <= {NO_LOG} and not states & {"LEADING", "FOLLOWING"}
 
 
-def _read(unfiltered: Members) -> Logs:
-    observers = [name for name, entries in unfiltered.found.items() if _observes(entries)]
+def _read(unfiltered: MemberLogs) -> Logs:
+    observers = [name for name, entries in unfiltered.entries.items() if _is_observer(entries)]
     notes = tuple(f"{name} is an observer: it has no vote, and is left out" for name in observers)
     voting = {
-        name: [e for e in entries if e.told.get("sender") not in observers and e.told.get("zxid") != NO_LOG]
-        for name, entries in unfiltered.found.items()
+        name: [e for e in entries if e.fields.get("sender") not in observers and e.fields.get("zxid") != NO_LOG]
+        for name, entries in unfiltered.entries.items()
         if name not in observers
     }
     if not voting:
-        raise UsageError(f"{listed(observers)} only observes elections: give the logs of the servers that vote")
-    logs = _steps(
-        replace(unfiltered, found={name: [e for e in log if e.name not in NO_STEPS] for name, log in voting.items()})
+        raise UsageError(f"{join_with_and(observers)} only observes elections: give the logs of the servers that vote")
+    logs = _parse_steps(
+        replace(unfiltered, entries={name: [e for e in log if e.name not in NO_STEPS] for name, log in voting.items()})
     )
-    return replace(logs, notes=notes, evidence=evidence(replace(unfiltered, found=voting)), term="round")
+    return replace(logs, notes=notes, evidence=evidence(replace(unfiltered, entries=voting)), term="round")
 
 
-def _steps(members: Members) -> Logs:
+def _parse_steps(members: MemberLogs) -> Logs:
     cluster = _Cluster(members)
-    servers = [_Server(name, cluster) for name in members.found]
+    servers = [_ZooKeeperParser(name, cluster) for name in members.entries]
     for server in servers:
-        server.read(members.found[server.name])
+        server.read(members.entries[server.name])
         server.stop()
     for event, note in (receipt for server in servers for receipt in server.heard):
-        event.unlogged = cluster.is_amid(note, event.time)
+        event.unlogged = cluster.may_be_unlogged(note, event.time)
     facts = tuple(fact for server in servers for fact in server.facts)
     info_only = [
         name
-        for name, entries in members.found.items()
+        for name, entries in members.entries.items()
         if "look" in (kinds := {entry.name for entry in entries}) and not kinds & {"send", "propose", "count"}
     ]
     if info_only:
         empty: dict[Any, list[Event]] = {name: [] for name in cluster.names}
         return Logs(
-            empty, _parameters(cluster), complete=True, facts=facts, missing=cluster.missing, hint=_hint(info_only)
+            empty,
+            _parameters(cluster),
+            complete=True,
+            facts=facts,
+            missing=cluster.missing,
+            hint=_debug_level_hint(info_only),
         )
     steps: dict[Any, list[Event]] = {server.name: server.steps for server in servers}
     nodes = {name: steps.get(name, []) for name in cluster.names}
     return Logs(nodes, _parameters(cluster), complete=True, facts=facts, missing=cluster.missing)
 
 
-def _hint(servers: Sequence[str]) -> str:
+def _debug_level_hint(servers: Sequence[str]) -> str:
     return (
         f"the log of {', '.join(servers)} is at level INFO, which does not tell how servers vote: set the logger "
         f"{LOGGER} to DEBUG, with the line log4j.logger.{LOGGER}=DEBUG in log4j.properties (up to 3.7), or "
@@ -416,7 +421,7 @@ def _hint(servers: Sequence[str]) -> str:
 
 
 def _parameters(cluster: _Cluster) -> dict[str, Any]:
-    rounds = [round_ for sent in cluster.said.values() for _, round_, _ in sent]
+    rounds = [round_ for sent in cluster.sent.values() for _, round_, _ in sent]
     return {
         "rounds": max(rounds, default=0) + 2,
         "epochs": len(cluster.epochs) + 1,
@@ -429,14 +434,14 @@ def _parameters(cluster: _Cluster) -> dict[str, Any]:
     }
 
 
-def _ranks(records: Sequence[Told], name: str) -> Mapping[str, int]:
+def _ranks(records: Sequence[Fields], name: str) -> Mapping[str, int]:
     """Map each logged hexadecimal value of a field to its rank among all of them."""
     texts = {fields[name] for fields in records if fields.get(name)}
-    ranks = {value: rank for rank, value in enumerate(sorted({number(value) for value in texts}))}
-    return {text: ranks[number(text)] for text in texts}
+    ranks = {value: rank for rank, value in enumerate(sorted({parse_hex(value) for value in texts}))}
+    return {text: ranks[parse_hex(text)] for text in texts}
 
 
-FORMAT = Format(
+FORMAT = LogFormat(
     "ZooKeeper",
     (
         "quorum peer",
@@ -454,7 +459,7 @@ FORMAT = Format(
         "Oracle",
     ),
     _find,
-    lambda line: bool(LOOKS.search(line.message)),
+    lambda line: bool(RELEVANT.search(line.message)),
     _read,
     members=("me", "sender", "leader", "target"),
     addressed=("target",),

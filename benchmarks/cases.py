@@ -1,0 +1,72 @@
+"""The benchmarks of the comparison: one model for all checkers, with the counts that each must report."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+
+from benchmarks import chang_roberts as cr
+from benchmarks.bully import Bully
+from benchmarks.paxos import Paxos
+from benchmarks.ring import Ring
+
+
+@dataclass(frozen=True)
+class Benchmark:
+    """A model in each language that it is written in, with its expected counts.
+
+    promela: generates the model as one process or, given True, as one process per node.
+    extra: the states and transitions that the first step adds to the single-process Promela.
+    reduced: the approximate number of transitions under SPIN's partial-order reduction, if fewer. Only tunes SPIN.
+    """
+
+    name: str
+    states: int
+    transitions: int
+    conclave: Sequence[str]
+    promela: Callable[[bool], str]
+    murphi: Callable[[], str] | None = None
+    tla: Callable[[], str] | None = None
+    extra: tuple[int, int] = (0, 0)
+    reduced: int | None = None
+    is_temporal: bool = False
+
+
+def chang_roberts(name: str, orders: cr.Orders, states: int, transitions: int, reduced: int | None = None) -> Benchmark:
+    """Return a benchmark that checks uniqueness of Chang and Roberts' election."""
+    texts = partial(cr.promela, orders), partial(cr.murphi, orders), partial(cr.tla, orders)
+    return Benchmark(name, states, transitions, cr.conclave(orders), *texts, cr.promela_extra(orders), reduced)
+
+
+def termination(name: str, orders: cr.Orders, states: int, transitions: int, reduced: int | None = None) -> Benchmark:
+    """Return a benchmark that checks termination of Chang and Roberts' election. SPIN is the only peer."""
+    return replace(
+        chang_roberts(name, orders, states, transitions, reduced),
+        conclave=cr.conclave(orders, "termination"),
+        promela=lambda per_node: cr.promela(orders, per_node) + cr.TERMINATION,
+        murphi=None,
+        tla=None,
+        is_temporal=True,
+    )
+
+
+def benchmark_of(name: str, model: Bully | Ring | Paxos, states: int, transitions: int) -> Benchmark:
+    generators = () if isinstance(model, Paxos) else (model.murphi, model.tla)
+    return Benchmark(name, states, transitions, model.conclave(), model.promela, *generators)
+
+
+RECORDED_RATIOS = {"Chang-Roberts n=10": 1.0, "Ring n=3, one crash": 1.0}
+"""The recorded ratio of SPIN's processor time to Conclave's, for the two small benchmarks of ``--guard``."""
+
+BENCHMARKS = [
+    chang_roberts("Chang-Roberts n=10", cr.one_order(10), 32_935, 215_015, 5_000),
+    chang_roberts("Chang-Roberts n=14", cr.one_order(14), 1_479_101, 14_061_803, 94_000),
+    termination("Chang-Roberts n=14, termination", cr.one_order(14), 1_479_101, 14_061_803, 94_000),
+    chang_roberts("Chang-Roberts n=6, all orders", cr.all_orders(6), 541_992, 2_057_160, 288_000),
+    benchmark_of("Bully n=4, leader crashes, one restart", Bully(4, 1, 1, True, 10), 1_079_528, 5_536_948),
+    benchmark_of("Bully n=3, four crashes, four restarts", Bully(3, 4, 4, False, 18), 9_820_617, 41_852_917),
+    benchmark_of("Ring n=3, one crash", Ring(3, 1, 0, False, 8), 166_472, 409_310),
+    benchmark_of("Ring n=3, one crash, one restart", Ring(3, 1, 1, False, 12), 6_575_682, 18_279_479),
+    benchmark_of("Paxos n=3, three proposers", Paxos(3, 3), 688_883, 2_326_331),
+]

@@ -1,0 +1,107 @@
+"""One configuration of actors: the class of each node and party, and the parameter values."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Mapping
+from dataclasses import dataclass
+from types import SimpleNamespace
+from typing import Any
+
+from conclave.actors.actor import Actor, DeclaredAttribute
+from conclave.base.errors import ModelMistake
+from conclave.language.params import Parameter, PerNodeParameter
+from conclave.language.party import OneParty, Parties, party_argument
+from conclave.language.source_positions import class_position, position_of
+
+_HANDLERS = {
+    "__init__": (),
+    "on_start": (),
+    "on_restart": (),
+    "on_message": ("sender", "message"),
+    "on_timeout": ("timer",),
+    "on_request": ("sender", "request"),
+    "run": (),
+}
+
+
+@dataclass(frozen=True)
+class ActorConfig:
+    """``classes`` and ``names`` list the nodes, then the parties. ``values`` has parameters and party numbers."""
+
+    n: int
+    classes: tuple[type[Actor], ...]
+    names: tuple[str, ...]
+    values: Mapping[str, Any]
+    parties: Mapping[str, Parties]
+
+    @property
+    def size(self) -> int:
+        return len(self.classes)
+
+    @property
+    def as_model(self) -> Any:
+        """The argument for a declaration's ``lambda m: ...``."""
+        return SimpleNamespace(parameters=self.values, **self.values)
+
+    def member(self, number: Any) -> int:
+        """Return ``number`` if it denotes a node or a party; otherwise raise ``ValueError``."""
+        if not isinstance(number, int) or not 0 <= number < len(self.classes):
+            raise ValueError(f"{number!r} is not the number of a node or a party (0 to {len(self.classes) - 1})")
+        return int(number)
+
+
+def declarations(cls: type[Actor]) -> dict[str, Parameter | Parties]:
+    """Return the parameters and parties of a class, including the parameters of its parties' classes."""
+    declared = _declared_in(cls)
+    for party in [item for item in declared.values() if isinstance(item, Parties)]:
+        if not (isinstance(party.actor, type) and issubclass(party.actor, Actor)):
+            remedy = f'name a subclass of Actor: Party("{party.title}", actor=Store)'
+            raise ModelMistake(f"the party {party.title} has no code", remedy, party.position)
+        declared = {name: p for name, p in _declared_in(party.actor).items() if isinstance(p, Parameter)} | declared
+    return declared
+
+
+def _declared_in(cls: type[Actor]) -> dict[str, Parameter | Parties]:
+    members = {name: value for base in reversed(cls.__mro__) for name, value in vars(base).items()}
+    return {name: value.declaration for name, value in members.items() if isinstance(value, DeclaredAttribute)}
+
+
+def config_of(cls: type[Actor], parameters: Mapping[str, Any]) -> ActorConfig:
+    """Create the configuration for these parameter values. Raise ``ModelMistake`` for an invalid handler."""
+    n, declared = parameters["n"], declarations(cls)
+    classes, names, values = [cls] * n, [f"node {i}" for i in range(n)], dict(parameters)
+    parties = {name: item for name, item in declared.items() if isinstance(item, Parties)}
+    for name, item in declared.items():
+        if isinstance(item, PerNodeParameter):
+            given = values[name] if isinstance(values[name], tuple) else (values[name],)
+            values[name] = given[:1] * n if len(set(given)) == 1 else given
+    for name, party in parties.items():
+        count = party_argument(party, "count", SimpleNamespace(parameters=values, **parameters))
+        is_single = isinstance(party, OneParty)
+        values[name] = len(classes) if is_single else range(len(classes), len(classes) + count)
+        names += [party.title] if is_single else [f"{party.title} {k}" for k in range(count)]
+        classes += [party.actor] * count
+    for member_class in dict.fromkeys(classes):
+        _check_handlers(member_class)
+    return ActorConfig(n, tuple(classes), tuple(names), values, parties)
+
+
+def _check_handlers(cls: type[Actor]) -> None:
+    for name, arguments in _HANDLERS.items():
+        method = getattr(cls, name)
+        if not inspect.isfunction(method):
+            continue
+        header = f"{'async ' if name == 'run' else ''}def {name}({', '.join(['self', *arguments])})"
+        position = class_position(cls) if method.__code__.co_filename.startswith("<") else position_of(method)
+        if inspect.iscoroutinefunction(inspect.unwrap(method)) != (name == "run") or inspect.isgeneratorfunction(
+            method
+        ):
+            raise ModelMistake(
+                f"only run may wait, and it must be async: {name} does not fit", f"write {header}", position
+            )
+        try:
+            inspect.signature(method, follow_wrapped=False).bind("self", *arguments)
+        except TypeError:
+            remedy = f"write {header}" + ("; declare parameters in the class: lease = Param(3)" * (name == "__init__"))
+            raise ModelMistake(f"{cls.__name__}.{name} takes other arguments than it gets", remedy, position) from None

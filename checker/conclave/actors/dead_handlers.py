@@ -1,0 +1,84 @@
+"""Warnings about actor code that never runs: coroutines that are not awaited, and misspelled handlers."""
+
+from __future__ import annotations
+
+import difflib
+import inspect
+import re
+import warnings
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Any
+
+from conclave.actors.actor import Actor
+from conclave.actors.predicates import PREDICATES
+from conclave.actors.process import Clock
+from conclave.actors.runtime import WaitKind
+from conclave.base.errors import Position
+from conclave.language.source_positions import class_position, is_checker_file, position_of
+from conclave.language.warnings import ModelWarning
+
+if TYPE_CHECKING:
+    from conclave.actors.local import Behavior
+
+_NEVER_AWAITED = "coroutine '(.*)' was never awaited"
+_HOOKS = ("on_start", "on_restart", "on_message", "on_timeout", *PREDICATES)
+
+
+@contextmanager
+def record_dropped_coroutines(dropped: dict[str, Position | None]) -> Iterator[None]:
+    """Record the name of each coroutine that is never awaited, and the line that drops it."""
+    with warnings.catch_warnings():
+        show = warnings.showwarning
+
+        def note(message: Any, category: Any, filename: str, lineno: int, *rest: Any) -> None:
+            if match := re.match(_NEVER_AWAITED, str(message)):
+                dropped.setdefault(match[1], None if is_checker_file(filename) else Position(filename, lineno, 1))
+            else:
+                show(message, category, filename, lineno, *rest)
+
+        warnings.filterwarnings("always", _NEVER_AWAITED, RuntimeWarning)
+        warnings.showwarning = note  # type: ignore[assignment]
+        yield
+
+
+def handler_warnings(behavior: Behavior) -> Iterator[ModelWarning]:
+    """Yield a warning for each dropped coroutine, and for each handler that is missing or misspelled."""
+    for qualified, position in behavior.dropped_coroutines.items():
+        name = qualified.rpartition(".")[2]
+        remedy = "write await, which works only in run and in what run awaits"
+        remedy += "" if hasattr(Actor, name) else f"; if {name} does not wait, write def, not async def"
+        problem = f"the coroutine {name} is never awaited, so it does not run"
+        yield ModelWarning("never awaited", problem, remedy, position or behavior.shared.position_of_name(name))
+    classes = behavior.config.classes
+    timed = {
+        classes[local.me]
+        for local in behavior.states.values()
+        if any(not isinstance(timer, WaitKind | Clock) for timer in local.timers)
+    }
+    for cls in dict.fromkeys(classes):
+        for hook in (hook for hook in _HOOKS if getattr(cls, hook) is getattr(Actor, hook)):
+            is_needed = hook == "on_timeout" and cls in timed
+            similar = _misspelling(cls, hook, 0.6 if is_needed else 0.8)
+            remedy = f"did you mean {hook} instead of {similar}?" if similar else "write def on_timeout(self, timer)"
+            position = position_of(getattr(cls, similar)) if similar else class_position(cls) if is_needed else None
+            if is_needed:
+                problem = f"{cls.__name__} sets a timer but has no on_timeout, so the timer has no effect"
+                yield ModelWarning("missing handler", problem, remedy, position)
+            elif similar:
+                yield ModelWarning("missing handler", f"nothing calls {cls.__name__}.{similar}", remedy, position)
+
+
+def _misspelling(cls: type[Actor], hook: str, cutoff: float) -> str:
+    """Return a method with a name like that of a hook, if the source mentions it only in its definition."""
+    methods = [name for name in dir(cls) if not hasattr(Actor, name) and inspect.isfunction(getattr(cls, name))]
+    for name in difflib.get_close_matches(hook, methods, 3, cutoff):
+        function = getattr(cls, name)
+        is_closest = difflib.get_close_matches(name, _HOOKS, 1, 0) == [hook]
+        try:
+            source = "".join(inspect.findsource(function)[0])
+        except OSError:
+            continue
+        if is_closest and not vars(function) and len(re.findall(rf"\b{name}\b", source)) == 1:
+            return name
+    return ""

@@ -1,0 +1,111 @@
+"""Formats messages and attributes identically in every process: without addresses, and with sorted sets."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+from collections import deque
+from collections.abc import Iterator
+from enum import Enum
+from typing import Any
+
+from conclave.actors.actor import state_of
+from conclave.actors.runtime import Reply, Request, Runtime
+from conclave.actors.snapshot import attributes_of
+from conclave.language.source_positions import is_checker_file
+
+_MAX_DEPTH = 6
+
+
+def format_message(message: Any) -> str:
+    """Format a message or a timer name. Strings are not quoted."""
+    if isinstance(message, Request | Reply):
+        number = f" #{message.number}" if message.number else ""
+        return f"{type(message).__name__.lower()}{number} {format_message(message.body)}"
+    return message if type(message) is str and message else format_value(message)
+
+
+def format_value(value: Any, depth: int = _MAX_DEPTH) -> str:
+    cls = type(value)
+    if isinstance(value, Enum):
+        return str(value.name)
+    if callable(value) and hasattr(value, "__qualname__"):
+        return str(value.__qualname__)
+    is_record = _is_plain_object(value) or dataclasses.is_dataclass(cls)
+    if not is_record and (
+        hasattr(cls, "_fields") or not isinstance(value, tuple | list | deque | set | frozenset | dict)
+    ):
+        try:
+            return re.sub(r" at 0x[0-9a-f]+", "", repr(value))
+        except Exception:
+            return f"<{cls.__name__}>"
+    if depth == 0:
+        return "..."
+    if is_record:
+        fields = (
+            f"{_unmangle(name)}={format_value(item, depth - 1)}" for name, item in _user_attributes(value).items()
+        )
+        return f"{cls.__name__}({', '.join(fields)})"
+    if isinstance(value, dict):
+        return (
+            "{"
+            + ", ".join(f"{format_value(key, depth - 1)}: {format_value(v, depth - 1)}" for key, v in value.items())
+            + "}"
+        )
+    parts = [format_value(item, depth - 1) for item in value]
+    if isinstance(value, set | frozenset):
+        return "{" + ", ".join(sorted(parts, key=lambda text: (len(text), text))) + "}"
+    return f"({', '.join(parts)}{',' * (len(parts) == 1)})" if isinstance(value, tuple) else f"[{', '.join(parts)}]"
+
+
+def format_state(runtime: Runtime) -> dict[str, str]:
+    """Return by name an actor's attributes, the contents of its disk, and where its ``run`` is suspended."""
+    parts: dict[str, str] = {}
+    actor = runtime.actor
+    if actor is not None:
+        state = state_of(actor)
+        is_named = isinstance(state, dict) and all(isinstance(name, str) for name in state)
+        parts |= _flatten("", state if is_named else _user_attributes(actor), 2, {id(actor)})
+        parts |= {"leader": format_value(actor.leader)} if actor.leader is not None else {}
+        parts |= {"term": format_value(actor.term)} if actor.term else {}
+        parts |= _suspended_frames(runtime)
+    return parts | {f"disk[{format_value(key)}]": format_value(value) for key, value in runtime.disk.items()}
+
+
+def format_all_attributes(runtime: Runtime) -> dict[str, str]:
+    """Return an actor's attributes, ignoring ``state()``."""
+    return dict(_flatten("", _user_attributes(runtime.actor), 2, {id(runtime.actor)}))
+
+
+def _flatten(prefix: str, values: dict[str, Any], depth: int, seen: set[int]) -> Iterator[tuple[str, str]]:
+    for name, value in values.items():
+        if id(value) in seen:
+            continue
+        if depth and _is_plain_object(value):
+            yield from _flatten(f"{prefix}{_unmangle(name)}.", _user_attributes(value), depth - 1, seen | {id(value)})
+        else:
+            yield f"{prefix}{_unmangle(name)}", format_value(value, 3)
+
+
+def _suspended_frames(runtime: Runtime) -> Iterator[tuple[str, str]]:
+    task: Any = runtime.task
+    while getattr(task, "cr_frame", None) is not None and not is_checker_file(task.cr_code.co_filename):
+        name = task.cr_code.co_name
+        yield name, f"line {task.cr_frame.f_lineno}"
+        yield from _flatten(f"{name}.", dict(task.cr_frame.f_locals), 1, {id(runtime.actor)})
+        task = task.cr_await
+    if runtime.mailbox:
+        yield "mailbox", format_value(runtime.mailbox)
+
+
+def _is_plain_object(value: Any) -> bool:
+    cls: Any = type(value)
+    return cls.__repr__ is object.__repr__
+
+
+def _user_attributes(value: Any) -> dict[str, Any]:
+    return {name: item for name, item in attributes_of(value).items() if not isinstance(item, Runtime)}
+
+
+def _unmangle(name: str) -> str:
+    return re.sub(r"^_[A-Z]\w*?__", "", name)

@@ -1,0 +1,39 @@
+"""Serializes work across threads."""
+
+from __future__ import annotations
+
+import os
+import threading
+from collections.abc import Callable
+from functools import wraps
+from typing import ParamSpec, TypeVar
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+
+class ForkSafeLock:
+    """A reentrant lock that is free in a forked child."""
+
+    def __init__(self) -> None:
+        self._reset()
+        if hasattr(os, "register_at_fork"):
+            os.register_at_fork(after_in_child=self._reset)
+
+    def _reset(self) -> None:
+        self.lock = threading.RLock()
+
+    def synchronized(self, function: Callable[P, T]) -> Callable[P, T]:
+        """Decorate ``function`` to hold the lock while it runs."""
+
+        @wraps(function)
+        def locked(*arguments: P.args, **keywords: P.kwargs) -> T:
+            __tracebackhide__ = True  # for pytest
+            with self.lock:
+                return function(*arguments, **keywords)
+
+        return locked
+
+
+API_LOCK = ForkSafeLock()
+"""Serializes calls of the Python API: a model holds one state at a time, and loading one changes ``sys.path``."""

@@ -1,0 +1,144 @@
+"""Discharges obligations with Z3 in parallel, using the solver configuration that suits each kind."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from concurrent.futures import wait
+from dataclasses import dataclass
+from typing import Any
+
+import z3
+
+from conclave.base.deadline import GaveUp, deadline_scope
+from conclave.bdd.obligations import CONSECUTION_PREFIX
+from conclave.bdd.simulation import SIMULATION_PREFIX
+from conclave.smt.limits import NO_LIMIT, SEED, Limits
+from conclave.smt.script import Obligation
+from conclave.smt.solvers import new_context, session, solver_threads, stoppable
+
+BATCH_SIZE = 32
+"""Number of obligations about one set that share an incremental solver. More would slow it down."""
+MAX_SHARED_CONFLICTS = 4000
+"""Conflicts after which an obligation gets its own solver. In a shared one, it may take 20 times as long."""
+MAX_THREADS = 8
+"""Each thread holds a copy of all definitions."""
+MAX_INFLATION = 20
+"""Factor by which a formula may grow when if-then-else terms over messages are lifted to Booleans."""
+_TOO_HARD = "max-conflicts-reached"
+
+
+@dataclass(frozen=True)
+class Confirmation:
+    """Z3's progress. ``refuted`` names a failing obligation, and ``stopped`` is the reason for stopping early."""
+
+    proved: int
+    count: int
+    refuted: str = ""
+    stopped: GaveUp | None = None
+
+
+def discharge(
+    preamble: Sequence[str], obligations: Sequence[Obligation], limits: Limits, threads: int = 1
+) -> Confirmation:
+    """Check that all obligations are unsatisfiable. The first failure is reported, whatever the thread count."""
+    work, stopped = _BatchQueue("\n".join(preamble), obligations, limits), None
+    try:
+        with session(), deadline_scope(limits):
+            z3.set_param(
+                "tactic.blast_term_ite.max_inflation", MAX_INFLATION
+            )  # the tactic takes no parameters of its own
+            contexts = [new_context() for _ in range(min(threads, MAX_THREADS, len(obligations)))]
+            stoppable(lambda: work.process(contexts), lambda: work.stop(contexts))
+    except GaveUp as error:
+        stopped = error
+    if work.refuted:
+        return Confirmation(len(work.proved), len(obligations), min(work.refuted, key=lambda pair: pair[0])[1])
+    assert stopped is not None or len(work.proved) == len(obligations)
+    return Confirmation(len(work.proved), len(obligations), stopped=stopped)
+
+
+class _BatchQueue:
+    """Batches of obligations that threads take in order. ``refuted`` holds (batch number, obligation name) pairs."""
+
+    def __init__(self, preamble: str, obligations: Sequence[Obligation], limits: Limits) -> None:
+        self._preamble, self._limits, self._is_stopped = preamble, limits, False
+        self._pending = list(enumerate(_batches(obligations)))[::-1]
+        self.proved: list[Obligation] = []
+        self.refuted: list[tuple[int, str]] = []
+
+    def process(self, contexts: Sequence[Any]) -> None:
+        futures = [solver_threads(MAX_THREADS).submit(self._take_batches, context) for context in contexts]
+        for future in wait(futures).done:
+            future.result()
+
+    def stop(self, contexts: Sequence[Any]) -> None:
+        self._is_stopped = True
+        for context in contexts:
+            context.interrupt()
+
+    def _take_batches(self, context: Any) -> None:
+        parser = z3.ParserContext(context)
+        try:
+            parser.from_string(self._preamble)
+            while not self.refuted and not self._is_stopped and (taken := self._next()):
+                self._solve_batch(*taken, parser)
+        except z3.Z3Exception as error:
+            self._is_stopped = True
+            if any(word in str(error) for word in ("memory", "canceled")):
+                raise self._limits.exception_for(str(error)) from None
+            raise
+
+    def _next(self) -> tuple[int, list[Obligation]] | None:
+        try:
+            return self._pending.pop()
+        except IndexError:
+            return None
+
+    def _solve_batch(self, number: int, batch: list[Obligation], parser: Any) -> bool:
+
+        def formulas(parts: Sequence[str]) -> Any:
+            return parser.from_string("".join(f"(assert {part})" for part in parts))
+
+        solver = _solver_for(batch[0], parser.ctx)
+        solver.set(ctrl_c=False, max_memory=self._limits.memory or NO_LIMIT)
+        is_shared = len(batch) > 1
+        if is_shared:
+            solver.set(max_conflicts=MAX_SHARED_CONFLICTS)
+        solver.add(formulas(batch[0].parts[: 1 if is_shared else None]))
+        for k, obligation in enumerate(batch):
+            literals = [z3.FreshBool(ctx=parser.ctx)] if is_shared else []
+            solver.add([z3.Implies(literal, part) for literal in literals for part in formulas(obligation.parts[1:])])
+            result = z3.unknown if self._is_stopped else solver.check(*literals)
+            if result == z3.sat:
+                self.refuted.append((number, obligation.name))
+            elif result == z3.unknown and is_shared and solver.reason_unknown() == _TOO_HARD:
+                return all(self._solve_batch(number, part, parser) for part in ([obligation], batch[k + 1 :]) if part)
+            elif result == z3.unknown and not self._is_stopped:
+                self._is_stopped = True
+                raise self._limits.exception_for(solver.reason_unknown())
+            if result != z3.unsat:
+                return False
+            self.proved.append(obligation)
+            solver.add([z3.Not(literal) for literal in literals])
+        return True
+
+
+def _batches(obligations: Sequence[Obligation]) -> Iterator[list[Obligation]]:
+    """Batch the obligations that share their first assertion, except those that contain a second BDD."""
+    shared: dict[tuple[str, ...], list[Obligation]] = {}
+    for obligation in obligations:
+        if obligation.name.startswith((SIMULATION_PREFIX, CONSECUTION_PREFIX)):
+            yield [obligation]
+        else:
+            shared.setdefault(obligation.parts[:1], []).append(obligation)
+    for group in shared.values():
+        yield from (group[k : k + BATCH_SIZE] for k in range(0, len(group), BATCH_SIZE))
+
+
+def _solver_for(obligation: Obligation, context: Any) -> Any:
+    if obligation.name.startswith(SIMULATION_PREFIX):
+        return z3.Then("simplify", "blast-term-ite", "simplify", "bit-blast", "sat", ctx=context).solver()
+    solver = z3.SimpleSolver(context)
+    # Splitting along the formula's structure follows the paths of a BDD, which is four times as fast.
+    solver.set(auto_config=False, case_split=3, random_seed=SEED)
+    return solver

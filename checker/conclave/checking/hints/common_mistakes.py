@@ -1,0 +1,199 @@
+"""Diagnoses common mistakes in first drafts of a model from the results of a search."""
+
+from __future__ import annotations
+
+import ast
+import linecache
+import re
+from collections.abc import Iterator
+from types import FrameType, TracebackType
+from typing import Any
+
+from conclave.base.errors import Disabled, ModelFault
+from conclave.language import types
+from conclave.language.crashes import Crashes
+from conclave.language.election import Election
+from conclave.language.model import Model, State
+from conclave.language.rules import RuleKind
+from conclave.language.source_positions import (
+    SHIPPED_DIRS,
+    class_position,
+    is_checker_file,
+    is_environment_file,
+    position_of,
+)
+from conclave.language.tables import has_tables
+from conclave.language.warnings import EMPTY_MODEL, ModelWarning, warn
+from conclave.runs.absolute_counters import with_absolute_counters
+from conclave.runs.election_properties import election_property_names, unclaimed_properties
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.scope_text import NO_FAULTS, describe_faults
+from conclave.runs.trace import Trace
+from conclave.runs.verdict import Run
+from conclave.search.exploration import Exploration
+
+_PROGRESS_PROPERTIES = ("no stuck state", "agreement", "termination", "recovery", "no dead end")
+_TERM_NAME = re.compile(r"term|epoch|ballot|round|view|generation|era\b|token|version", re.IGNORECASE)
+_LEADER_SAMPLES = 30
+"""Number of states in which the interpreter looks for a leader before compiled code scans all states."""
+
+
+def warn_if_trivial(exploration: Exploration) -> None:
+    """Warn if the model has only one state, or if no node ever leads."""
+    model, search = exploration.model, exploration.search
+    if not exploration.is_complete or type(model).__module__.startswith("conclave."):
+        return
+    if search.states == 1:
+        cause = "no step is enabled in it" if search.terminal_states else "no step changes it"
+        remedy = "check the guards and the initial values; a variable starts with the first value of its type"
+        if isinstance(model, Crashes) and describe_faults(model) == NO_FAULTS:
+            remedy = f"if all steps wait for a fault, allow one, such as crashes=1; otherwise {remedy}"
+        remedy = _idle_actors_remedy(model) if has_tables(model) else remedy
+        problem = f"the model has only one state: {cause}"
+        warn(model, ModelWarning(EMPTY_MODEL, problem, remedy, class_position(type(model))))
+    elif has_tables(model):
+        if len(unclaimed_properties(type(model))) < len(election_property_names(type(model))) and _nobody_leads(
+            exploration
+        ):
+            remedy = "a leader sets self.leader = self.me; if this is no election, write claims = ()"
+            place = class_position(type(model))
+            warn(model, ModelWarning(EMPTY_MODEL, "no node leads in any reachable state", remedy, place))
+    elif isinstance(model, Election) and _nobody_leads(exploration):
+        remedy = "check is_leader, and the guards of the steps that make a leader"
+        place = position_of(type(model).is_leader)
+        warn(model, ModelWarning(EMPTY_MODEL, "no node leads in any reachable state", remedy, place))
+
+
+def _idle_actors_remedy(model: Any) -> str:
+    states = model._tables.behavior.states.values()
+    outcomes = (outcome for local in states for step in local.steps.values() for outcome in step.outcomes)
+    if any(outcome.move is not None and outcome.after is None and outcome.failure is None for outcome in outcomes):
+        return "is_within is false after the first step; it has to be true in the states that are to be explored"
+    return "on_start has to send a message or to set a timer"
+
+
+def _nobody_leads(exploration: Exploration) -> bool:
+    import numpy as np
+
+    from conclave.search.memory.state_graph import evaluate
+    from conclave.specs.election import elected
+
+    search, interpreter = exploration.search, Interpreter(exploration.model)
+    if not exploration.has_random_access or type(exploration.model).is_leader is Election.is_leader:  # type: ignore[attr-defined]
+        return False
+    last = (search.representatives or search.states) - 1
+    try:
+        sample = dict.fromkeys(last * k // _LEADER_SAMPLES for k in range(_LEADER_SAMPLES, -1, -1))
+        if any(interpreter.evaluate(elected, exploration.state(number)) for number in sample):
+            return False
+    except ModelFault:
+        return False
+    leads = exploration.system.compile_predicate("elected", elected)
+    prover = getattr(search, "prover", None)
+    if prover is not None and not all(prover.maps_to(leads, leads, perm) for perm in prover.proved):
+        return False
+    address = exploration.native.predicates_address([leads])
+    return not np.any(evaluate(search.all_in_memory, address, exploration.request.threads))
+
+
+def violation_hints(result: Run) -> Iterator[str]:
+    """Yield hints for violations that may stem from a missing ``term_of``, or from a bound written as a guard."""
+    model, violated = result.model, result.violated
+    if not isinstance(model, Election) or type(model).__module__.startswith("conclave."):
+        return
+    uniqueness = violated.get("uniqueness")
+    if uniqueness is not None and uniqueness.trace is not None and type(model).term_of is Election.term_of:
+        yield from _suggest_term_of(with_absolute_counters(uniqueness.trace))
+    traces = (violated[name].trace for name in _PROGRESS_PROPERTIES if name in violated)
+    hints = (hint for trace in traces if trace is not None for hint in _bounds_as_guards(model, trace.states[-1]))
+    if hint := next(hints, ""):
+        yield hint
+
+
+def _suggest_term_of(trace: Trace) -> Iterator[str]:
+    """Suggest ``term_of`` if the final leaders differ in a number that looks like a term by type, name or growth."""
+    model: Any = trace.model
+    model.load(trace.states[-1])
+    leaders = [i for i in model.Node if model.is_alive(i) and model.is_leader(i)]
+    candidates = []
+    for place, value_type, rows in _per_node_numbers(trace):
+        values = [rows[-1][i] for i in leaders]
+        is_named = isinstance(value_type, types.CounterType) or _TERM_NAME.search(place) is not None
+        histories = [[row[i] for row in rows] for i in leaders]
+        grows = values != leaders and all(h == sorted(h) and h[0] < h[-1] for h in histories)
+        if len(set(values)) == len(values) and (is_named or grows):
+            candidates.append((not is_named, place, values))
+    for _, place, values in sorted(candidates, key=lambda entry: entry[0])[:1]:
+        yield (
+            f"the leaders that violate uniqueness differ in {place} ({' and '.join(map(str, values))}). If "
+            f"leaders of different terms may coexist, write def term_of(self, i): return self.{place}"
+        )
+
+
+def _per_node_numbers(trace: Trace) -> Iterator[tuple[str, types.Type, list[Any]]]:
+    """Yield each per-node number of a trace: its expression, its type, and its values by state and node."""
+    for k, (name, var) in enumerate(trace.model.variables.items()):
+        if not isinstance(var, types.MapType) or var.keys != trace.nodes:
+            continue
+        parts = [(f"{name}[i]", var.element_type, [state[k] for state in trace.states])]
+        if isinstance(var.element_type, types.RecordType):
+            parts = [
+                (f"{name}[i].{field}", part, [[record[j] for record in state[k]] for state in trace.states])
+                for j, (field, part) in enumerate(var.element_type.fields)
+            ]
+        for place, part, rows in parts:
+            if isinstance(part, types.CounterType) or (isinstance(part, types.IntType) and not part.is_timer):
+                yield place, part, rows
+
+
+def _bounds_as_guards(model: Model, state: State) -> Iterator[str]:
+    """Yield a hint for each step that is disabled in ``state`` only by a guard such as ``term < max_term``."""
+    interpreter = Interpreter(model, keeps_frames=True)
+    for step in interpreter.steps(state, [rule for rule in model.rules if rule.kind is not RuleKind.FAULT]):
+        obstacle = interpreter.obstacle(state, step)
+        frame, line = _user_frame(obstacle.__traceback__) if type(obstacle) is Disabled else (None, 0)
+        if frame is not None and (bound := _only_false_bound(model, frame, line)):
+            yield (
+                f"at the end of the counterexample, {step} is disabled only by {bound} (line {line}). If that is a "
+                f"bound of the model and not a part of the algorithm, move it out of when(...) into within({bound})"
+            )
+
+
+def _user_frame(traceback: TracebackType | None) -> tuple[FrameType | None, int]:
+    innermost: tuple[FrameType | None, int] = None, 0
+    while traceback is not None:
+        file = traceback.tb_frame.f_code.co_filename
+        if not is_checker_file(file):
+            is_user_code = not is_environment_file(file) and not file.startswith(SHIPPED_DIRS)
+            innermost = (traceback.tb_frame if is_user_code else None), traceback.tb_lineno
+        traceback = traceback.tb_next
+    return innermost
+
+
+def _only_false_bound(model: Model, frame: FrameType, line: int) -> str:
+    """Return the guard's only false conjunct if it compares a number that the method increases with a constant."""
+    try:
+        tree = ast.parse("".join(linecache.getlines(frame.f_code.co_filename, frame.f_globals)))
+        method = [n for n in ast.walk(tree) if isinstance(n, ast.FunctionDef) and _spans(n, line)][-1]
+        calls = (n for n in ast.walk(method) if isinstance(n, ast.Call) and ast.unparse(n.func) == "when")
+        guard = next(call for call in calls if _spans(call, line)).args[0]
+        terms = guard.values if isinstance(guard, ast.BoolOp) and isinstance(guard.op, ast.And) else [guard]
+        names = {**frame.f_globals, **frame.f_locals}
+        [failing] = [part for part in terms if not eval(ast.unparse(part), names)]
+    except Exception:  # no source, several false conjuncts, or one that relies on short-circuit evaluation
+        return ""
+    match failing:
+        case ast.Compare(number, [ast.Lt() | ast.LtE() | ast.NotEq()], [limit]) | ast.Compare(
+            limit, [ast.Gt() | ast.GtE()], [number]
+        ):
+            counted = ast.unparse(number.left if isinstance(number, ast.BinOp) else number)
+            sums = [n.left for n in ast.walk(method) if isinstance(n, ast.BinOp) and isinstance(n.op, ast.Add)]
+            sums += [n.target for n in ast.walk(method) if isinstance(n, ast.AugAssign)]
+            reads = {node.attr for node in ast.walk(limit) if isinstance(node, ast.Attribute)}
+            if counted in map(ast.unparse, sums) and not reads & model.variables.keys():
+                return ast.unparse(failing)
+    return ""
+
+
+def _spans(node: ast.stmt | ast.expr, line: int) -> bool:
+    return node.lineno <= line <= (node.end_lineno or line)

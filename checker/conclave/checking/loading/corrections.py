@@ -1,0 +1,64 @@
+"""Corrections to shipped models since a release, which invalidate recorded suites and checkpoints.
+
+Shipped models are a public interface, so more faithful behavior is added behind a parameter. Only a model that gave a
+wrong verdict is changed in place, and that change is listed here.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from conclave.language.model import Model
+
+
+@dataclass(frozen=True)
+class Correction:
+    """A correction to a shipped model.
+
+    model: the name of the class.
+    after: the last release without the correction.
+    description: the corrected behavior.
+    """
+
+    model: str
+    after: str
+    description: str
+    changes_steps: bool = True
+    """False if only verdicts differ. The states are then the same, and checkpoints remain valid."""
+
+    def __str__(self) -> str:
+        return (
+            f"the shipped model {self.model} was corrected after release {self.after}: {self.description}. "
+            "A suite that was recorded before that has to be recorded again."
+        )
+
+
+_NO_PROGRESS = "a property is unknown if runs only get to the horizon without what it demands"
+
+CORRECTIONS = (
+    Correction(
+        "Kubernetes",
+        "2360ba6",
+        "a holder takes its own lease back without waiting, and its first renewal is due at once",
+    ),
+    Correction("Raft", "2360ba6", "a hand-over passes the lease, and a node that is down begins no election"),
+    Correction(
+        "Zookeeper", "2360ba6", "a server joins a majority of its round also if the followers name different epochs"
+    ),
+    Correction(
+        "RaftMembers", "8c74324", f"nothing is owed without a majority of the members, and {_NO_PROGRESS}", False
+    ),
+    Correction("Raft", "8c74324", _NO_PROGRESS, changes_steps=False),
+    Correction("Lease", "8c74324", _NO_PROGRESS, changes_steps=False),
+    Correction(
+        "RaftMembers",
+        "380a40f",
+        "a node that has missed a committed change of the members does not excuse the cluster from electing a leader",
+        changes_steps=False,
+    ),
+)
+
+
+def corrections_of(model: type[Model]) -> list[Correction]:
+    shipped = {base.__name__ for base in model.__mro__ if base.__module__.startswith("conclave.models.")}
+    return [correction for correction in CORRECTIONS if correction.model in shipped]

@@ -1,0 +1,253 @@
+"""Loads a model by its shipped name (``chang-roberts``) or by its path (``./my_election.py:MyElection``)."""
+
+from __future__ import annotations
+
+import difflib
+import hashlib
+import importlib
+import importlib.util
+import inspect
+import pkgutil
+import re
+import sys
+import traceback
+from contextlib import redirect_stdout
+from pathlib import Path
+from types import ModuleType
+from typing import Any
+
+from conclave.actors.actor import Actor
+from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
+from conclave.base.sent_files import local_path
+from conclave.checking.loading.sibling_modules import (
+    NoBytecodeLoader,
+    package_of,
+    sibling_files,
+    sibling_imports,
+    unload_siblings,
+)
+from conclave.language.election import Election
+from conclave.language.model import Model
+from conclave.language.step_properties import abstractions_of
+
+_sources: dict[str, dict[Path, bytes | None]] = {}
+"""For each loaded model module: the contents of its file (first) and of the sibling files that it may import."""
+
+
+def name_of(model: type[Model]) -> str:
+    """Return the command-line name of a model class: ``chang-roberts`` for ``ChangRoberts``."""
+    return re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "-", model.__name__).lower()
+
+
+def shipped_models() -> dict[str, type[Model]]:
+    """Return all shipped models by name, in order of file and definition."""
+    from conclave import models
+
+    by_name: dict[str, type[Model]] = {}
+    for module in pkgutil.iter_modules(models.__path__):
+        by_name.update(_models_by_name(importlib.import_module(f"conclave.models.{module.name}")))
+    return by_name
+
+
+def shipped_mistakes() -> dict[str, type[Model]]:
+    """Return all shipped mistakes by name: ``NoVoteOnDisk`` in ``mistakes/raft.py`` is ``raft-no-vote-on-disk``."""
+    from conclave.models import mistakes as folder
+
+    return {
+        f"{file.name.replace('_', '-')}-{name}": model
+        for file in pkgutil.iter_modules(folder.__path__)
+        for name, model in _models_by_name(importlib.import_module(f"{folder.__name__}.{file.name}")).items()
+    }
+
+
+def violated_by_mistake(mistake: type[Model]) -> tuple[str, ...]:
+    """Return the property that a mistake is known to violate (its ``shows``), or nothing for other models.
+
+    A correct subclass of a mistake sets ``shows = None``.
+    """
+    shows = getattr(mistake, "shows", None)
+    if shows is None:
+        return ()
+    if not isinstance(shows, str) or not shows:
+        remedy = 'write shows = "uniqueness", or shows = None for a model that is no mistake'
+        raise ModelMistake(f"shows = {shows!r} in {mistake.__name__} is no name of a property", remedy)
+    return (shows,)
+
+
+def find_model(name: str) -> type[Model]:
+    """Return the model class for a shipped name or a path.
+
+    Raise ``UsageError`` if there is no such model, and ``ModelMistake`` if its file cannot be loaded.
+    """
+    if name.endswith(".toml"):
+        raise UsageError(f"{name} is a suite, not a model: conclave check {name} checks it")
+    file, _, class_name = name.rpartition(":")
+    if "/" in class_name or class_name.endswith(".py"):
+        file, class_name = name, ""
+    if file:
+        return _select_model(Path(file), class_name)
+    module = f"conclave.models.{name.replace('-', '_')}"
+    is_module = "." not in name and importlib.util.find_spec(module) is not None
+    models = _models_by_name(importlib.import_module(module)) if is_module else {}
+    if name not in models:
+        models = shipped_models()
+    if name in models:
+        return models[name]
+    buggy = shipped_mistakes()
+    if name in buggy:
+        return buggy[name]
+    local = [f"./{name}.py"] if name and Path(f"{name}.py").is_file() else []
+    close = local or difflib.get_close_matches(name.lower(), [*models, *buggy], n=1)
+    hint = f"; did you mean {close[0]}?" if close else "."
+    raise UsageError(
+        f"there is no model {name or repr(name)}{hint} Shipped are {', '.join(models)}. "
+        "A model of your own is a path: ./my_election.py:MyElection"
+    )
+
+
+def _models_by_name(module: ModuleType) -> dict[str, type[Model]]:
+    return {name_of(model): model for model in _models_in(module)}
+
+
+def _models_in(module: ModuleType) -> list[type[Model]]:
+    """Return a module's actor systems and its public subclasses of ``Model`` that have a rule."""
+    return _actors_in(module) + [
+        value
+        for value in vars(module).values()
+        if inspect.isclass(value)
+        and issubclass(value, Model)
+        and value.__module__ == module.__name__
+        and value.rule_names
+        and not value.__name__.startswith("_")
+    ]
+
+
+def _actors_in(module: ModuleType) -> list[type[Model]]:
+    """Return the models of a module's actor classes, except for classes that only implement a party."""
+    classes: list[Any] = [v for v in vars(module).values() if inspect.isclass(v) and issubclass(v, Actor)]
+    classes = [cls for cls in classes if cls.__module__ == module.__name__ and not cls.__name__.startswith("_")]
+    if not classes:
+        return []
+    from conclave.actors.build import models_of
+
+    return models_of(tuple(dict.fromkeys(classes)))
+
+
+def models_in_file(path: Path) -> list[type[Model]]:
+    path = local_path(path)
+    if not path.is_file():
+        close = difflib.get_close_matches(path.name, [file.name for file in path.parent.glob("*.py")], n=1)
+        hint = f"; did you mean {path.with_name(close[0])}?" if close else ""
+        raise UsageError(f"there is no file {path}{hint}")
+    return _models_in(_load(path.resolve()))
+
+
+def files_read() -> dict[Path, bytes]:
+    """Return the contents, at load time, of all model files and of the siblings that they may import."""
+    return {path: text for texts in _sources.values() for path, text in texts.items() if text is not None}
+
+
+def loaded_from(model: type[Model]) -> dict[Path, bytes | None]:
+    """Return the contents, at load time, of a model's file (first) and its siblings; empty if not loaded by path."""
+    return _sources.get(model.__module__, {})
+
+
+def _select_model(path: Path, class_name: str) -> type[Model]:
+    models = models_in_file(path)
+    if class_name:
+        chosen = [model for model in models if class_name in (model.__name__, name_of(model))]
+        if chosen:
+            return chosen[0]
+        names = ", ".join(model.__name__ for model in models) or "none with a rule"
+        raise UsageError(f"{path} defines no model {class_name}; it defines {names}")
+    refined = [spec.model for model in models for spec in abstractions_of(model).values()]
+    if len(concrete := [model for model in models if model not in refined]) == 1:
+        return concrete[0]
+    if not models:
+        raise UsageError(
+            f"{path} defines no model: a subclass of conclave.Model with at least one @rule, or of conclave.Actor"
+        )
+    names = " or ".join(f"{path}:{model.__name__}" for model in models)
+    raise UsageError(f"{path} defines {len(models)} models; say which: {names}")
+
+
+def _load(path: Path) -> ModuleType:
+    package, home = package_of(path)
+    digest = hashlib.blake2b(bytes(path), digest_size=8).hexdigest()
+    name = f"{package}.model_{digest}".lstrip(".")
+    if name in sys.modules:
+        return sys.modules[name]
+    if path.suffix != ".py":
+        raise UsageError(f"{path} is not a Python file: a model stands in a file whose name ends in .py")
+    spec = importlib.util.spec_from_file_location(name, path, loader=NoBytecodeLoader(name, str(path)))
+    assert spec is not None and spec.loader is not None
+    module = importlib.util.module_from_spec(spec)
+    sys.modules[name] = module
+    texts = {path: _read_or_none(path)}
+    try:
+        with sibling_imports(path.parent, home), redirect_stdout(sys.stderr):
+            spec.loader.exec_module(module)
+    except BaseException as problem:
+        del sys.modules[name]
+        if isinstance(problem, Exception | SystemExit):
+            raise explain_load_error(path, problem) from None
+        raise
+    _sources[name] = texts | {file: _read_or_none(file) for file in sibling_files(path.parent)}
+    return module
+
+
+def unload_edited() -> None:
+    """Unload each model whose file or imported siblings have been edited, so that the next use reloads it."""
+    for name, texts in list(_sources.items()):
+        if any(_read_or_none(file) != text for file, text in texts.items()):
+            del _sources[name]
+            sys.modules.pop(name, None)
+            unload_siblings(next(iter(texts)).parent)
+
+
+def _read_or_none(file: Path) -> bytes | None:
+    try:
+        return file.read_bytes()
+    except OSError:
+        return None
+
+
+def explain_load_error(path: Path, problem: BaseException) -> ConclaveError:
+    """Convert an exception from importing a user's file into a ``ModelMistake`` with position and remedy."""
+    cause: Any = problem.__cause__ if isinstance(problem, RuntimeError) and problem.__cause__ else problem
+    if isinstance(cause, SyntaxError):
+        position = Position(cause.filename or str(path), cause.lineno or 1, cause.offset or 1)
+        if "codec can't decode" in str(cause.msg):
+            return ModelMistake("this is not text in UTF-8", "save the file as UTF-8", position)
+        return ModelMistake(f"Python cannot read this: {cause.msg}", "fix the syntax", position)
+    place: Position | None = None
+    for frame in [*traceback.extract_tb(problem.__traceback__), *traceback.extract_tb(cause.__traceback__)]:
+        if Path(frame.filename) == path:
+            place = Position(frame.filename, frame.lineno or 1, (frame.colno or 0) + 1)
+    if isinstance(cause, ModelMistake):
+        return ModelMistake(cause.problem, cause.remedy, cause.position or place)
+    if isinstance(cause, ConclaveError):
+        return ModelMistake(str(cause), "", place)
+    if isinstance(cause, NameError):
+        return ModelMistake(str(cause), _undefined_name_remedy(cause.name), place)
+    if isinstance(cause, SystemExit):
+        remedy = 'put what is to run as a script under if __name__ == "__main__":'
+        return ModelMistake("loading the model ends the process", remedy, place)
+    if isinstance(cause, ImportError) and (cause.name or "").partition(".")[0] == "checker":
+        return ModelMistake(str(cause), "the package is called conclave: from conclave import ...", place)
+    if isinstance(cause, ImportError):
+        return ModelMistake(str(cause), "install or correct what is imported", place)
+    bare = re.match(r"(\w+)\(\) missing 1 required positional argument: 'function'", str(cause))
+    remedy = f"write @{bare[1]} without parentheses" if bare else ""
+    return ModelMistake(f"loading the model raised {type(cause).__name__}: {cause}", remedy, place)
+
+
+def _undefined_name_remedy(name: str | None) -> str:
+    if name in Election.declared_parameters or name == "Node":
+        return (
+            f"write Election.{name} in an election (or the name of another base class, as in Crashes.{name}), "
+            f"or declare it above: {name} = ..."
+        )
+    if name == "self":
+        return "there is none outside of methods: name what is declared above, or Election.Node"
+    return "import it (from conclave import ...), or define it before it is used"

@@ -1,0 +1,161 @@
+"""Imports from a model's own folder. Each folder has its own modules, so equal names in two folders do not clash."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from functools import cache
+from importlib.machinery import (
+    BYTECODE_SUFFIXES,
+    EXTENSION_SUFFIXES,
+    SOURCE_SUFFIXES,
+    ExtensionFileLoader,
+    FileFinder,
+    SourceFileLoader,
+    SourcelessFileLoader,
+)
+from importlib.util import cache_from_source
+from pathlib import Path
+from types import CodeType, ModuleType
+
+from conclave.base.sent_files import PACKAGE
+from conclave.language.source_positions import LIBRARY_DIRS
+
+_siblings: dict[Path, dict[str, ModuleType]] = {}
+"""For each folder, the modules that models have imported from it."""
+
+
+def package_of(file: Path) -> tuple[str, Path]:
+    """Return the package of a file ("" if none) and the folder that contains the top-level package."""
+    home, package = file.parent, ""
+    while (home / "__init__.py").is_file() and home.name.isidentifier():
+        package = f"{home.name}.{package}".rstrip(".")
+        home = home.parent
+    return package, home
+
+
+class NoBytecodeLoader(SourceFileLoader):
+    """Always compiles the source, and writes no bytecode into the user's folder.
+
+    Python's cache misses an edit that keeps the file's size and happens within the same second.
+    """
+
+    def get_code(self, fullname: str) -> CodeType:
+        path = self.get_filename(fullname)
+        code: CodeType = self.source_to_code(self.get_data(path), path)
+        return code
+
+
+class _FreshBytecodeLoader(NoBytecodeLoader):
+    """Uses cached bytecode unless it is stale. This is for the user's other modules, which may be many."""
+
+    def get_code(self, fullname: str) -> CodeType:
+        code = None if has_stale_bytecode(Path(self.path)) else SourceFileLoader.get_code(self, fullname)
+        return code or super().get_code(fullname)
+
+
+def has_stale_bytecode(path: Path) -> bool:
+    """Return whether Python would use bytecode of an older version of a file, written within the same second."""
+    bytecode = Path(cache_from_source(path))
+    try:
+        source = path.stat()
+        with bytecode.open("rb") as file:
+            is_older = os.fstat(file.fileno()).st_mtime_ns < source.st_mtime_ns
+            return is_older and int.from_bytes(file.read(12)[8:], "little") == int(source.st_mtime)
+    except OSError:
+        return False
+
+
+@contextmanager
+def _read_from_source(places: list[Path]) -> Iterator[None]:
+    """While the block runs, import modules under ``places`` from source. Libraries are not affected."""
+
+    def is_user_dir(path: str) -> bool:
+        return not is_library(path) and not Path(path).is_relative_to(PACKAGE) and os.path.isdir(path)
+
+    def finder(path: str) -> FileFinder:
+        if not is_user_dir(path):
+            raise ImportError
+        loader = NoBytecodeLoader if any(Path(path).is_relative_to(place) for place in places) else _FreshBytecodeLoader
+        loaders = (ExtensionFileLoader, EXTENSION_SUFFIXES), (loader, SOURCE_SUFFIXES)
+        return FileFinder(path, *loaders, (SourcelessFileLoader, BYTECODE_SUFFIXES))
+
+    def clear_finders() -> None:
+        for path in list(filter(is_user_dir, sys.path_importer_cache)):
+            del sys.path_importer_cache[path]
+
+    clear_finders()
+    sys.path_hooks.insert(0, finder)
+    try:
+        yield
+    finally:
+        sys.path_hooks.remove(finder)
+        clear_finders()
+
+
+@contextmanager
+def sibling_imports(folder: Path, home: Path) -> Iterator[None]:
+    """While the block runs, make modules in ``folder`` and in ``home`` importable, and hide other models' siblings.
+
+    ``home`` contains the top-level package of the model.
+    """
+    for other_folder, modules in _siblings.items():
+        if other_folder != folder:
+            for name in [name for name, module in modules.items() if sys.modules.get(name) is module]:
+                del sys.modules[name]
+    sys.modules.update(_siblings.get(folder, {}))
+    before = set(sys.modules)
+    places = list(dict.fromkeys([folder, home]))
+    sys.path[:0] = map(str, places)
+    try:
+        with _read_from_source(places):
+            yield
+    finally:
+        for place in places:
+            with suppress(ValueError):  # a model may have changed the path itself
+                sys.path.remove(str(place))
+        new = set(sys.modules) - before
+        siblings = {name: sys.modules[name] for name in new if _folder(name.partition(".")[0]) in places}
+        _siblings.setdefault(folder, {}).update(siblings)
+
+
+def is_user_module(module: ModuleType) -> bool:
+    """Return whether a module lies outside the standard library and installed packages."""
+    places = [getattr(module, "__file__", None), *getattr(module, "__dict__", {}).get("__path__", ())]
+    return any(isinstance(place, str) and not is_library(place) for place in places)
+
+
+@cache
+def is_library(path: str) -> bool:
+    return f"{path}{os.sep}".startswith(LIBRARY_DIRS) or not {"site-packages", "dist-packages"}.isdisjoint(
+        Path(path).parts
+    )
+
+
+def sibling_module(folder: Path, name: str) -> ModuleType | None:
+    return _siblings.get(folder, {}).get(name)
+
+
+def sibling_files(folder: Path) -> list[Path]:
+    return [Path(module.__file__) for module in _siblings.get(folder, {}).values() if module.__file__]
+
+
+def unload_siblings(folder: Path) -> None:
+    """Unload the siblings of the models in ``folder``, so that they are imported afresh."""
+    for name in _siblings.pop(folder, {}):
+        sys.modules.pop(name, None)
+
+
+def forget_folders_under(top: Path) -> None:
+    """Drop the records of all folders under ``top``. The caller unloads their modules."""
+    for folder in [folder for folder in _siblings if folder.is_relative_to(top)]:
+        del _siblings[folder]
+
+
+def _folder(name: str) -> Path | None:
+    module = sys.modules.get(name)
+    places = [getattr(module, "__file__", None) or "", *getattr(module, "__path__", ())]
+    place = Path(places[0] or places[-1])
+    return (place.parent if place.stem == "__init__" else place).parent

@@ -1,0 +1,211 @@
+"""A portfolio worker: a second engine in its own process, started once the main engine has run for a few seconds.
+
+The process is spawned, not forked, because by then the search has threads and a large heap. It reloads the model from
+its source file, so a class defined in a notebook or in the main script gets no worker.
+"""
+
+from __future__ import annotations
+
+import os
+import pickle
+import resource
+import signal
+import sys
+import threading
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+from typing import cast
+
+from conclave.base.cores import usable_cores
+from conclave.base.deadline import Deadline
+from conclave.base.errors import ConclaveError
+from conclave.base.subprocess_worker import SubprocessWorker
+from conclave.base.waiting import POLL_SECONDS
+from conclave.checking.loading.find_model import loaded_from, models_in_file
+from conclave.checking.run_engine import run_engine
+from conclave.runs.progress import Progress
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Verdict
+
+HEAD_START_SECONDS = 3.0
+"""How long the main engine runs alone. Most checks finish in that time."""
+FULL_PRIORITY_SECONDS = 15
+"""Processor time after which the worker lowers its priority. Most of its results come earlier."""
+MIN_WORKER_BYTES = 256 << 20
+"""Minimum memory for which a worker is worth starting."""
+_MAX_NICENESS = 19
+
+
+def has_spare_core() -> bool:
+    return usable_cores() > 1
+
+
+@dataclass(frozen=True)
+class WorkerVerdict:
+    """A verdict sent by the worker process; ``data`` is its serialized form."""
+
+    property: str
+    outcome: Outcome
+    data: bytes
+
+
+class PortfolioWorker:
+    """Runs another engine on the same request in a child process.
+
+    memory: the memory limit of the process, in bytes.
+    on_verdict: called with each verdict, from a background thread.
+    is_eager: start at once and keep full priority.
+    may_wait: the start is postponed while this returns True.
+    """
+
+    def __init__(
+        self,
+        request: Request,
+        engine: str,
+        memory: int,
+        on_verdict: Callable[[WorkerVerdict], None],
+        is_eager: bool = False,
+        may_wait: Callable[[], bool] = lambda: False,
+    ) -> None:
+        self._may_wait = may_wait
+        self.progress: Progress | None = None
+        self._is_eager = is_eager
+        self._request = request
+        self._engine = engine
+        self._memory = memory
+        self._on_verdict = on_verdict
+        self._stopped = threading.Event()
+        self._lock = threading.Lock()
+        self._process: SubprocessWorker | None = None
+        self._thread = threading.Thread(target=self._listen, daemon=True)
+        self._thread.start()
+
+    def _listen(self) -> None:
+        if self._stopped.wait(0 if self._is_eager else HEAD_START_SECONDS):
+            return
+        while self._may_wait():
+            if self._stopped.wait(POLL_SECONDS):
+                return
+        job = make_job(self._request, self._engine, self._memory)
+        if job is None:
+            return
+        with suppress(OSError):  # no process can be started
+            with self._lock:
+                if self._stopped.is_set():
+                    return
+                self._process = SubprocessWorker(
+                    partial(WorkerProcess, self._is_eager), self._memory, shares_session=True
+                )
+            for message in self._process.stream("answer", job):
+                if isinstance(message, WorkerVerdict):
+                    self._on_verdict(message)
+                else:
+                    self.progress = message
+
+    @property
+    def is_finished(self) -> bool:
+        return not self._thread.is_alive()
+
+    def stop(self) -> None:
+        self._stopped.set()
+        with self._lock:
+            if self._process is not None:
+                self._process.kill()
+        self._thread.join()
+
+    def decode(self, message: WorkerVerdict) -> Verdict | None:
+        """Deserialize a verdict and replay its trace. Return None if the worker loaded a different model source."""
+        from conclave.checking.suites.serialization import from_bytes
+
+        try:
+            return cast(Verdict, from_bytes(message.data, lambda: self._request.model))
+        except (ConclaveError, LookupError, TypeError, ValueError):
+            return None
+
+
+@dataclass(frozen=True)
+class WorkerJob:
+    """The part of a request that is sent to the worker process.
+
+    model: the pickled class, parameters and options. Unpickling needs ``sys_path`` and the loaded ``sources``.
+    sources: the model's files; see ``loaded_from``.
+    """
+
+    model: bytes
+    sys_path: Sequence[str]
+    sources: Mapping[Path, bytes | None]
+    engine: str
+    name: str
+    properties: Sequence[str]
+    memory: int
+    seconds: float | None
+
+
+def make_job(request: Request, engine: str, memory: int) -> WorkerJob | None:
+    """Return the job for a request, or None if another process could not load the model."""
+    model_class = type(request.model)
+    if model_class.__module__ == "__main__":
+        return None
+    try:
+        model = pickle.dumps((model_class, request.model.parameters, dict(request.options)))
+    except (pickle.PicklingError, AttributeError):  # a local class, or one that has been redefined
+        return None
+    properties, seconds = tuple(request.properties), request.deadline.remaining
+    return WorkerJob(model, sys.path, loaded_from(model_class), engine, request.name, properties, memory, seconds)
+
+
+class WorkerProcess:
+    """The half of a ``PortfolioWorker`` that lives in the child process."""
+
+    def __init__(self, is_eager: bool) -> None:
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C and kills this process
+        if not is_eager:
+            _schedule_priority_drop()
+
+    def answer(self, send: Callable[[WorkerVerdict | Progress], None], job: WorkerJob) -> None:
+        """Run the engine, and send its verdicts and progress to the parent."""
+        from conclave.checking.suites.serialization import to_bytes
+        from conclave.smt.sat import CadicalSolver
+
+        CadicalSolver.may_use_child = False
+        sys.path[:] = job.sys_path  # the model's module may be in the working directory
+        if job.sources:
+            models_in_file(next(iter(job.sources)))
+        model_class, parameters, options = pickle.loads(job.model)
+        if loaded_from(model_class) != job.sources:  # the source was edited in the meantime
+            return
+        has_same_source = bool(job.sources) or model_class.__module__.startswith("conclave.")
+
+        def on_verdict(verdict: Verdict) -> None:
+            # The parent replays a counterexample, but it cannot detect a proof about a different source.
+            if verdict.trace is not None or has_same_source:
+                send(WorkerVerdict(verdict.property, verdict.outcome, to_bytes(verdict)))
+
+        def on_progress(progress: Progress) -> None:
+            if progress.activity:
+                send(progress)
+
+        request = Request(model_class(**parameters), job.name, job.properties, job.memory, Deadline(job.seconds))
+        run_engine(
+            replace(request, options=options, on_verdict=on_verdict, on_progress=on_progress, finds_sizes=False),
+            job.engine,
+        )
+
+
+def _schedule_priority_drop() -> None:
+    """Drop to the lowest priority after ``FULL_PRIORITY_SECONDS`` of processor time."""
+    _, hard_limit = resource.getrlimit(resource.RLIMIT_CPU)
+
+    def drop_priority(number: int, frame: object) -> None:
+        os.nice(_MAX_NICENESS)
+        for thread in threading.enumerate() if sys.platform == "linux" else ():  # on Linux, priority is per thread
+            with suppress(ProcessLookupError):
+                os.setpriority(os.PRIO_PROCESS, thread.native_id or 0, _MAX_NICENESS)
+        resource.setrlimit(resource.RLIMIT_CPU, (hard_limit, hard_limit))
+
+    signal.signal(signal.SIGXCPU, drop_priority)
+    if hard_limit == resource.RLIM_INFINITY or hard_limit > FULL_PRIORITY_SECONDS:
+        resource.setrlimit(resource.RLIMIT_CPU, (FULL_PRIORITY_SECONDS, hard_limit))

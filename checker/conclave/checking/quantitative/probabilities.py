@@ -1,0 +1,227 @@
+"""Probabilistic model checking of one configuration as an MDP: the probability and expected cost of reaching a goal."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from decimal import ROUND_FLOOR
+from pathlib import Path
+from types import FunctionType
+from typing import Any
+
+import numpy as np
+from numpy.typing import NDArray
+
+from conclave.base.deadline import GaveUp
+from conclave.base.deadline import interruptible as until_deadline
+from conclave.base.errors import ModelFault, ModelMistake, UsageError
+from conclave.base.replace_file import replace_file
+from conclave.checking.quantitative.message_bounds import election_goal, message_weights
+from conclave.compiler.system import TransitionSystem
+from conclave.language.clocks import Clocks
+from conclave.language.formula import OR, Atom, atom
+from conclave.language.model import Model, Rule
+from conclave.language.rules import RuleKind, Timing
+from conclave.liveness.graph import lasso
+from conclave.liveness.graph.csr import BoolArray
+from conclave.liveness.graph.step_names import parse_step_names
+from conclave.liveness.run_graph import RunGraph
+from conclave.probability.mdp import build_mdp
+from conclave.probability.queries import ReachabilityQuery
+from conclave.probability.umb import umb_archive
+from conclave.probability.values import MdpSolver
+from conclave.runs.probabilistic_results import DEFAULT_GOAL, Average, Chances, Unfinished, format_rounded
+from conclave.runs.progress import Progress
+from conclave.runs.replay import replay
+from conclave.runs.request import Request
+from conclave.runs.trace import Trace
+
+_MAY_MISS = "under some fair scheduler, the goal may never be reached"
+
+
+_EXAMPLE = 'write counted = {"rounds": "draw(i=0)", "failures": ("crash", "lose")}'
+
+
+def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) -> Chances:
+    """Compute minimum and maximum probabilities and expected costs over all fair schedulers.
+
+    until: name of the model's predicate that is the goal, or "" for agreement on a leader.
+    umb: file to which the MDP is exported for other tools.
+
+    Raise ``UsageError`` for an invalid query, ``ModelMistake`` if a guard depends on a random choice, ``MemoryError``
+    if memory runs out, and ``Unfinished`` at the deadline or on Ctrl-C.
+    """
+    request, rewards = runs.exploration.request, reward_structures(runs)
+    solver, partial_results = MdpSolver(_progress_reporter(request)), list[tuple[str, str]]()
+    mdp, event = _reachability_problem(runs, until, solver)
+    if umb is not None:
+        replace_file(umb, umb_archive(mdp.steps, mdp.initial, mdp.goal, {c.name: c.weights for c in rewards}))
+    current_cost = ""
+    try:
+        with until_deadline(request.deadline):
+            p_min, p_max = mdp.probability()
+            partial_results += Chances(event, p_min, p_max).summary.items()
+            certain, averages = mdp if p_min.low == 1 else mdp.almost_sure, []
+            for reward in rewards:
+                if certain is None:
+                    break
+                current_cost = reward.name
+                averages.append(_expected_cost(runs, certain, reward, is_certain=certain is mdp))
+                partial_results = [*Chances(event, p_min, p_max, tuple(averages)).summary.items()]
+            current_cost = ""
+            if p_min.low < 1:
+                return Chances(event, p_min, p_max, tuple(averages), trap=_replay_path(runs, mdp.path_into_trap()))
+            distribution = mdp.distribution(averages[0], rewards[0].weights)
+            return Chances(event, p_min, p_max, tuple(averages), distribution)
+    except (GaveUp, KeyboardInterrupt):
+        if current_cost and solver.lower_bound:
+            partial_results.append((current_cost, f"at least {format_rounded(solver.lower_bound, 6, ROUND_FLOOR)}"))
+        raise Unfinished(", ".join(f"{name} {value}" for name, value in partial_results)) from None
+
+
+def _expected_cost(runs: RunGraph, mdp: ReachabilityQuery, reward: RewardStructure, is_certain: bool) -> Average:
+    """Compute an expected cost. ``is_certain``: all fair schedulers reach the goal, not only those of ``mdp``."""
+    if not is_certain:
+        return replace(mdp.average(reward.name, reward.weights, has_maximum=False)[0], why_no_most=_MAY_MISS)
+    delay = explain_unbounded_time(runs, mdp) if reward.is_time else ""
+    average, path = mdp.average(reward.name, reward.weights, has_maximum=not delay)
+    if delay:
+        return replace(average, why_no_most=delay)
+    if path is not None:
+        average = replace(average, trace=_replay_path(runs, path))
+        if not _has_faults(runs.exploration.system):
+            average = replace(average, at_random=mdp.uniform_average(reward.weights))
+    return average
+
+
+def _progress_reporter(request: Request) -> Callable[[str], None]:
+    """Return a callback that reports progress at most five times a second."""
+    last = 0.0
+
+    def report(activity: str) -> None:
+        nonlocal last
+        if request.on_progress is not None and request.deadline.elapsed > last + 0.2:
+            last = request.deadline.elapsed
+            request.on_progress(Progress(request.title, 0, 0, 0, 0, 0, request.memory, 0, last, activity=activity))
+
+    return report
+
+
+def _has_faults(system: TransitionSystem) -> bool:
+    return any(system.rules[instance.rule].kind is RuleKind.FAULT for instance in system.instances)
+
+
+def elects_almost_surely(runs: RunGraph) -> bool:
+    """Return whether a leader is agreed on with probability 1; False if that cannot be determined."""
+    try:
+        return not _reachability_problem(runs)[0].traps.any()
+    except (UsageError, ModelMistake, ModelFault, MemoryError):
+        return False
+
+
+def _reachability_problem(
+    runs: RunGraph, until: str = "", solver: MdpSolver | None = None
+) -> tuple[ReachabilityQuery, str]:
+    """Return the reachability problem and the name of its goal. Raises the errors of ``compute_chances``."""
+    model = runs.exploration.model
+    goal = _goal_atom(model, until) if until else election_goal(model)
+    if goal is None:
+        raise UsageError(
+            f"{type(model).__name__} is not an election: name the goal with --until NAME, a method of the model"
+        )
+    runs.evaluate([goal])
+    if runs.values(goal).error_state >= 0:
+        raise ModelFault(f"in some state it cannot be told whether {goal.name}")
+    mdp = ReachabilityQuery(
+        build_mdp(runs), runs.fairness, runs.graph.initial, runs.values(goal).holds, runs.growth_cases(), solver
+    )
+    horizon = runs.exploration.system.horizon
+    if horizon and mdp.may_take(runs.labels.horizon()[runs.graph.labels]):
+        raise UsageError(
+            f"a run may come to the horizon ({' and '.join(horizon)}), and probabilities beyond it are not known; "
+            "choose larger bounds, or a model without"
+        )
+    return mdp, goal.name if until else DEFAULT_GOAL
+
+
+def _goal_atom(model: Model, name: str) -> Atom:
+    function = getattr(type(model), name, None)
+    if not isinstance(function, FunctionType) or function.__code__.co_argcount != 1 or name in model.rule_names:
+        raise UsageError(f"--until {name}: {type(model).__name__} has no method {name}(self) that says yes or no")
+    return atom(function, name.replace("_", " "))
+
+
+def _replay_path(runs: RunGraph, path: lasso.Path) -> Trace:
+    labels = ((int(runs.graph.labels[transition]), target) for transition, target in path.steps)
+    return replay(runs.exploration.model, *runs.decode_path(path.initial, tuple(labels)))
+
+
+# Costs: messages, and the steps listed in the model's attribute ``counted``.
+
+
+@dataclass(frozen=True)
+class RewardStructure:
+    """A cost with a weight for each transition. ``is_time`` is true if it counts ticks of real time."""
+
+    name: str
+    weights: NDArray[Any]
+    is_time: bool = False
+
+
+def reward_structures(runs: RunGraph) -> list[RewardStructure]:
+    """Return the model's costs; by default, the number of steps. Raise ``ModelMistake`` if ``counted`` is invalid."""
+    model = runs.exploration.model
+    if not isinstance(model.counted, Mapping):
+        raise ModelMistake(f"counted of {type(model).__name__} is {model.counted!r}, not a dict", _EXAMPLE)
+    rewards = [_parse_reward(runs, name, steps) for name, steps in model.counted.items()]
+    if model.networks and "messages" not in model.counted:
+        rewards.append(RewardStructure("messages", message_weights(runs)))
+    return rewards or [RewardStructure("steps", np.ones(runs.graph.transitions, np.uint8))]
+
+
+def _parse_reward(runs: RunGraph, key: Any, steps: Any) -> RewardStructure:
+    model, names = runs.exploration.model, [steps] if isinstance(steps, str) else steps
+    is_listed = isinstance(names, tuple | list | set | frozenset) and all(isinstance(name, str) for name in names)
+    if not isinstance(key, str) or not is_listed or not names:
+        raise ModelMistake(f"counted of {type(model).__name__} has {key!r}: {steps!r}, which names no steps", _EXAMPLE)
+    text = OR.join(sorted(names))
+    try:
+        rule_names = {name.rule for name in parse_step_names(model, text)}
+    except UsageError as problem:
+        raise ModelMistake(f"counted of {type(model).__name__}, {key!r}: {problem}", _EXAMPLE) from None
+    is_time = any(rule.name in rule_names and _is_tick(rule) for rule in model.rules)
+    if is_time:  # real time also passes when some clocks miss the tick
+        text = OR.join([text, *(rule.name for rule in model.rules if rule.function is Clocks.miss_tick)])
+    return RewardStructure(key, runs.step_mask(text)[runs.graph.labels], is_time)
+
+
+def _is_tick(rule: Rule) -> bool:
+    return rule.timing is Timing.TICK and rule.kind is not RuleKind.FAULT
+
+
+def explain_unbounded_time(runs: RunGraph, mdp: ReachabilityQuery) -> str:
+    """Return the reason why unbounded time may pass before the goal is reached, or "" if there is none.
+
+    If no timer runs, time passes without a step, unless a prompt step is enabled. If timers are restarted infinitely
+    often, ticks form a cycle.
+    """
+    rules = runs.exploration.model.rules
+    ticks = _enabled_states(runs, [rule for rule in rules if _is_tick(rule)])
+    untimed = (
+        mdp.before_goal & ~ticks & ~_enabled_states(runs, [rule for rule in rules if rule.timing is Timing.PROMPT])
+    )
+    tick = OR.join(rule.name for rule in rules if _is_tick(rule))
+    waiting = untimed | (mdp.costly_cycle_states(runs.step_mask(tick)[runs.graph.labels]) & ticks)
+    slow = [rule for rule in rules if rule.kind is not RuleKind.FAULT and not _is_tick(rule)]
+    names = [rule.name for rule in slow if (waiting & _enabled_states(runs, [rule])).any()] if waiting.any() else []
+    if not names:
+        return "time may pass while no timer runs" if untimed.any() else ""
+    return f"{' and '.join(names)} {'is' if len(names) == 1 else 'are'} not prompt, and may take any time"
+
+
+def _enabled_states(runs: RunGraph, rules: list[Rule]) -> BoolArray:
+    graph = runs.graph
+    if not rules:
+        return np.zeros(graph.states, np.bool_)
+    prefix_sums = np.concatenate([[0], np.cumsum(runs.step_mask(OR.join(rule.name for rule in rules))[graph.labels])])
+    return np.asarray(np.diff(prefix_sums[graph.offsets]) > 0)

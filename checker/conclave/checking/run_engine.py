@@ -1,0 +1,64 @@
+"""The entry point to all engines: validates the options, enforces the deadline and resolves open sizes."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from conclave.base.deadline import GaveUp, time_limit
+from conclave.base.errors import UsageError
+from conclave.base.stack import call_on_large_stack
+from conclave.checking.engine import EXPLORER, engines
+from conclave.checking.verdicts.unknown import all_unknown
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.sizes import open_sizes
+from conclave.language.tables import has_tables
+from conclave.language.warnings import sorted_warnings, warnings_of
+from conclave.runs.request import Request
+from conclave.runs.verdict import Run
+
+
+def run_engine(request: Request, name: str = EXPLORER) -> Run:
+    """Run the engine ``name`` and return its result, at the latest by the request's deadline.
+
+    Raise ``UsageError`` for an unknown engine or option. Exceptions of ``Engine.check`` propagate.
+    """
+    available = engines()
+    if name not in available:
+        raise UsageError(f"there is no engine {name}: there are {', '.join(available)}")
+    engine = available[name]
+    for option in request.options.keys() - {opt.name for opt in engine.options}:
+        supporting = [e.name for e in available.values() if option in {opt.name for opt in e.options}]
+        hint = f"it is for --engine {' or '.join(supporting)}" if supporting else "there is no such option"
+        raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")
+    try:
+        with time_limit(request.deadline):
+            result = _add_missing_verdicts(request, name, call_on_large_stack(lambda: dispatch(request, name)))
+    except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
+        result = all_unknown(request, name, f"{problem}; give more with --seconds")
+    return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
+
+
+def dispatch(request: Request, name: str) -> Run:
+    """Run an engine, enlarging the model's open sizes until they suffice."""
+    _ = request.selection  # a model that is refined brings its sizes along
+    if request.finds_sizes and has_tables(request.model):
+        from conclave.checking.verdicts.actors import check_actors
+
+        return check_actors(request, name)
+    if not (request.finds_sizes and open_sizes(request.model)):
+        return engines()[name].check(request)
+    from conclave.checking.sizes.sizing import check_with_sizing
+
+    return check_with_sizing(request, name)
+
+
+def _add_missing_verdicts(request: Request, name: str, result: Run) -> Run:
+    """Add an "unknown" verdict for each property that the engine skipped, so that it cannot pass unnoticed."""
+    covered = {verdict.property for verdict in result.verdicts} | result.left_out.keys()
+    if not request.selection.errors:
+        covered.add(NO_MODEL_ERROR.name)
+    requested = {p.name for p in request.selection.states} | {p.name for p, _ in request.selection.temporal}
+    if {NO_MODEL_ERROR.name, *requested} <= covered:
+        return result
+    unknown = all_unknown(request, name, f"--engine {name} cannot check this property; use --engine {EXPLORER}")
+    return replace(result, verdicts=(*result.verdicts, *(v for v in unknown.verdicts if v.property not in covered)))

@@ -1,0 +1,98 @@
+"""Explains unbounded growth: what grows, through which steps, and which line would bound it."""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterable
+
+from conclave.frontend.source import source_of
+from conclave.language.model import Model, Rule, RuleAction
+from conclave.language.network import Order
+from conclave.language.sizes import NEGATIVE_INT_SIZE
+from conclave.runs.increases import Increase
+from conclave.runs.pumping import Pump
+
+_ELEMENT_PREFIX = "an element of "
+_USE_COUNTER = (
+    "Or, if the number is only compared, copied and increased, declare Term = Counter() and use it in place of int"
+)
+
+
+def describe_growth(pump: Pump, model: Model) -> str:
+    """Describe the loop that makes the state space infinite, and suggest a remedy."""
+    place, name = pump.path, pump.size.name
+    if name in model.networks:
+        source, target = place.removeprefix(name)[1:-1].split("][")
+        place, remedy = f"the link of {name} from {source} to {target}", _link_remedy(name, pump.rule)
+        if model.networks[name].order is Order.FIFO:
+            remedy += ". Without an edit, --engine bdd may prove properties for links of any length"
+    else:
+        remedy = _variable_remedy(pump)
+        holder, field = re.split(r"[.\[]", place.removeprefix(_ELEMENT_PREFIX))[0], place.rpartition("]")[2].lstrip(".")
+        if place.startswith(_ELEMENT_PREFIX) and holder in model.networks:
+            place = f"{field or 'a number'} in the messages of {holder}"
+    prefix = f"after {_format_steps(pump.prefix)}, " if pump.prefix else ""
+    return f"{place} grows without bound: {prefix}{_format_steps(pump.loop)} can be repeated forever. {remedy}"
+
+
+def _link_remedy(network: str, rule: Rule) -> str:
+    if rule.action is RuleAction.DUPLICATE or rule.function is None:
+        return "Give duplicates= a number, or the network a capacity="
+    source = source_of(rule.function)
+    sends = [
+        node
+        for node in source.nodes
+        if isinstance(node, ast.Call) and ast.unparse(node.func).endswith(f".{network}.send") and len(node.args) > 1
+    ]
+    send, ends = f"each send of {rule.name}", "source, target"
+    if len(sends) == 1:
+        send = f"the send in {rule.name} (line {source.position(sends[0]).line})"
+        ends = ", ".join(map(ast.unparse, sends[0].args[:2]))
+    count = f"self.{network}.count({ends})"
+    return f"Before {send}, write when({count} == 0) to let the sender wait, or within({count} < 2) to bound the model"
+
+
+def _variable_remedy(pump: Pump) -> str:
+    place, rule = pump.path, pump.rule
+    names = [*(rule.message_names if rule.network else ()), *(p.name for p in rule.parameters)]
+    node = "i" if rule.actor is None else names[rule.actor]
+    var = "self." + place.partition("[")[0] + f"[{node}]" * place.count("[") + place.rpartition("]")[2] * ("]" in place)
+    advice = f"To bound the model, begin {rule.name} with"
+    if pump.increases:
+        first, *rest = pump.increases
+        is_plain = not rest and not rule.network and (first.function, first.number) == (rule.name, var)
+        lines = " and ".join(
+            f"{_suggest_bound(inc)} before line {inc.line} (in {inc.function})" for inc in pump.increases
+        )
+        remedy = f"{advice} {_suggest_bound(first)}" if is_plain and _is_unconditional(first, rule) else ""
+        remedy = remedy or f"To bound the model, write {lines}"
+        return remedy if pump.size.name == NEGATIVE_INT_SIZE else f"{remedy}. {_USE_COUNTER}"
+    if place.startswith(_ELEMENT_PREFIX):
+        return f"To bound the model, write within(x < 3) in {rule.name}, where x is the number that it increases"
+    if pump.size.keyword:
+        return f"{advice} within(len({var}) < 3)"
+    if pump.size.name == NEGATIVE_INT_SIZE:
+        return f"{advice} within({var} > -3)"
+    return f"{advice} within({var} < 3). {_USE_COUNTER}"
+
+
+def _suggest_bound(increase: Increase) -> str:
+    """Return a ``within(...)`` that lets the number change a few times."""
+    if increase.is_falling:
+        return f"within({increase.number} > {-3 if increase.first > -3 else increase.first - 3})"
+    return f"within({increase.number} < {3 if increase.first < 3 else increase.first + 3})"
+
+
+def _is_unconditional(increase: Increase, rule: Rule) -> bool:
+    """Return whether every step of ``rule`` performs the increase, so that the bound can go on its first line."""
+    if rule.function is None:
+        return False
+    source = source_of(rule.function)
+    returns = any(isinstance(node, ast.Return) for node in source.nodes)
+    return not returns and any(source.position(node).line == increase.line for node in source.body)
+
+
+def _format_steps(steps: Iterable[object]) -> str:
+    names = list(map(str, steps))
+    return ", ".join(names) if len(names) <= 8 else f"{len(names) - 6} steps and then {', '.join(names[-6:])}"

@@ -1,0 +1,308 @@
+"""Finds the sizes that a model leaves open, by searching again with larger sizes after each overflow.
+
+A search without overflow gives the same verdicts and counts as every larger size would. A search with an overflow
+decides only the violations that it has found.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.base.deadline import GaveUp, interruptible
+from conclave.base.errors import ModelMistake
+from conclave.checking.engine import AUTO, BDD, EXPLORER, engines
+from conclave.checking.sizes.growth_text import describe_growth
+from conclave.checking.verdicts.unknown import all_unknown
+from conclave.frontend.source import body_of, node_position
+from conclave.language.domains import Domain, is_unbounded
+from conclave.language.model import Model
+from conclave.language.network import Order
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.sizes import (
+    INFINITE_SIZE,
+    INITIAL_SIZE,
+    INT_SIZE,
+    NEGATIVE_INT_SIZE,
+    Overflow,
+    Size,
+    describe_sizes,
+    open_sizes,
+    resized,
+)
+from conclave.runs.pumping import find_pump
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Run, Verdict
+
+MAX_CAPACITY = 128
+"""The largest capacity of a queue, bag or link."""
+MAX_VALUE = 1 << 24
+"""The largest value of any other size."""
+
+_PROBE_STATES = 500_000
+"""Number of states searched for violations once the state space is known to be infinite."""
+_PROBE_ROUNDS = 2
+"""How often the sizes are enlarged for such a search."""
+_SIZING_STATES = 3_000_000
+"""State limit of a search that only determines sizes."""
+
+
+def check_with_sizing(request: Request, engine: str) -> Run:
+    """Run an engine on a model with open sizes, enlarging them until they suffice."""
+    reject_open_iteration(request.model)
+    chosen = request.selection
+    if engine in (EXPLORER, AUTO) or chosen.errors or not chosen.temporal or "certificate" in request.options:
+        return _SizeSearch(request, engine).check()
+    # A lasso search ignores failing steps, so overflows must be checked separately.
+    result = _SizeSearch(replace(request, properties=(NO_MODEL_ERROR.name, *request.properties)), engine).check()
+    kept = [v for v in result.verdicts if v.property != NO_MODEL_ERROR.name or v.outcome is Outcome.MODEL_ERROR]
+    return replace(result, verdicts=tuple(kept))
+
+
+def fit_sizes(model: Model) -> Model:
+    """Return the model with sizes that suffice, as far as a search of a few seconds can tell."""
+    return fit_sizes_with_caveat(model)[0]
+
+
+def fit_sizes_with_caveat(model: Model) -> tuple[Model, str]:
+    """Like ``fit_sizes``, but also return why the sizes may not suffice (empty if they do)."""
+    if not open_sizes(model):
+        return model, ""
+    result = _SizeSearch(_sizing_request(Request(model)), EXPLORER).check()
+    verdict = result.verdict(NO_MODEL_ERROR.name)
+    return result.model, verdict.reason if verdict.outcome is Outcome.UNKNOWN else ""
+
+
+def suggest_sizes(request: Request, result: Run) -> Run:
+    """If a size given in the model overflows, add the size that is needed to the verdict's reason."""
+    failed = next((v for v in result.verdicts if v.overflow is not None and not v.overflow.size.is_open), None)
+    if failed is None or failed.overflow is None:
+        return result
+    sizing = _SizeSearch(_sizing_request(replace(request, model=result.model)), EXPLORER, grows_given=True)
+    try:
+        remedy = sizing.describe_needed(failed)
+    except (GaveUp, KeyboardInterrupt):
+        return result
+    reason = f"{failed.overflow.problem}; {remedy}"
+    return replace(result, verdicts=tuple(replace(v, reason=reason) if v is failed else v for v in result.verdicts))
+
+
+def _sizing_request(request: Request) -> Request:
+    return replace(request, properties=(NO_MODEL_ERROR.name,), options={}, on_verdict=None, max_states=_SIZING_STATES)
+
+
+class _SizeSearch:
+    """Repeated searches of one configuration. With ``grows_given``, sizes given in the model may grow too."""
+
+    def __init__(self, request: Request, engine: str, grows_given: bool = False) -> None:
+        self._request, self._engine, self._grows_given = request, engine, grows_given
+        self._reported: set[str] = set()
+        self._violated: dict[str, Verdict] = {}
+        self._minimum: dict[Size, int] = {}
+        """Known lower bounds of the sizes that have overflowed."""
+        self._growth_reason = ""
+        """The reason why no size suffices, once that is known."""
+
+    def check(self) -> Run:
+        result = self._first_search()
+        try:
+            return self._enlarge_until_enough(result)
+        except GaveUp as problem:
+            return self._unknown(result, f"{problem}, while sizes were being found; give more with --seconds")
+
+    def describe_needed(self, failed: Verdict) -> str:
+        """Describe the sizes that the model should declare. ``failed`` is the verdict of the first overflow."""
+        result = self._enlarge_until_enough(replace(all_unknown(self._request, self._engine, ""), verdicts=(failed,)))
+        given = [size for size in self._minimum if not size.is_open]
+        if self._growth_reason:
+            return f"more room does not help, since {self._growth_reason}"
+        if not result.holds:
+            parts = [f"{size.name} needs at least {size.keyword}={self._minimum[size]}" for size in given]
+        else:
+            parts = [f"{size.name} needs {size.keyword}={self._smallest(result.model, size)}" for size in given]
+        return f"{', '.join(parts)} (or leave {given[0].keyword}= out)"
+
+    def _smallest(self, model: Model, size: Size) -> int:
+        low, high = self._minimum[size], _values(model)[size.name]
+        while low < high:
+            middle = (low + high) // 2
+            result = self._search(resized(model, {size.name: middle}))
+            if not result.holds and self._overflowed(result) is None:
+                raise GaveUp("no answer")
+            low, high = (low, middle) if result.holds else (middle + 1, high)
+        return high
+
+    def _first_search(self) -> Run:
+        model = self._request.model
+        if directory := self._request.options.get("checkpoint"):
+            from conclave.search.persistence import checkpoint_sizes
+
+            kept = {name: value for name, value in checkpoint_sizes(directory).items() if name in _values(model)}
+            model = resized(model, kept) if kept else model
+        return self._search_or_equalize(model)
+
+    def _enlarge_until_enough(self, result: Run) -> Run:
+        while (failed := self._overflowed(result)) is not None and not result.interrupted:
+            overflow, trace = failed.overflow, failed.trace
+            assert overflow is not None and trace is not None
+            if overflow.needed == INFINITE_SIZE:
+                return self._probe(result, overflow.problem)
+            with interruptible(self._request.deadline):
+                growth = find_pump(trace, overflow)
+            if growth.pump is not None:
+                return self._probe(result, describe_growth(growth.pump, result.model))
+            size = overflow.size
+            key = next((s for s in self._minimum if s.name == size.name), size)
+            needed = self._minimum[key] = max(overflow.needed, growth.needed.get(size.name, 0))
+            place = f" (line {overflow.position.line})" if overflow.position else ""
+            too_big = f"{size.name.lstrip('-')} needs more room than Conclave can give it{place}"
+            if needed > (MAX_CAPACITY if size.keyword else MAX_VALUE):
+                return self._probe(result, f"{too_big}; bound it with within(...)")
+            try:
+                result = self._search_larger(result.model, {**growth.needed, size.name: needed}, size)
+            except ModelMistake as mistake:
+                return self._unknown(result, f"{too_big}: {mistake.problem}; use a Range, or bound it with within(...)")
+        if failed is not None:
+            return self._unknown(result, "interrupted while sizes were being found; run it again to finish")
+        return self._with_violations(result)
+
+    def _search_larger(self, model: Model, needed: Mapping[str, int], overflowed: Size) -> Run:
+        """Search with headroom, or with the exact sizes if larger types do not compile."""
+        current = _values(model)
+        sizes = {size.name: size for size in (*open_sizes(model), overflowed)}
+        exact = {name: n for name, n in needed.items() if name in sizes and n > current.get(name, 0)}
+        spare = {name: _round_up(model, sizes[name], number) for name, number in exact.items()}
+        # If one network needs more than a single message on a link, so will most.
+        spare |= {
+            name: INITIAL_SIZE
+            for name in model.networks
+            if current.get(name, INITIAL_SIZE) < INITIAL_SIZE and name not in spare
+        }
+        with suppress(ModelMistake):
+            return self._search_or_equalize(resized(model, spare))
+        return self._search_or_equalize(resized(model, exact))
+
+    def _search_or_equalize(self, model: Model) -> Run:
+        """Search. If the compiler refuses to copy a collection into a smaller one, give all the same capacity."""
+        try:
+            return self._search(model)
+        except ModelMistake as mistake:
+            sizes = {size.name: value for size, value in open_sizes(model).items() if size.keyword}
+            sizes = {name: value for name, value in sizes.items() if name not in model.networks}
+            for capacity in (max(sizes.values()), 4 * max(sizes.values())) if sizes else ():
+                if set(sizes.values()) != {capacity}:
+                    with suppress(ModelMistake):
+                        return self._search(resized(model, dict.fromkeys(sizes, capacity)))
+            raise mistake from None
+
+    def _search(self, model: Model, engine: str = "", **changes: object) -> Run:
+        report = None if self._request.on_verdict is None else self._report
+        request = replace(self._request, model=model, on_verdict=report, finds_sizes=False, **changes)  # type: ignore[arg-type]
+        result = engines()[engine or self._engine].check(request)
+        self._violated |= result.violated | {v.property: v for v in result.verdicts if v.has_witness}
+        return result
+
+    def _report(self, verdict: Verdict) -> None:
+        assert self._request.on_verdict is not None
+        if verdict.property not in self._reported and not self._may_grow(verdict.overflow):
+            self._reported.add(verdict.property)
+            self._request.on_verdict(verdict)
+
+    def _may_grow(self, overflow: Overflow | None) -> bool:
+        return overflow is not None and (overflow.size.is_open or self._grows_given)
+
+    def _overflowed(self, result: Run) -> Verdict | None:
+        return next((v for v in result.verdicts if self._may_grow(v.overflow)), None)
+
+    def _probe(self, result: Run, reason: str) -> Run:
+        """Handle an infinite state space: search for shallow violations, and report the rest as unknown."""
+        self._growth_reason = reason
+        requested = {prop.name for prop in self._request.selection.states}
+        explores = self._engine in (AUTO, EXPLORER)
+        options = {} if explores else self._request.options
+        for _ in range(_PROBE_ROUNDS):
+            if self._grows_given or requested <= self._violated.keys() or self._overflowed(result) is None:
+                break
+            growing = {size: n for size, n in open_sizes(result.model).items() if size.is_in_state and n}
+            sizes = {size.name: _round_up(result.model, size, max(n, 7) + 1) for size, n in growing.items()}
+            try:
+                larger = resized(result.model, sizes)
+                result = self._search(larger, EXPLORER if explores else "", options=options, max_states=_PROBE_STATES)
+            except (ModelMistake, GaveUp):
+                break
+        return self._unknown(result, reason)
+
+    def _unknown(self, result: Run, reason: str) -> Run:
+        """Replace the verdicts that depend on sizes by "unknown"."""
+        verdicts = (
+            replace(v, outcome=Outcome.UNKNOWN, reason=reason, trace=None, position=None, overflow=None)
+            if v.outcome is Outcome.UNKNOWN or self._may_grow(v.overflow)
+            else v
+            for v in result.verdicts
+        )
+        return self._with_violations(replace(result, verdicts=tuple(verdicts)))
+
+    def _with_violations(self, result: Run) -> Run:
+        """Add the violations found by earlier searches, and the sizes if they sufficed."""
+        from conclave.runs.replay import replay_in
+
+        def restore(verdict: Verdict) -> Verdict:
+            earlier = self._violated.get(verdict.property)
+            if verdict.outcome is not Outcome.UNKNOWN or earlier is None or earlier.trace is None:
+                return verdict
+            return replace(earlier, trace=replay_in(result.model, earlier.trace))
+
+        if result.figures is not None:
+            is_enough = result.figures.complete
+        else:
+            errors = (v.outcome for v in result.verdicts if v.property == NO_MODEL_ERROR.name)
+            is_enough = Outcome.HOLDS in errors and self._engine != BDD  # BDDs may ignore capacities
+        sizes = tuple(describe_sizes(result.model)) if is_enough and not self._growth_reason else ()
+        return replace(result, verdicts=tuple(map(restore, result.verdicts)), sizes=sizes)
+
+
+def _values(model: Model) -> dict[str, int]:
+    return {size.name: value for size, value in open_sizes(model).items()}
+
+
+def _round_up(model: Model, size: Size, needed: int) -> int:
+    """Round ``needed`` up to the next size to try. Bags grow more slowly, since each slot compiles to its own code."""
+    is_bag = size.keyword == "most" or (size.name in model.networks and model.networks[size.name].order is Order.ANY)
+    factor = 4 if size.name in (INT_SIZE, NEGATIVE_INT_SIZE) or (size.keyword and not is_bag) else 2
+    value = INITIAL_SIZE
+    while value < needed:
+        value *= factor if value < 16 or not size.keyword else 2
+    return value
+
+
+def reject_open_iteration(model: Model) -> None:
+    """Raise ``ModelMistake`` if a method enumerates a type of open size: the result would depend on the size."""
+    classes = [cls for cls in type(model).__mro__ if cls not in Model.__mro__]
+    names = {
+        name
+        for cls in classes
+        for name, value in vars(cls).items()
+        if isinstance(value, Domain) and name not in model.variables and is_unbounded(value)
+    }
+    for cls in classes if names else ():
+        body, file = body_of(cls)
+        for node in (node for method in body if isinstance(method, ast.FunctionDef) for node in ast.walk(method)):
+            for used in _iterated(node):
+                if isinstance(used, ast.Attribute) and used.attr in names:
+                    problem = f"{ast.unparse(used)} has no end of values, so that they cannot be listed or counted"
+                    remedy = "use a Range in place of int, and give each collection its capacity= or most="
+                    raise ModelMistake(problem, remedy, node_position(used, file))
+
+
+def _iterated(node: ast.AST) -> list[ast.expr]:
+    """Return the operands of ``node`` that may be used as whole collections."""
+    match node:
+        case ast.For(iter=over) | ast.comprehension(iter=over) | ast.Starred(value=over) | ast.Assign(value=over):
+            return [over]
+        case ast.Compare(comparators=operands):
+            return operands
+        case ast.Call(func=function, args=arguments) if ast.unparse(function) != "isinstance":
+            return arguments
+    return []

@@ -1,0 +1,221 @@
+"""Verdicts for actor systems: an engine checks the tabulated steps, and live actors confirm its results."""
+
+from __future__ import annotations
+
+import signal
+import threading
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+from types import FrameType
+
+from conclave.actors.actor import overrides
+from conclave.actors.audit import HiddenStateAudit
+from conclave.actors.build import rebind
+from conclave.actors.dead_handlers import handler_warnings
+from conclave.actors.model import ActorSystem
+from conclave.actors.predicates import always_none_error
+from conclave.actors.process import REQUEST_NUMBERS
+from conclave.actors.replay import confirm
+from conclave.actors.tables import TABLES
+from conclave.actors.unreached import unreached_lines
+from conclave.base.deadline import GaveUp, cancel_alarm, interruptible
+from conclave.base.errors import UsageError
+from conclave.base.numerals import format_count
+from conclave.checking.engine import AUTO, EXPLORER
+from conclave.checking.sizes.sizing import check_with_sizing
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.warnings import warn
+from conclave.native.tables import HashedColumn
+from conclave.runs.progress import Progress
+from conclave.runs.request import Request
+from conclave.runs.scope_text import NO_FAULTS, describe_faults
+from conclave.runs.verdict import Outcome, Run, Verdict
+
+_MODEL_ONLY_FEATURES = {
+    "every-n": "can be proved for every number of nodes",
+    "cluster": "can be searched on many machines",
+    "checkpoint": "can be searched with checkpoints",
+}
+_MIN_PARALLEL_STATES = 5_000
+"""Smaller searches always run in one thread."""
+_MAX_PAGE_STATES = 3_000_000
+_INTERRUPT_GRACE_SECONDS = 1.0
+"""How long Ctrl-C waits for the search to finish its round."""
+
+
+def check_actors(request: Request, engine: str) -> Run:
+    """Check an actor system. Raise ``UsageError`` if the engine cannot call Python."""
+    engine = EXPLORER if engine == AUTO else engine
+    _reject_unsupported(request, engine)
+    model = request.model
+    assert isinstance(model, ActorSystem)
+    known_states = len(model._tables.numbering.numbers)
+    result = _search(request, engine)
+    if _should_rerun(request, result) and len(model._tables.numbering.numbers) > known_states:
+        # Threads number new states in any order, which affects the counterexample. One thread makes it reproducible.
+        rerun = _search(replace(request, model=rebind(model), threads=1, on_verdict=None), engine)
+        result = rerun if [v.outcome for v in rerun.verdicts] == [v.outcome for v in result.verdicts] else result
+    for verdict in result.verdicts:
+        if verdict.trace is not None:
+            confirm(verdict.trace)
+    behavior = model._tables.behavior
+    for kind, has_answered in behavior.bound_has_result.items():
+        if not has_answered:
+            raise always_none_error(kind.is_within)
+    for warning in handler_warnings(behavior):
+        warn(model, warning)
+    if engine == EXPLORER and result.figures is not None and result.figures.complete:
+        has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0
+        result = replace(result, unreached=unreached_lines(behavior, has_faults))
+    return _reword_reasons(_audit(request, result))
+
+
+def tabulate_all_steps(model: Model, properties: Sequence[str]) -> Model:
+    """Return the model with every reachable step, and the inputs of ``properties``, tabulated for an HTML page."""
+    request = Request(
+        model, properties=(NO_MODEL_ERROR.name, *properties), max_states=_MAX_PAGE_STATES, has_company=True
+    )
+    result = check_actors(request, EXPLORER)
+    if result.figures is None or not result.figures.complete:
+        error = result.verdict(NO_MODEL_ERROR.name)
+        cause = (
+            f"more than {format_count(_MAX_PAGE_STATES)} states"
+            if error.outcome is Outcome.UNKNOWN
+            else f"an error: {error.reason}"
+        )
+        raise UsageError(f"a page of actors needs all their steps, but the search ends at {cause}; leave --output out")
+    assert isinstance(result.model, ActorSystem)
+    tables = result.model._tables
+    for number in range(len(tables.numbering.states)):
+        tables.views.row(number)
+    return result.model
+
+
+def _reject_unsupported(request: Request, engine: str) -> None:
+    unsupported = [f"--{name}" for name in ("cluster", "checkpoint") if request.options.get(name)]
+    if engine not in (EXPLORER, "simulate"):
+        unsupported.append(f"--engine {engine}")
+    if unsupported:
+        feature = _MODEL_ONLY_FEATURES.get(unsupported[0].split()[-1].removeprefix("--"), "can be given to a solver")
+        raise UsageError(
+            f"{unsupported[0]} does not work with an Actor, whose steps only Python can take; a model {feature} "
+            "(conclave help language)"
+        )
+
+
+def _search(request: Request, engine: str) -> Run:
+    def on_verdict(verdict: Verdict) -> None:
+        assert request.on_verdict is not None
+        if verdict.trace is not None:
+            confirm(verdict.trace)
+        request.on_verdict(verdict)
+
+    def on_progress(progress: Progress) -> None:
+        if deferred:
+            deferred.clear()
+            raise KeyboardInterrupt
+        if request.on_progress is not None:
+            request.on_progress(progress)
+
+    with _deferring_interrupts() as deferred:
+        return check_with_sizing(
+            replace(request, on_progress=on_progress, on_verdict=request.on_verdict and on_verdict), engine
+        )
+
+
+@contextmanager
+def _deferring_interrupts() -> Iterator[list[float]]:
+    """Defer Ctrl-C during callbacks from machine code, which an exception cannot unwind. Yield the signal times."""
+    deferred: list[float] = []
+    old_handler = signal.getsignal(signal.SIGINT)
+
+    def interrupt(number: int, frame: FrameType | None) -> None:
+        caller = frame
+        while caller is not None and caller.f_code is not HashedColumn.miss.__code__:
+            caller = caller.f_back
+        if caller is not None and (
+            not deferred or caller is frame or time.monotonic() - deferred[0] < _INTERRUPT_GRACE_SECONDS
+        ):
+            deferred.append(time.monotonic())
+        else:
+            (old_handler if callable(old_handler) else signal.default_int_handler)(number, frame)
+
+    if threading.current_thread() is not threading.main_thread():
+        yield deferred
+        return
+    signal.signal(signal.SIGINT, interrupt)
+    try:
+        yield deferred
+    finally:
+        signal.signal(signal.SIGINT, old_handler)
+
+
+def _should_rerun(request: Request, result: Run) -> bool:
+    """Return whether the counterexample may depend on the thread count and there is time to search again."""
+    has_threads = request.threads != 1 and result.figures is not None and result.figures.states >= _MIN_PARALLEL_STATES
+    has_time = not result.interrupted and (
+        request.deadline.remaining is None or request.deadline.remaining > 2 * request.deadline.elapsed
+    )
+    return has_threads and has_time and not request.has_company and any(v.trace is not None for v in result.verdicts)
+
+
+def _audit(request: Request, result: Run) -> Run:
+    """Compare live actors with the tables. If time runs out, downgrade "holds" to "unknown"."""
+    assert isinstance(result.model, ActorSystem)
+    if all(verdict.outcome is not Outcome.HOLDS for verdict in result.verdicts):
+        return result
+    try:
+        with interruptible(request.deadline):
+            HiddenStateAudit(result.model._tables).run()
+    except GaveUp as problem:
+        cancel_alarm()
+        reason = f"{problem}, while live actors were being compared with the tables"
+        unknown = (replace(v, outcome=Outcome.UNKNOWN, reason=reason, vacuous=None) for v in result.verdicts)
+        verdicts = (
+            new if old.outcome is Outcome.HOLDS else old for old, new in zip(result.verdicts, unknown, strict=True)
+        )
+        return replace(result, verdicts=tuple(verdicts))
+    stats = result.figures and replace(result.figures, total=request.deadline.elapsed)
+    return replace(result, figures=stats, notes=(*result.notes, _describe_assumptions(result.model)))
+
+
+def _describe_assumptions(model: ActorSystem) -> str:
+    behavior, shape = model._tables.behavior, model._tables.shape
+    kinds = dict.fromkeys(behavior.config.classes)
+    view = "what state() returns" if any(overrides(kind, "state") for kind in kinds) else "its attributes"
+    parts = [f"an actor depends only on {view}, its disk and its timers (tested with live objects, not proved)"]
+    if names := sorted({name for kind in kinds for name in kind.harmless}):
+        parts.append(f"changes of {', '.join(names)} affect no actor")
+    if shape.timed and not model.delays and not model.networks["net"].is_monotonic:
+        parts.append("messages take less than a tick (see delays=)")
+    parts += [
+        f"timers wait as {name} says"
+        for name in ("awaits_message", "awaits_actor")
+        if any(overrides(kind, name) for kind in kinds)
+    ]
+    if behavior.makes_requests:
+        parts.append(f"no reply is {REQUEST_NUMBERS} requests late")
+    return f"assumed: {'; '.join(parts)}"
+
+
+def _reword_reasons(result: Run) -> Run:
+    """Rephrase the reasons for actors, which have no rules to add a guard to."""
+    assert isinstance(result.model, ActorSystem)
+    growth = result.model._tables.numbering.unbounded_reason
+
+    def reason(verdict: Verdict) -> str:
+        if verdict.reason.startswith(f"{TABLES.name} needs more room"):
+            return growth or "the actors keep sending new messages and setting new timers; bound them with is_within"
+        if verdict.reason.startswith("net needs more room"):
+            return "messages pile up on a link. Bound the links with room=2"
+        prefix, phrase, _ = verdict.reason.partition("can be repeated forever. ")
+        remedy = (
+            "Give duplicates= a number" if result.model.parameters["duplicates"] < 0 else "Bound the links with room=2"
+        )
+        return f"{prefix.replace(' of net ', ' ', 1)}{phrase}{remedy}" if phrase else verdict.reason
+
+    verdicts = (replace(v, reason=reason(v)) if v.outcome is Outcome.UNKNOWN else v for v in result.verdicts)
+    return replace(result, verdicts=tuple(verdicts), sizes=())

@@ -1,0 +1,235 @@
+"""Verdicts of the BDD engine. Z3 confirms each proof, and the interpreter replays each counterexample."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+from conclave.audit.random_runs import RandomRunAudit
+from conclave.base.deadline import GaveUp, Interrupted, interruptible
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.bdd.confirm import ConfirmationScript, read_proof, verify
+from conclave.bdd.discharge import Confirmation
+from conclave.bdd.prover import BYTES_PER_NODE, BddProver, Proved, Refuted
+from conclave.bdd.queues import COUNTING_UNSUPPORTED
+from conclave.bdd.subject import ProofSubject, counter_limit_for, subject_of
+from conclave.bdd.variables import Unsupported
+from conclave.checking.certificates.writing import save_certificate
+from conclave.checking.engine import BDD, PHASE_CONFIRM, PHASE_EXACT, PHASE_SETS
+from conclave.checking.verdicts.states import inapplicable_properties
+from conclave.checking.verdicts.temporal import formula_errors
+from conclave.checking.verdicts.unknown import STOPPED_AT_ERROR, compilation_stopped
+from conclave.language.formula import Formula
+from conclave.language.model import Model
+from conclave.language.network import Order
+from conclave.language.parameter_text import shown_parameters
+from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
+from conclave.language.sizes import resized
+from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.progress import Progress
+from conclave.runs.property_selection import PropertySelection, select_properties
+from conclave.runs.refutation import confirm_violation
+from conclave.runs.replay import ReplayError, replay
+from conclave.runs.request import Request
+from conclave.runs.scope_text import describe_scope
+from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
+from conclave.smt.certificate import CertificateSubject
+from conclave.smt.limits import Limits
+from conclave.smt.script import CertificateCheck
+from conclave.smt.smtlib import NotSmtLib
+
+CONFIRM_SECONDS = 90.0
+"""Z3's time limit for confirming a proof, unless ``--seconds`` is given."""
+_PROGRESS_SECONDS = 0.2
+
+
+class BddCheck:
+    """Runs the BDD prover on one request, and writes the proof to ``certificate`` if that is given."""
+
+    def __init__(self, request: Request, certificate: Path | None) -> None:
+        self._request, self._certificate, chosen = request, certificate, request.selection
+        self._errors = [NO_MODEL_ERROR] if chosen.errors else []
+        props: list[Property | TemporalProperty] = [*self._errors, *chosen.states, *(p for p, _ in chosen.temporal)]
+        self._properties = {prop.name: prop for prop in props}
+        if certificate is not None and len(props) != 1:
+            names = ", ".join(self._properties)
+            raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
+        self._builder = VerdictBuilder(BDD, describe_scope(request.model))
+        self._model = request.model
+        self._verdicts: dict[str, Verdict] = {}
+        self._notes: list[str] = []
+        self._left_out = frozenset[str]()
+        self._phase, self._reported_at = "", 0.0
+
+    def check(self) -> Run:
+        request, stopped = self._request, None
+        try:
+            with interruptible(request.deadline):
+                subjects = list(self._subjects())
+        except GaveUp as problem:
+            return compilation_stopped(request, BDD, problem)
+        self._model = subjects[-1].system.model
+        left_out = {
+            **request.selection.left_out,
+            **inapplicable_properties(request.selection.states, subjects[-1].system),
+        }
+        self._left_out = frozenset(left_out)
+        names = [name for name, p in self._properties.items() if name not in left_out and getattr(p, "is_plain", True)]
+        self._audit = RandomRunAudit(subjects[-1].system, request.selection.states)
+        prover = BddProver(subjects, names, request.memory, self._on_search)
+        try:
+            with interruptible(request.deadline):
+                for item in prover.findings():
+                    for verdict in (
+                        self._proof_verdicts(item, prover)
+                        if isinstance(item, Proved)
+                        else self._violation_verdicts(item)
+                    ):
+                        self._accept(verdict, prover)
+                if prover.open:  # if a compiler bug made a proof fail, the audit locates it
+                    self._audit.confirm((), request.deadline.elapsed)
+        except GaveUp as problem:
+            stopped = problem
+        is_interrupted = isinstance(stopped, Interrupted) and request.deadline.remaining != 0
+        timeout = f"out of time after {request.deadline.elapsed:.0f} s; give more with --seconds"
+        for name in prover.open:
+            why = prover.reasons.get(name, "")
+            why = why if stopped is None or name in prover.given_up() else str(stopped) if is_interrupted else timeout
+            self._verdicts[name] = self._builder.build(self._properties[name], Outcome.UNKNOWN, why)
+        order = dict.fromkeys([NO_MODEL_ERROR.name, *self._properties])
+        return Run(
+            self._model,
+            request.name,
+            shown_parameters(request.model),
+            tuple(self._verdicts[name] for name in order if name in self._verdicts),
+            notes=(*self._notes, f"{request.deadline.elapsed:.2f} s in all"),
+            interrupted=is_interrupted,
+            left_out=left_out,
+        )
+
+    def _subjects(self) -> Iterator[ProofSubject]:
+        """Yield the model once per encoding of links. The last encoding is exact, as in the explorer."""
+        model, chosen = self._request.model, self._request.selection
+        capacity = counter_limit_for(model) if model.counting else None
+        encodings = [(True, capacity)] if any(links.order is Order.FIFO for links in model.networks.values()) else []
+        for has_sets, limit in [*encodings, *([(False, capacity)] if capacity else [])]:
+            try:
+                yield subject_of(model, chosen.states, _formulas(model, chosen), has_sets, limit)
+            except Unsupported as problem:
+                self._notes.append(f"links are not taken for sets: {problem}")
+            except ModelMistake:  # the encoding may not fit; an invalid model raises again below
+                continue
+        yield subject_of(model, chosen.states, _formulas(model, chosen), False, None)
+
+    def _accept(self, verdict: Verdict, prover: BddProver) -> None:
+        self._verdicts[verdict.property] = replace(verdict, seconds=self._request.deadline.elapsed)
+        prover.open = [name for name in prover.open if name != verdict.property]
+        if verdict.outcome is Outcome.MODEL_ERROR and verdict.property == NO_MODEL_ERROR.name:
+            prover.stop(STOPPED_AT_ERROR)
+        if self._request.on_verdict is not None:
+            self._request.on_verdict(verdict)
+
+    def _on_search(self, has_sets: bool, is_compact: bool, nodes: int) -> None:
+        self._report_progress(PHASE_SETS if has_sets else PHASE_EXACT, is_compact, nodes)
+
+    def _report_progress(self, phase: str, is_promising: bool, nodes: int) -> None:
+        request = self._request
+        if request.on_progress is not None and (
+            phase != self._phase or request.deadline.elapsed > self._reported_at + _PROGRESS_SECONDS
+        ):
+            self._phase, self._reported_at = phase, request.deadline.elapsed
+            seconds = self._reported_at
+            memory = nodes * BYTES_PER_NODE
+            progress = Progress(request.title, 0, 0, 0, 0, memory, request.memory, 0, seconds, activity=phase)
+            request.on_progress(replace(progress, left_out=self._left_out, is_promising=is_promising))
+
+    def _violation_verdicts(self, refutation: Refuted) -> list[Verdict]:
+        trace = replay(self._model, refutation.initial, refutation.steps)
+        builder = replace(self._builder, scope=f"{self._builder.scope}, by decision diagrams")
+        if trace.fault is not None:
+            return [builder.model_error(NO_MODEL_ERROR, trace.fault, trace)]
+        prop = self._properties.get(refutation.name)
+        if not isinstance(prop, Property) or prop is NO_MODEL_ERROR:
+            raise ReplayError(f"{BDD} reports a model error; the interpreter does not")
+        return [confirm_violation(builder, prop, trace)]
+
+    def _proof_verdicts(self, proved: Proved, prover: BddProver) -> list[Verdict]:
+        subject, remaining = proved.subject, self._request.deadline.remaining
+        names = [p.name for p in self._errors if p.name in prover.open and not subject.may_overflow]
+        names += proved.proof.arguments
+        self._report_progress(PHASE_CONFIRM, True, 0)
+        script = ConfirmationScript(subject, proved.proof)
+        limits = Limits(CONFIRM_SECONDS if remaining is None else 0.9 * remaining, memory=self._request.memory >> 20)
+        check = script.confirm(limits, self._request.threads)
+        if check.refuted:
+            prover.reasons |= dict.fromkeys(
+                names, f"a proof was found, but it fails when it is checked: {check.refuted}"
+            )
+            return []
+        self._audit.confirm(names, self._request.deadline.elapsed)
+        horizon = " and ".join(subject.system.horizon) if proved.meets_horizon else ""
+        builder = replace(
+            self._builder, scope=f"{self._builder.scope}, {_describe_method(subject, check)}", horizon=horizon
+        )
+        self._notes.append(f"{', '.join(names)}: {_describe_method(subject, check)}")
+        if check.stopped is not None:
+            self._notes.append(f"Z3 has confirmed {check.proved} of {check.count} obligations: {check.stopped}")
+        if self._certificate is not None:
+            settings = tuple(f"{name}={value}" for name, value in shown_parameters(self._request.model).items())
+            save_certificate(
+                self._certificate, script.certificate(CertificateSubject(self._request.name, settings, names[0]))
+            )
+            self._notes.append(f"the certificate is in {self._certificate}")
+        return [
+            builder.build(
+                self._properties[name],
+                Outcome.HOLDS,
+                vacuous=self._vacuity_reason(proved, name),
+                certificate=self._certificate,
+            )
+            for name in names
+        ]
+
+    def _vacuity_reason(self, proved: Proved, name: str) -> str | None:
+        prop = self._properties[name]
+        if not isinstance(prop, Property) or prop is NO_MODEL_ERROR:
+            return None
+        if name in proved.vacuous and prop.scope is not Scope.ALWAYS:
+            return f"no {'quiescent' if prop.scope is Scope.QUIESCENT else 'terminal'} state is reachable"
+        is_trivial = next(p for p in proved.subject.system.predicates if p.name == name).is_always_true
+        return prop.lacking.missing if is_trivial and prop.lacking is not None else None
+
+
+def _describe_method(subject: ProofSubject, check: Confirmation) -> str:
+    sets = " with links as sets, which have no capacity" if subject.has_sets else ""
+    return f"by decision diagrams{sets}, {'confirmed' if check.stopped is None else 'not wholly confirmed'} by Z3"
+
+
+def _formulas(model: Model, chosen: PropertySelection) -> dict[str, Formula]:
+    formulas = {}
+    for prop, formula in chosen.temporal:
+        with formula_errors(prop):
+            formulas[prop.name] = resolve_atoms(model, formula)
+    return formulas
+
+
+def check_bdd_certificate(text: str, model: Model, origin: CertificateSubject, limits: Limits) -> CertificateCheck:
+    """Check that a certificate of the BDD engine proves its property of ``model``."""
+    try:
+        proof, capacity, sizes = read_proof(text)
+        model = resized(model, sizes) if sizes else model
+        chosen = select_properties(model, [origin.property])
+        if chosen.left_out or not all(prop.is_plain for prop in chosen.states):
+            return CertificateCheck(False, f"{origin.property} is not proved so of this configuration")
+        try:
+            subject = subject_of(model, chosen.states, _formulas(model, chosen), bool(proof.alphabets), capacity)
+        except ModelMistake:  # the model is invalid (then this raises again), or an unbounded count does not fit
+            subject_of(model, chosen.states, _formulas(model, chosen), False, capacity)
+            raise Unsupported(COUNTING_UNSUPPORTED) from None
+    except (NotSmtLib, Unsupported) as problem:
+        return CertificateCheck(False, f"the certificate cannot be read: {problem}")
+    if subject.refused or (chosen.errors and subject.may_overflow):
+        return CertificateCheck(False, f"such a proof does not show {origin.property}")
+    with interruptible(limits):
+        return verify(text, subject, proof, limits)

@@ -1,0 +1,141 @@
+"""Withholds "holds" if a liveness property holds only because the horizon cuts off runs that make no progress.
+
+The state graph yields candidates: states from which the goal may be unreachable (``liveness/horizon/no_progress.py``).
+Random walks continue beyond the horizon with wider bounds (``runs/widened_model.py``). A walk that reaches a goal
+clears the candidate and its ancestors. If no walk does, the property is neither proved nor refuted: it is unknown.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import cached_property
+from itertools import cycle
+from random import Random
+from typing import Any
+
+import numpy as np
+
+from conclave.base.errors import ModelFault
+from conclave.base.numerals import plural
+from conclave.counterexamples.confirm import atom_function
+from conclave.language.formula import Formula, Not, Or, StepAtom, atoms_of, is_ctl
+from conclave.language.model import State
+from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
+from conclave.liveness.graph.csr import BoolArray
+from conclave.liveness.graph.step_names import parse_step_names
+from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.horizon.no_progress import NoProgressCandidates
+from conclave.liveness.horizon.obligations import progress_obligations
+from conclave.liveness.run_graph import RunGraph
+from conclave.runs.replay import replay
+from conclave.runs.verdict import Outcome, Verdict
+
+MAX_CANDIDATES, MAX_WEAK_CANDIDATES = 60, 12
+"""Limits per obligation. Candidates with the most headroom come first, and clearing one clears many others."""
+WALK_LENGTHS = (25,) * 12 + (100,) * 2
+"""A candidate stands only if walks of all these lengths miss the goal."""
+
+
+def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
+    """Return ``verdict``, or "unknown" with a trace to a candidate that cannot be cleared."""
+    for obligation in progress_obligations(formula) if runs.sink is not None else ():
+        candidates = NoProgressCandidates(runs, valuation, obligation, is_ctl(formula))
+        state = _HorizonProbe(runs, candidates, obligation.goals, is_ctl(formula)).find_uncleared()
+        if state is None:
+            continue
+        path = candidates.path(state)
+        trace = replay(runs.exploration.model, *runs.decode_path(path.initial, path.steps))
+        when = f"after {plural(len(trace), 'step')}" if len(trace) else "from the start"
+        goals, cut_rules = _describe_goals(obligation.goals), " and ".join(candidates.cut_rules_from(state))
+        reason = (
+            f"{when}, no run reaches {goals} before the horizon, although there is room for "
+            f"{cut_rules}; see this run, or widen the bounds if they are too narrow"
+        )
+        position = trace.steps[-1].position if trace.steps else None
+        return replace(verdict, outcome=Outcome.UNKNOWN, trace=trace, reason=reason, position=position, vacuous=None)
+    return verdict
+
+
+def _describe_goals(goals: Sequence[Formula]) -> str:
+    """Format the goals. Exemptions such as "no leader can be elected" are omitted if there are other goals."""
+    parts = [part for goal in goals for part in _disjuncts(goal)]
+    shown = dict.fromkeys([part for part in parts if not isinstance(part, Not | StepAtom)] or parts)
+    return " or ".join(f"'{part}'" for part in shown)
+
+
+def _disjuncts(goal: Formula) -> list[Formula]:
+    return [*_disjuncts(goal.left), *_disjuncts(goal.right)] if isinstance(goal, Or) else [goal]
+
+
+class _HorizonProbe:
+    """Searches beyond the horizon for the goals of one obligation. ``any_rule``: also take unfair steps."""
+
+    def __init__(
+        self, runs: RunGraph, candidates: NoProgressCandidates, goals: Sequence[Formula], any_rule: bool
+    ) -> None:
+        self._runs, self._candidates, self._goals, self._any_rule = runs, candidates, goals, any_rule
+        self._random = Random(0)
+
+    def find_uncleared(self) -> int | None:
+        """Return a shallow candidate that no walk clears, or None if none is found."""
+        candidates, tried, spacious = self._candidates.by_attempts()
+        if not candidates.any():
+            return None
+        todo = (candidates if self._runs.widened_model.is_wider else tried).copy()
+        depth, best, weak = self._candidates.depth, None, 0
+        for k in range(MAX_CANDIDATES):
+            # Prefer the strongest candidates. Once one stands, look only for a shallower one.
+            ranked = (todo & tried & spacious, todo & tried, todo & spacious, todo) if best is None else (todo,)
+            states = next((np.flatnonzero(mask) for mask in ranked if mask.any()), None)
+            weak += not (todo & tried).any()
+            if states is None or weak > MAX_WEAK_CANDIDATES:
+                break
+            is_nearest = k % 2 == 0 or best is not None
+            state = int(states[np.argmin(depth[states]) if is_nearest else self._random.randrange(states.size)])
+            cleared = self._try_to_clear(state)
+            if cleared is not None:
+                todo &= ~cleared
+            elif is_nearest:
+                return state
+            else:
+                best = state
+                todo &= tried & (depth < depth[state])
+        return best
+
+    def _try_to_clear(self, state: int) -> BoolArray | None:
+        """Walk beyond the horizon from ``state``. Return the cleared states, or None if no walk succeeds."""
+        wide, ends = self._runs.widened_model, self._candidates.horizon_states_from(state)
+        normal = [rule for rule in wide.model.rules if rule.kind is not RuleKind.FAULT]
+        fair = [rule for rule in normal if rule.is_fair]
+        for steps, rules in zip(
+            WALK_LENGTHS, cycle((fair, normal, normal, wide.model.rules) if self._any_rule else (fair,))
+        ):
+            end = int(ends[self._random.randrange(ends.size)])
+            if wide.walks_to(wide.embed(self._runs.exploration.state(end)), rules, self._is_goal, steps, self._random):
+                return self._candidates.ancestors(end)
+        return None
+
+    def _is_goal(self, step: Step, state: State) -> bool:
+        try:
+            return any(self._goals_met(step, state))
+        except ModelFault:
+            return False
+
+    def _goals_met(self, step: Step, state: State) -> Iterator[bool]:
+        wide = self._runs.widened_model
+        for goal, parts in zip(self._goals, self._parts_of_goals, strict=True):
+            if isinstance(goal, StepAtom):
+                yield any(name.matches(step.rule, step.arguments) for name in parts)
+            else:
+                values = {atom.name: np.array([wide.holds(atom, atom_function(atom), state)]) for atom in parts}
+                yield bool(Valuation(values, {}).states(goal, 1)[0])
+
+    @cached_property
+    def _parts_of_goals(self) -> list[list[Any]]:
+        model = self._runs.widened_model.model
+        return [
+            list(parse_step_names(model, goal.name) if isinstance(goal, StepAtom) else atoms_of(goal).values())
+            for goal in self._goals
+        ]

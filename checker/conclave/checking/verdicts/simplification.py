@@ -1,0 +1,125 @@
+"""Prepares counterexamples for display: reorders steps for readability, restores counter values, adds explanations.
+
+Each reordered counterexample is confirmed again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
+from conclave.base.errors import ConclaveError
+from conclave.checking.verdicts.temporal import describe_violation
+from conclave.counterexamples.confirm import confirm_lasso
+from conclave.counterexamples.reordering import reorder_trace
+from conclave.counterexamples.why_violated import explain_violation
+from conclave.language.formula import Formula, is_ctl
+from conclave.language.model import Model, State
+from conclave.language.properties import Property, TemporalProperty
+from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.absolute_counters import with_absolute_counters
+from conclave.runs.interpreter import StepOutcome
+from conclave.runs.property_selection import select_properties
+from conclave.runs.refutation import describe_violation as why_refuted
+from conclave.runs.refutation import holds_at_end
+from conclave.runs.replay import ReplayError
+from conclave.runs.trace import Trace
+from conclave.runs.verdict import Outcome, Run, Verdict
+
+_GRACE_SECONDS = 0.5
+"""Time allowed for simplification after the deadline or Ctrl-C."""
+
+
+def simplify_traces(result: Run, explain: Collection[str] | None = None, deadline: Deadline | None = None) -> Run:
+    """Return ``result`` with simplified counterexamples.
+
+    explain: the properties whose counterexamples also get an explanation, the slowest part. None means all.
+    deadline: the command's deadline. After it, or after Ctrl-C, counterexamples are left unchanged.
+    """
+    if all(verdict.trace is None for verdict in result.verdicts):
+        return result
+    chosen = select_properties(result.model, [verdict.property for verdict in result.verdicts])
+    states = {prop.name: prop for prop in chosen.states if not prop.is_about_steps}
+    temporal = {prop.name: (prop, resolve_atoms(result.model, formula)) for prop, formula in chosen.temporal}
+
+    def reorder(verdict: Verdict) -> Verdict:
+        if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED:
+            return verdict
+        if verdict.property in states:
+            return _reorder_safety(verdict, verdict.trace, states[verdict.property])
+        if verdict.property in temporal:
+            return _reorder_lasso(verdict, verdict.trace, *temporal[verdict.property])
+        return verdict
+
+    targets = states | {name: formula for name, (_, formula) in temporal.items()}
+    targets = {name: target for name, target in targets.items() if explain is None or name in explain}
+    remaining = 0.0 if result.interrupted else None if deadline is None else deadline.remaining
+    limit = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
+
+    def in_time(change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
+        if deadline is None:
+            return change(verdict)
+        with suppress(GaveUp), interruptible(limit):
+            return change(verdict)
+        return verdict
+
+    cache: dict[State, list[StepOutcome]] = {}
+    verdicts = [_denormalize(in_time(reorder, verdict)) for verdict in result.verdicts]
+    verdicts = [
+        in_time(lambda v: _add_explanation(v, targets.get(v.property), result.model, cache), v) for v in verdicts
+    ]
+    return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or limit.is_interrupted)
+
+
+def _denormalize(verdict: Verdict) -> Verdict:
+    return verdict if verdict.trace is None else replace(verdict, trace=with_absolute_counters(verdict.trace))
+
+
+def _add_explanation(
+    verdict: Verdict, target: Property | Formula | None, model: Model, cache: dict[State, list[StepOutcome]]
+) -> Verdict:
+    if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or target is None:
+        return verdict
+    check_deadlines()
+    explanation, trace = explain_violation(verdict.trace, target, model, cache)
+    return replace(verdict, why=explanation, trace=trace)
+
+
+def _reorder_safety(verdict: Verdict, trace: Trace, prop: Property) -> Verdict:
+    """Reorder the trace to a bad state. If it gets shorter, rewrite the reason."""
+    simpler = reorder_trace(trace, _safety_oracle(prop))
+    reason = verdict.reason if len(simpler) == len(trace) else why_refuted(prop, simpler, is_shortest=False)
+    return replace(verdict, trace=simpler, reason=reason)
+
+
+def _reorder_lasso(verdict: Verdict, trace: Trace, prop: TemporalProperty, formula: Formula) -> Verdict:
+    """Reorder a lasso and rewrite its reason, which refers to steps by number."""
+    if is_ctl(formula) or trace.loop_start is None:
+        return verdict
+    trace = reorder_trace(trace, _lasso_oracle(formula))
+    return replace(verdict, trace=trace, reason=describe_violation(trace, prop, formula))
+
+
+def _safety_oracle(prop: Property) -> Callable[[Trace], bool]:
+    def refutes(trace: Trace) -> bool:
+        check_deadlines()
+        try:
+            return not holds_at_end(prop, trace)
+        except ConclaveError:
+            return False
+
+    return refutes
+
+
+def _lasso_oracle(formula: Formula) -> Callable[[Trace], bool]:
+    def refutes(trace: Trace) -> bool:
+        check_deadlines()
+        try:
+            confirm_lasso(trace, formula)
+        except ReplayError:
+            return False
+        return True
+
+    return refutes

@@ -1,0 +1,186 @@
+"""Turns a finished exploration into verdicts on state properties, with statistics for the search and each rule."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Sequence
+
+from conclave.base.numerals import format_count, plural
+from conclave.checking.engine import EXPLORER
+from conclave.checking.hints.lints import lint_model
+from conclave.checking.hints.reading_notes import reading_notes
+from conclave.checking.verdicts.unknown import STOPPED_AT_ERROR
+from conclave.compiler.system import TransitionSystem
+from conclave.language.parameter_text import shown_parameters
+from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
+from conclave.language.rules import RuleKind
+from conclave.runs.horizon import HORIZONS
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.memory_limit import memory_remedy
+from conclave.runs.refutation import confirm_violation
+from conclave.runs.replay import ReplayError, replay
+from conclave.runs.scope_text import belongs_to_environment, describe_scope
+from conclave.runs.verdict import Outcome, RuleStatistics, Run, Statistics, Verdict, VerdictBuilder
+from conclave.search.exploration import Exploration
+
+
+def inapplicable_properties(properties: Sequence[Property], system: TransitionSystem) -> dict[str, str]:
+    """Return the properties that are skipped because no state could violate them, each with the reason."""
+    return {
+        prop.name: prop.lacking.missing
+        for prop, predicate in zip(properties, system.predicates, strict=True)
+        if prop.lacking is not None and prop.lacking.is_left_out and predicate.is_always_true
+    }
+
+
+def exploration_result(exploration: Exploration) -> Run:
+    """Return the verdicts, statistics and notes of a search."""
+    search, long = exploration.search, exploration.persistent
+    rules = _rule_statistics(exploration)
+    stats = Statistics(
+        search.states,
+        search.transitions - (int(search.taken[-2:].sum()) if exploration.system.horizon else 0),
+        search.depth,
+        search.terminal_states,
+        search.quiescent_states,
+        search.memory,
+        exploration.seconds,
+        exploration.request.deadline.elapsed,
+        exploration.is_complete,
+        exploration.native.layout.bits,
+        search.on_disk,
+        long.resumed if long is not None else None,
+        search.representatives,
+        len(exploration.native.initial),
+    )
+    never = [rule.name for rule in rules if exploration.is_complete and rule.enabled == 0]
+    notes = [f"rules that were never enabled, and so not checked: {', '.join(never)}"] if never else []
+    notes += [*lint_model(exploration, rules), *reading_notes(exploration.model)]
+    left_out = inapplicable_properties(exploration.properties, exploration.system)
+    model, name = exploration.model, exploration.request.name
+    verdicts = tuple(_verdicts(exploration, left_out))
+    return Run(
+        model,
+        name,
+        shown_parameters(model),
+        verdicts,
+        stats,
+        rules,
+        tuple(notes),
+        interrupted=exploration.interrupted,
+        left_out=left_out,
+    )
+
+
+def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
+    """Return the verdict builder whose scope describes this exploration."""
+    coverage = "exhaustive" if exploration.is_complete else "not exhaustive"
+    scope = f"{describe_scope(exploration.model)}, {format_count(exploration.search.states)} states, {coverage}"
+    long = exploration.persistent
+    if exploration.search.on_disk:
+        scope += ", from disk"
+    if long is not None and long.resumed is not None:
+        scope += f", resumed at {format_count(long.resumed)} states"
+    return VerdictBuilder(EXPLORER, scope, horizon=_horizon(exploration))
+
+
+def _horizon(exploration: Exploration) -> str:
+    """Describe the bounds that cut off steps and in how many states they do so. Return "" if none does."""
+    bounds, reached = exploration.system.horizon, int(exploration.search.enabled[-2:].sum())
+    return f"{' and '.join(bounds)}, reached in {format_count(reached)} states" if bounds and reached else ""
+
+
+def violation_verdict(exploration: Exploration, k: int) -> Verdict:
+    trace = exploration.trace(exploration.search.first_violation[k])
+    return confirm_violation(verdict_builder_for(exploration), exploration.properties[k], trace)
+
+
+def stop_reason(exploration: Exploration) -> str:
+    """Return why an exploration is incomplete and how to continue, or "" if it is complete."""
+    from conclave.search.search import SearchStatus
+
+    search = exploration.search
+    if search.status is SearchStatus.DONE:
+        return ""
+    if search.status is SearchStatus.MODEL_ERROR:
+        return STOPPED_AT_ERROR
+    if search.status is SearchStatus.DECIDED:
+        return f"no violation within {plural(search.depth, 'step')}; add --exhaustive to search on"
+    extent = (
+        f"after {format_count(search.states)} states, complete up to depth {max(search.depth - 1, 0)}, "
+        f"with {format_count(search.frontier)} states in the frontier"
+    )
+    long = exploration.persistent
+    again = "run it again to finish"
+    if long is not None and long.has_checkpoint:
+        again = f"the same command goes on from the checkpoint in {long.directory}"
+    if long is not None and long.disk_error:
+        return f"disk error {extent}: {long.disk_error}; free some space, then {again}"
+    if search.is_out_of_numbers:
+        return f"more states than can be numbered {extent}; choose smaller parameters"
+    if search.status is SearchStatus.OUT_OF_MEMORY:
+        further = "add machines" if search.is_remote else "go on with --disk DIR"
+        return f"out of memory {extent}; {memory_remedy()}, {further}, or choose smaller parameters"
+    if exploration.is_out_of_time:
+        remedy = again if long is not None and long.has_checkpoint else "give more with --seconds"
+        return f"out of time {extent}; {remedy}, or choose smaller parameters"
+    return f"interrupted {extent}; {again}, or choose smaller parameters"
+
+
+def _rule_statistics(exploration: Exploration) -> tuple[RuleStatistics, ...]:
+    search, system = exploration.search, exploration.system
+    instances = {instance.rule for instance in system.instances}
+    stats = []
+    for r, rule in enumerate(system.rules):
+        is_fault = rule.kind is RuleKind.FAULT
+        if rule in HORIZONS or (r not in instances and belongs_to_environment(rule)):
+            continue  # a horizon marker, or a fault that this configuration disables
+        enabled, taken, fresh = (int(table[r]) for table in (search.enabled, search.taken, search.fresh))
+        stats.append(RuleStatistics(rule.name, enabled, taken, fresh, rule.position, is_fault))
+    return tuple(stats)
+
+
+def _verdicts(exploration: Exploration, left_out: Container[str]) -> list[Verdict]:
+    builder, stopped = verdict_builder_for(exploration), stop_reason(exploration)
+    first_violation = exploration.search.first_violation
+    verdicts = [_model_error_verdict(exploration, builder, stopped)]
+    for k, prop in enumerate(exploration.properties):
+        if prop.name in left_out:
+            continue
+        if first_violation[k] >= 0:
+            verdicts.append(violation_verdict(exploration, k))
+        elif stopped:
+            verdicts.append(builder.build(prop, Outcome.UNKNOWN, stopped))
+        else:
+            verdicts.append(builder.build(prop, Outcome.HOLDS, vacuous=_vacuity_reason(exploration, k, prop)))
+    return verdicts
+
+
+def _vacuity_reason(exploration: Exploration, k: int, prop: Property) -> str | None:
+    """Return why a property without violations holds only vacuously, or None."""
+    search = exploration.search
+    if prop.scope is Scope.QUIESCENT and search.quiescent_states == 0:
+        return f"no quiescent state is reachable{_horizon_suffix(exploration)}"
+    if prop.scope is Scope.STUCK and search.terminal_states == 0:
+        return f"no terminal state is reachable{_horizon_suffix(exploration)}"
+    if prop.lacking is not None and exploration.system.predicates[k].is_always_true:
+        return prop.lacking.missing
+    return None
+
+
+def _horizon_suffix(exploration: Exploration) -> str:
+    return " before the horizon" if _horizon(exploration) else ""
+
+
+def _model_error_verdict(exploration: Exploration, builder: VerdictBuilder, stopped: str) -> Verdict:
+    """Return the verdict on model errors. Its trace ends with the first failing step of the state that failed."""
+    from conclave.search.search import SearchStatus
+
+    if exploration.search.status is not SearchStatus.MODEL_ERROR:
+        return builder.build(NO_MODEL_ERROR, Outcome.UNKNOWN if stopped else Outcome.HOLDS, stopped)
+    number = exploration.search.error_state
+    initial, steps = exploration.path(number)
+    for outcome in Interpreter(exploration.model).outcomes(exploration.state(number)):
+        if outcome.fault is not None:
+            trace = replay(exploration.model, initial, [*steps, outcome.step])
+            return builder.model_error(NO_MODEL_ERROR, outcome.fault, trace)
+    raise ReplayError("the explorer reports a model error in a state where the interpreter finds none")

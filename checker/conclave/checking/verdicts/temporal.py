@@ -1,0 +1,176 @@
+"""Verdicts on temporal properties (LTL and CTL), decided on the state graph of a complete exploration."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+
+from conclave.base.errors import ModelFault, ModelMistake, UsageError
+from conclave.counterexamples.bad_prefix import explain_bad_prefix, shortest_bad_prefix, shrink_to_bad_prefix
+from conclave.counterexamples.confirm import atom_function, confirm_lasso
+from conclave.counterexamples.dead_end import confirm_dead_end, explain_dead_end, reachability_goal
+from conclave.counterexamples.ltl_text import describe_true
+from conclave.counterexamples.why_lasso import explain_lasso
+from conclave.language.formula import Formula, atoms_of, is_ctl, steps_of
+from conclave.language.model import position_of
+from conclave.language.properties import TemporalProperty
+from conclave.liveness.decide import TemporalResult
+from conclave.liveness.graph.positions import initially_met_goal
+from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.horizon.formulas import has_eventuality
+from conclave.liveness.ltl.growing_counters import check_growing
+from conclave.liveness.resolve import resolve_atoms
+from conclave.liveness.run_graph import RunGraph
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.replay import ReplayError, replay
+from conclave.runs.trace import Trace
+from conclave.runs.verdict import TRUE_INITIALLY, Outcome, Verdict, VerdictBuilder
+
+
+def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
+    """Decide one property. The interpreter confirms a counterexample.
+
+    Raise ``ModelMistake`` if the formula cannot be decided, and ``MemoryError`` if the product graph does not fit.
+    """
+    started = time.perf_counter()
+    with formula_errors(prop):
+        verdict = _verdict(runs, prop, resolve_atoms(runs.exploration.model, formula), builder)
+    return replace(verdict, seconds=time.perf_counter() - started)
+
+
+def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
+    witness = _witness(runs, prop)
+    formulas = [formula] if witness is None else [formula, witness]
+    runs.evaluate([atom for f in formulas for atom in atoms_of(f).values()])
+    for part in formulas:
+        error = _predicate_error(runs, prop, part, builder)
+        if error is not None:
+            return error
+    verdict = builder.build(prop, Outcome.HOLDS)
+    result = decide(runs, formula)
+    if not result.holds:
+        return _replay_violation(runs, prop, formula, result, verdict)
+    vacuous = result.vacuous
+    if vacuous is None and witness is not None and not runs.holds_somewhere(witness, _valuation(runs, witness)):
+        vacuous = prop.hints.lacking or f"no run has a moment with {witness}"
+    if vacuous is None and (met := initially_met_goal(runs.graph, formula, _valuation(runs, formula))) is not None:
+        vacuous = f"{met} {TRUE_INITIALLY}"
+    if vacuous is None and not is_ctl(formula) and has_eventuality(formula) and runs.all_end_at_horizon:
+        vacuous = "every run gets to the horizon"
+    verdict = replace(verdict, vacuous=vacuous)
+    if runs.sink is None:
+        return verdict
+    from conclave.checking.verdicts.horizon import downgrade_without_progress
+
+    return downgrade_without_progress(runs, formula, _valuation(runs, formula), verdict)
+
+
+def _witness(runs: RunGraph, prop: TemporalProperty) -> Formula | None:
+    model = runs.exploration.model
+    witness = prop.witness(model)
+    return None if witness is None else resolve_atoms(model, witness)
+
+
+def evaluate_all(runs: RunGraph, properties: Sequence[tuple[TemporalProperty, Formula]]) -> None:
+    """Evaluate the predicates of all properties in one pass over the states. May raise ``ModelMistake``."""
+    atoms = []
+    for prop, formula in properties:
+        with formula_errors(prop):
+            witness = _witness(runs, prop)
+            formula = resolve_atoms(runs.exploration.model, formula)
+        atoms += [*atoms_of(formula).values(), *(atoms_of(witness).values() if witness is not None else ())]
+    runs.evaluate(atoms)
+
+
+def decide(runs: RunGraph, formula: Formula) -> TemporalResult:
+    """Decide a formula whose predicates have been evaluated."""
+    valuation = runs.extend_valuation(formula, _valuation(runs, formula))
+    try:
+        result = runs.decide(formula, valuation)
+        if result.holds and not is_ctl(formula):
+            return check_growing(runs, runs.graph_for(formula), formula, valuation) or result
+        return result
+    except AssertionError as bug:
+        raise ReplayError(str(bug)) from None
+
+
+def _valuation(runs: RunGraph, formula: Formula) -> Valuation:
+    return Valuation(
+        {name: runs.values(atom).holds for name, atom in atoms_of(formula).items()},
+        {name: runs.step_mask(name) for name in steps_of(formula)},
+    )
+
+
+def _predicate_error(
+    runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder
+) -> Verdict | None:
+    """Return a model-error verdict if a predicate of the formula fails in a reachable state."""
+    exploration = runs.exploration
+    for atom in atoms_of(formula).values():
+        number = runs.values(atom).error_state
+        if number < 0:
+            continue
+        trace = exploration.trace(number)
+        try:
+            Interpreter(exploration.model).evaluate(atom_function(atom), trace.states[-1])
+        except ModelFault as error:
+            return builder.model_error(prop, error, trace, f"the predicate '{atom}' cannot be evaluated: ")
+        raise ReplayError(f"the explorer cannot evaluate '{atom}' in a state where the interpreter can")
+    return None
+
+
+def unreached_goal_note(runs: RunGraph, prop: TemporalProperty, formula: Formula) -> str:
+    """Return a note if a goal that should stay reachable holds in no state before the horizon."""
+    goal = reachability_goal(resolve_atoms(runs.exploration.model, formula)) if runs.sink is not None else None
+    if goal is None or runs.holds_somewhere(goal, _valuation(runs, goal)):
+        return ""
+    return f"{prop.name} holds only because runs get to the horizon: before it, {describe_true(goal)} in no state"
+
+
+def _replay_violation(
+    runs: RunGraph, prop: TemporalProperty, formula: Formula, result: TemporalResult, verdict: Verdict
+) -> Verdict:
+    model = runs.exploration.model
+    if result.lasso is not None:
+        initial, steps, loop_start = runs.lasso(result.lasso)
+        is_cut = runs.is_cut_short(result.lasso)
+        trace = replay(model, initial, steps, None if is_cut else loop_start)
+        if is_cut:
+            trace = shortest_bad_prefix(trace, formula)
+    else:
+        assert result.path is not None
+        trace = replay(model, *runs.decode_path(result.path.initial, result.path.steps))
+    return confirm_violation(verdict, trace, prop, formula)
+
+
+def confirm_violation(verdict: Verdict, trace: Trace, prop: TemporalProperty, formula: Formula) -> Verdict:
+    """Return ``verdict`` as violated by ``trace``. Raise ``ReplayError`` if the trace is not a counterexample."""
+    if trace.loop_start is not None:
+        confirm_lasso(trace, formula)
+        trace = shrink_to_bad_prefix(trace, formula)
+    position = trace.steps[-1].position if trace.steps else position_of(prop.function)
+    reason = describe_violation(trace, prop, formula)
+    return replace(verdict, outcome=Outcome.VIOLATED, trace=trace, reason=reason, position=position)
+
+
+@contextmanager
+def formula_errors(prop: TemporalProperty) -> Iterator[None]:
+    """Convert a ``UsageError`` about a formula into a ``ModelMistake`` at the property's position."""
+    try:
+        yield
+    except UsageError as problem:
+        raise ModelMistake(f"the property {prop.name}: {problem}", "", position_of(prop.function)) from None
+
+
+def describe_violation(trace: Trace, prop: TemporalProperty, formula: Formula) -> str:
+    """Explain in one sentence how ``trace`` violates a resolved formula. Raise ``ReplayError`` if it does not."""
+    if trace.loop_start is not None:
+        reason = explain_lasso(trace, confirm_lasso(trace, formula), formula, prop.hints)
+    elif not is_ctl(formula):
+        reason = explain_bad_prefix(trace, formula, prop.hints)
+    else:
+        confirm_dead_end(trace, formula)
+        reason = explain_dead_end(trace, formula, prop.hints)
+    return f"{reason[0].upper()}{reason[1:]}."

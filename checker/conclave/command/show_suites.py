@@ -1,0 +1,162 @@
+"""The output of ``conclave check``: one line per configuration and per comparison, with any differences."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Sequence
+from pathlib import Path
+from textwrap import fill, indent
+from typing import Any
+
+from conclave.base.numerals import format_count, plural
+from conclave.checking.suites.compare import A_REASON, SuiteResult
+from conclave.checking.suites.comparison_files import ComparisonResult
+from conclave.checking.suites.suite import Configuration, suite_files
+from conclave.command.show import warning_text
+from conclave.command.terminal import colorize
+from conclave.language.warnings import ModelWarning, sorted_warnings
+from conclave.runs.verdict import Outcome, Run
+
+_SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
+
+
+class SuiteTable:
+    """Prints results as they arrive, under a heading for each suite. ``is_recording`` reflects ``--record``."""
+
+    def __init__(self, configurations: Sequence[Configuration], is_recording: bool = False) -> None:
+        self._is_recording = is_recording
+        self._width = max(len(config.name) for config in configurations)
+        self._suite: Path | None = None
+        self._warned: set[ModelWarning] = set()
+
+    def print_row(self, checked: SuiteResult) -> None:
+        config = checked.configuration
+        if config.suite != self._suite:
+            self._suite = config.suite
+            print(f"\n{config.suite.stem}")
+        sign = colorize("ok  ", Outcome.HOLDS) if checked.as_expected else colorize("FAIL", Outcome.VIOLATED)
+        is_new = not checked.as_expected and not self._fails(checked)
+        sign = colorize("new ", Outcome.UNKNOWN) if is_new else sign
+        print(f"  {sign} {config.name:<{self._width}}  {_result_text(checked)}", flush=True)
+        for difference in () if is_new else checked.differences:  # recorded changes are listed at the end
+            print(f"       {colorize('differs', Outcome.VIOLATED)}: {difference}")
+        for warning in checked.warnings:
+            repeat = ModelWarning(warning.kind, "as above", "", warning.position)
+            print(warning_text(repeat if warning.position and warning in self._warned else warning, 7))
+            self._warned.add(warning)
+        if checked.mistake:
+            print(indent(checked.mistake, " " * 7))
+
+    def _fails(self, checked: SuiteResult) -> bool:
+        if self._is_recording:
+            from conclave.checking.suites.record import is_recordable
+
+            return not is_recordable(checked)
+        return not checked.as_expected
+
+    def print_summary(self, results: Sequence[SuiteResult], skipped: int, seconds: float) -> None:
+        """Print the totals, the failures, and what to do about them."""
+        failed = list(filter(self._fails, results))
+        states = sum(r.run.figures.states for r in results if r.run is not None and r.run.figures)
+        verdicts = [verdict for r in results if r.run is not None for verdict in r.run.verdicts]
+        refuted = sum(verdict.outcome is Outcome.VIOLATED for verdict in verdicts)
+        cached = sum(r.is_cached for r in results)
+        suffix = f" ({cached} as before)" if cached else ""
+        print(
+            f"\n{plural(len(results), 'configuration')}{suffix}, "
+            f"{len(verdicts)} verdicts ({refuted} refutations), {format_count(states)} states, {seconds:.1f} s"
+        )
+        if skipped:
+            print(f"large configurations skipped: {skipped}; add --large to check them")
+        warnings = sorted_warnings(warning for r in results for warning in r.warnings)
+        if warnings:
+            print(colorize(plural(len(warnings), "warning"), Outcome.UNKNOWN))
+            for warning in warnings:
+                if warning not in self._warned:  # --watch leaves out the rows that have not changed
+                    print(warning_text(warning))
+        if failed:
+            print(colorize(f"{len(failed)} not as expected", Outcome.VIOLATED))
+            for result in failed:
+                print(f"  {result.configuration.suite.stem}: {result.configuration.name}")
+                if result.run is not None:
+                    print(f"      conclave run {result.run.title}")
+            complete = {r.configuration.suite for r in failed if _can_be_recorded(r)}
+            paths = [shlex.quote(str(suite)) for suite in sorted(complete - {*suite_files()})]
+            for correction in dict.fromkeys(fix for r in failed for fix in r.corrections):
+                print(fill(f"note: {correction}", 120, subsequent_indent="  "))
+            if paths and not self._is_recording:
+                print(f"If the new results are right, record them: conclave check {' '.join(paths)} --record")
+        elif all(r.as_expected for r in results):
+            print(colorize("all as expected", Outcome.HOLDS))
+
+
+def _can_be_recorded(checked: SuiteResult) -> bool:
+    """Return whether ``--record`` would change an expectation. It cannot supply the reason for a violation."""
+    is_new = any(difference.expected != A_REASON for difference in checked.differences)
+    return is_new and checked.run is not None and checked.run.figures is not None
+
+
+def _result_text(checked: SuiteResult) -> str:
+    result = checked.run
+    if result is None:
+        return "not checked"
+    size = ""
+    if result.figures is not None:
+        noun = "state " if result.figures.states == 1 else "states"
+        took = "as before" if checked.is_cached else f"{result.figures.total:.2f} s"
+        size = f"{format_count(result.figures.states):>11} {noun} {took:>9}  "
+    return size + _verdict_summary(checked, result)
+
+
+def _verdict_summary(checked: SuiteResult, result: Run) -> str:
+    """Count the properties that hold, list expected violations with their lengths, and name all others."""
+    holding = [verdict for verdict in result.verdicts if verdict.outcome is Outcome.HOLDS]
+    failing = [verdict for verdict in result.verdicts if verdict.outcome is not Outcome.HOLDS]
+    expected = [v for v in failing if checked.configuration.expected(v.property) is v.outcome]
+    parts = [f"{colorize(Outcome.HOLDS.sign, Outcome.HOLDS)} {len(holding)}"] if holding else []
+    if expected:
+        names = ", ".join(f"{v.property}{'' if v.trace is None else f' {len(v.trace)}'}" for v in expected)
+        parts.append(f"{colorize(expected[0].outcome.sign, expected[0].outcome)} as expected: {names}")
+    for v in failing:
+        if v not in expected:
+            parts.append(f"{colorize(f'{v.outcome.sign} {v.property} {v.outcome.value}', v.outcome)}")
+    return "  ".join(parts)
+
+
+def show_comparisons(results: Sequence[ComparisonResult]) -> None:
+    if not results:
+        return
+    print("\ncomparisons")
+    width = max(len(result.comparison.name) for result in results)
+    for result in results:
+        comparison = result.comparison
+        sign = colorize("ok ", Outcome.HOLDS) if result.as_expected else colorize("NO ", Outcome.VIOLATED)
+        sides = f"{_format_value(result.left)} {_SIGNS[result.relation]} {_format_value(result.right)}"
+        print(f"  {sign} {comparison.name:<{width}}  {sides} ({comparison.of} of {comparison.what})")
+        if not result.as_expected:
+            print(
+                f"       {colorize('differs', Outcome.VIOLATED)}: expected {comparison.expect}, found {result.relation}"
+            )
+            print(f"       {comparison.left}\n       {comparison.right}")
+
+
+def _format_value(value: int | str | None) -> str:
+    return "not counted" if value is None else str(value)
+
+
+def comparison_as_dict(pair: ComparisonResult) -> dict[str, Any]:
+    comparison = pair.comparison
+    return {
+        "comparison": comparison.name,
+        "left": {"suite": comparison.left.suite, "configuration": comparison.left.configuration, "value": pair.left},
+        "right": {
+            "suite": comparison.right.suite,
+            "configuration": comparison.right.configuration,
+            "value": pair.right,
+        },
+        "what": comparison.what,
+        "of": comparison.of,
+        "expect": comparison.expect,
+        "found": pair.relation,
+        "as_expected": pair.as_expected,
+    }

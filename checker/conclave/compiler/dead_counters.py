@@ -1,0 +1,135 @@
+"""Dependence analysis for dead counters: the unbounded counters of nodes that are permanently down.
+
+If nothing depends on them, states omit them, and they do not hold back normalization (``normal_form.py``). If a step or
+a property does, they count like all other counters.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any
+
+from conclave.base.errors import ConclaveError
+from conclave.compiler.context import Cells, Context
+from conclave.compiler.environment import never_returns
+from conclave.compiler.expr import Expr, Op, Sort, cell_of, postorder
+from conclave.compiler.substitution import substitute
+from conclave.compiler.symbolic_execution import SymbolicExecution
+from conclave.compiler.symbolic_values import constant
+from conclave.language.formula import Atom, Formula
+from conclave.language.model import Model
+from conclave.runs.property_selection import state_properties, temporal_properties
+
+_NO_CELLS: frozenset[int] = frozenset()
+
+
+class DeadCounterRead(Exception):
+    """A step or property depends on the entries of ``variable`` for nodes that are permanently down."""
+
+    def __init__(self, variable: str) -> None:
+        self.variable = variable
+
+
+class DeadCounters:
+    """Finds dependences on dead counters in the variables that hold counters per node."""
+
+    def __init__(self, model: Model, cells: Cells) -> None:
+        self.model = model
+        self._cells, self._terms = cells, cells.terms
+        self._by_node: list[dict[int, str]] = []
+        """For each node, the cells with its counters, mapped to the names of their variables."""
+        for variable in model.counting:
+            if variable.ignores_dead:
+                row, keys = cells.places[variable.name].rows[0], variable.type.keys
+                self._by_node = self._by_node or [{} for _ in keys]
+                self._node = variable.type.domain
+                for k, node_cells in enumerate(self._by_node):
+                    width = len(row) // len(keys)
+                    node_cells.update(dict.fromkeys(row[k * width : (k + 1) * width], variable.name))
+        self._substituted: dict[tuple[tuple[int, Expr], ...], dict[Expr, Expr]] = {}
+        """A substitution cache for each assignment of cells."""
+        self._support: dict[Expr, frozenset[int]] = {}
+
+    @property
+    def are_possible(self) -> bool:
+        """Whether a node with such counters can be permanently down."""
+        return any(self._is_dead(k) is not self._terms.false for k in range(len(self._by_node)))
+
+    def check(self, observed: Iterable[Expr], guard: Expr, changes: Mapping[int, Expr]) -> None:
+        """Raise ``DeadCounterRead`` if a dead counter affects ``observed``, ``guard``, or ``changes`` under the guard.
+
+        It is also raised if the changes may revive a node that is permanently down.
+        """
+        observed = list(observed)
+        for k, node_cells in enumerate(self._by_node):
+            is_dead = self._is_dead(k)
+            if is_dead is self._terms.false:
+                continue
+            literals = dict(self._literals(is_dead))
+            revived = [cell for cell in self._cells_in(is_dead) if cell in changes]
+            if not revived and not any(
+                self._reads([expr], node_cells) for expr in (*observed, guard, *changes.values())
+            ):
+                continue
+            dead_guard = self._substitute(guard, literals)
+            for expr in (*observed, guard):
+                self._reject_reads([self._substitute(expr, literals)], node_cells)
+            if dead_guard is self._terms.false:
+                continue
+            if any(self._substitute(changes[cell], literals) is not literals.get(cell) for cell in revived):
+                raise DeadCounterRead(next(iter(node_cells.values())))
+            for cell, value in changes.items():
+                if cell not in node_cells and self._reads([value], node_cells):
+                    self._reject_reads([self._substitute(value, literals)], node_cells)
+
+    def _reject_reads(self, values: Iterable[Expr], node_cells: Mapping[int, str]) -> None:
+        cells = self._reads(values, node_cells)
+        if cells:
+            raise DeadCounterRead(node_cells[min(cells)])
+
+    def _reads(self, values: Iterable[Expr], node_cells: Mapping[int, str]) -> set[int]:
+        return {cell for value in values for cell in self._cells_in(value) if cell in node_cells}
+
+    def _cells_in(self, root: Expr) -> frozenset[int]:
+        cache = self._support
+        for expr in () if root in cache else postorder([root], cache):
+            cell = cell_of(expr)
+            parts = {cache[arg] for arg in expr.args} - {_NO_CELLS}
+            cache[expr] = frozenset({cell}) if cell is not None else _NO_CELLS.union(*parts) if parts else _NO_CELLS
+        return cache[root]
+
+    def _substitute(self, expr: Expr, literals: Mapping[int, Expr]) -> Expr:
+        cache = self._substituted.setdefault(tuple(sorted(literals.items(), key=lambda item: item[0])), {})
+        return substitute(self._terms, expr, literals, cache)
+
+    def _is_dead(self, k: int) -> Expr:
+        evaluator = SymbolicExecution(self.model, Context(self._cells, writable=False))
+        return never_returns(evaluator, constant(self._terms, self._node, self._node.at(k)))
+
+    def _literals(self, condition: Expr) -> Iterable[tuple[int, Expr]]:
+        """Yield the cells whose values a condition fixes, with those values."""
+        for part in condition.args if condition.op is Op.AND else (condition,):
+            operand = part.args[0] if part.op in (Op.NOT, Op.EQ) else part
+            if operand.op is not Op.CELL:
+                continue
+            if part.op is Op.EQ and part.args[1].is_const:
+                yield operand.data, part.args[1]
+            elif operand.kind is Sort.BOOL and part.op is not Op.EQ:
+                yield operand.data, self._terms.bool(part.op is not Op.NOT)
+
+
+def all_predicates(model: Model) -> Iterator[tuple[str, Callable[..., Any], tuple[Any, ...]]]:
+    """Yield the name, function and extra arguments of every state predicate that a property may use."""
+    for prop in state_properties(model):
+        yield prop.name, prop.function, ()
+    for temporal in temporal_properties(model):
+        try:
+            formulas = [temporal.formula(model), temporal.witness(model)]
+        except ConclaveError:  # reported when that property is checked
+            continue
+        for atom in (part for formula in formulas if isinstance(formula, Formula) for part in formula.walk()):
+            if isinstance(atom, Atom):
+                name = atom.name.replace(" ", "_")
+                function = atom.predicate or getattr(type(model), name, None)
+                if function is not None:
+                    yield atom.name, function, atom.arguments

@@ -1,0 +1,72 @@
+"""Shows that a ``while`` loop has ended in every state, by enumerating the few cells that its condition reads."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from itertools import product
+from typing import Any
+
+from conclave.compiler.evaluate_expr import value_of
+from conclave.compiler.expr import Expr, Op, Terms, cell_of
+
+_MAX_STATES = 512
+_MAX_EVALUATIONS = 150_000
+"""Limit on the expressions evaluated for one loop."""
+
+
+class RunningStates:
+    """Over-approximates the states in which a loop is still running. Expensive conditions are ignored."""
+
+    def __init__(self) -> None:
+        self._cells: dict[Expr, Sequence[Any]] = {}
+        self._conditions: list[Expr] = []
+        self._needed: set[Expr] = set()
+        self._budget = _MAX_EVALUATIONS
+
+    def remain(self, condition: Expr) -> bool:
+        """Return whether some state may satisfy this iteration's condition and all earlier ones."""
+        if self._budget <= 0:
+            return True
+        added = [self._add(part) for part in (condition.args if condition.op is Op.AND else (condition,))]
+        if not any(added):
+            self._budget -= _MAX_EVALUATIONS // 4
+            return True
+        order, numbers = sorted(self._needed, key=lambda expr: expr.number), list(map(cell_of, self._cells))
+        for values in product(*self._cells.values()):
+            cells: Any = dict(zip(numbers, values, strict=True))
+            results: dict[Expr, Any] = {}
+            for expr in order:
+                results[expr] = value_of(expr, [results.get(arg, 0) for arg in expr.args], cells)
+            self._budget -= len(order)
+            if self._budget <= 0 or all(results[expr] for expr in self._conditions):
+                return True
+        return False
+
+    def _add(self, condition: Expr) -> bool:
+        """Track a condition if it is cheap. Only the lengths of queues are enumerated, not their elements."""
+        new: set[Expr] = set()
+        worklist = [condition]
+        while worklist:
+            expr = worklist.pop()
+            is_unbounded = expr.op is Op.LENGTH and expr.high > Terms.shape(expr.args[0])[1]
+            if expr.op in (Op.ITEM, Op.ENTRY) or is_unbounded:
+                return False
+            if expr not in new and expr not in self._needed:
+                new.add(expr)
+                worklist += expr.args[:1] if expr.op in (Op.PUSH, Op.PREPEND) else expr.args
+        read = sorted((expr for expr in new if cell_of(expr) is not None), key=lambda expr: expr.number)
+        cells = self._cells | {cell: _values(cell) for cell in read}
+        if math.prod(map(len, cells.values())) > _MAX_STATES or len(set(map(cell_of, cells))) < len(cells):
+            return False
+        self._cells = cells
+        self._needed |= new
+        self._conditions.append(condition)
+        return True
+
+
+def _values(cell: Expr) -> Sequence[Any]:
+    """Return the values of a cell, largest first, since a full collection keeps a loop running longest."""
+    if cell.op is Op.FIFO_CELL:
+        return [(0,) * length for length in range(cell.data[2], -1, -1)]
+    return range(cell.high, cell.low - 1, -1)

@@ -1,0 +1,273 @@
+"""Normalizes unbounded counters after each compiled step, by shifting each kind down until its minimum is 0.
+
+For example, the terms (3, 5, 4) become (0, 2, 1). This is the symbolic counterpart of ``normal_form`` in
+``conclave.language.counters``.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import partial
+
+from conclave.base.deadline import check_deadlines
+from conclave.base.errors import ModelMistake
+from conclave.compiler.context import Cells, Context
+from conclave.compiler.environment import never_returns
+from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.expr import Expr, Sort, Terms
+from conclave.compiler.packing import pack, slot_content, unpack
+from conclave.compiler.symbolic_execution import SymbolicExecution
+from conclave.compiler.symbolic_values import Value, constant, field_of, first_value, unwrap
+from conclave.compiler.system import LinkNormalizer, Normalizer
+from conclave.language import types
+from conclave.language.counters import CounterVariable, counter_minima, counter_types, counters_in
+from conclave.language.model import Model
+from conclave.language.referenced_names import reachable_names
+from conclave.language.types import CounterType
+
+_Occurrence = tuple[CounterType, Expr, Expr, Expr]
+"""A counter in the state: its kind, whether its node is permanently down, whether it is present, and its value."""
+
+
+def normalize_counters(evaluator: Evaluator) -> tuple[Expr, Mapping[int, Expr] | None]:
+    """Normalize the state after a step, unless the step cannot have affected the normal form.
+
+    Return ``Instance.advances`` and ``Instance.raw_updates``.
+    """
+    context, cells = evaluator.context, evaluator.context.cells
+    before = evaluator.with_context(Context(cells, writable=False))
+    rows = (cells.places[variable.name].rows[0] for variable in evaluator.model.counting)
+    dead = _dead_nodes(evaluator)
+    if not any(number in context.changes for row in rows for number in row) and dead == _dead_nodes(before):
+        context.used |= before.context.used
+        return evaluator.terms.int(0), None
+    raw_updates = _updates(evaluator)
+    minima = _minima(evaluator.terms, _occurrences(evaluator, evaluator.model.counting, dead))
+    return _shift_variables(evaluator, evaluator.model.counting, dead, minima), raw_updates
+
+
+def build_normalizer(model: Model, cells: Cells) -> Normalizer:
+    """Build the normalization of an arbitrary state. The constant cells must be known by then."""
+    evaluator = SymbolicExecution(model, Context(cells, writable=True))
+    terms, dead, kinds = evaluator.terms, _dead_nodes(evaluator), counter_types(model)
+    queued = [name for name, links in model.networks.items() if isinstance(links.link, types.FifoType)]
+    unqueued = [variable for variable in model.counting if variable.name not in queued]
+    counters = list(_occurrences(evaluator, unqueued, dead))
+    zeros: dict[CounterType, list[Expr]] = {kind: [] for kind in kinds}
+    dead_are_zero = []
+    for counter, is_dead, present, number in counters:
+        is_zero = terms.eq(number, terms.int(0))
+        zeros[counter].append(terms.and_(terms.not_(is_dead), present, is_zero))
+        dead_are_zero.append(terms.or_(terms.not_(is_dead), terms.not_(present), is_zero))
+    is_normal = terms.and_(*dead_are_zero, *(terms.or_(*tests) for tests in zeros.values()))
+    shifts = {kind: _fresh_int(terms, k + 1, kind.spread.bit_length()) for k, kind in enumerate(kinds)}
+    advances = _shift_variables(evaluator, unqueued, dead, shifts)
+    links = tuple(
+        _link_normalizer(evaluator, variable.name, shifts) for variable in model.counting if variable.name in queued
+    )
+    return Normalizer(
+        is_normal, _minima_by_kind(terms, kinds, counters), tuple(shifts.values()), _updates(evaluator), advances, links
+    )
+
+
+def _fresh_int(terms: Terms, index: int, bits: int) -> Expr:
+    """Return a placeholder integer that belongs to no cell."""
+    return terms.item(terms.fifo_cell(-1 - index, bits, 1), terms.int(0))
+
+
+def _minima_by_kind(terms: Terms, kinds: Sequence[CounterType], counters: Iterable[_Occurrence]) -> tuple[Expr, ...]:
+    minima = _minima(terms, counters)
+    return tuple(minima.get(kind) or terms.int(kind.spread) for kind in kinds)
+
+
+def _link_normalizer(evaluator: Evaluator, network: str, shifts: Mapping[CounterType, Expr]) -> LinkNormalizer:
+    terms, cells, carries = evaluator.terms, evaluator.context.cells, evaluator.model.networks[network].carries
+    packed = _fresh_int(terms, 0, carries.bits)
+    message = unpack(terms, carries, packed)
+    counters = [(counter, terms.false, present, number) for counter, present, number in _counters_of(cells, message)]
+    shifted = pack(terms, Value(carries, _map_counters(cells, message, partial(_shift, terms, shifts))))
+    queues = tuple(
+        evaluator.context.current(cell) for cell in cells.places[network].rows[0] if cell not in cells.constants
+    )
+    return LinkNormalizer(queues, packed, _minima_by_kind(terms, list(shifts), counters), shifted)
+
+
+def _updates(evaluator: Evaluator) -> dict[int, Expr]:
+    context, updates = evaluator.context, {}
+    for number, value in context.changes.items():
+        if number != Context.SENT and value is not context.cells.read(number, context.used):
+            leaf = context.cells.cells[number].leaf
+            if value.kind is Sort.INT and isinstance(leaf, types.ScalarLeaf):
+                value = evaluator.terms.narrow(value, leaf.low, leaf.high)
+            updates[number] = value
+    return updates
+
+
+def _occurrences(
+    evaluator: Evaluator, counting: Sequence[CounterVariable], dead: Mapping[str, list[Expr]]
+) -> Iterator[_Occurrence]:
+    cells = evaluator.context.cells
+    for variable in counting:
+        for is_dead, value in _per_node(
+            evaluator.terms, evaluator.context.load(cells.places[variable.name]), dead.get(variable.name)
+        ):
+            for counter, present, number in _counters_of(cells, value):
+                yield counter, is_dead, present, number
+
+
+def _minima(terms: Terms, counters: Iterable[_Occurrence]) -> dict[CounterType, Expr]:
+    """Return the minimum of each kind, ignoring dead and absent counters. It is the spread if none remain."""
+    minima: dict[CounterType, Expr] = {}
+    for counter, is_dead, present, number in counters:
+        number = terms.ite(terms.and_(terms.not_(is_dead), present), number, terms.int(counter.spread))
+        minimum = minima.get(counter, number)
+        minima[counter] = terms.ite(terms.lt(number, minimum), number, minimum)
+    return minima
+
+
+def _shift(terms: Terms, minima: Mapping[CounterType, Expr], counter: CounterType, number: Expr) -> Expr:
+    return terms.narrow(terms.sub(number, minima[counter]), 0, counter.spread)
+
+
+def _shift_variables(
+    evaluator: Evaluator,
+    counting: Sequence[CounterVariable],
+    dead: Mapping[str, list[Expr]],
+    minima: Mapping[CounterType, Expr],
+) -> Expr:
+    """Subtract from each counter the minimum of its kind, and zero dead counters. Return ``Instance.advances``."""
+    context, terms, cells = evaluator.context, evaluator.terms, evaluator.context.cells
+    shift = partial(_shift, terms, minima)
+    for variable in counting:
+        place = cells.places[variable.name]
+        leaves: list[Expr] = []
+        for is_dead, value in _per_node(terms, context.load(place), dead.get(variable.name)):
+            shifted = _map_counters(cells, value, shift)
+            if is_dead is not terms.false:
+                shifted = tuple(
+                    map(partial(terms.ite, is_dead), _map_counters(cells, value, lambda *_: terms.int(0)), shifted)
+                )
+            leaves += shifted
+        for cell, leaf in zip(place.rows[0], leaves, strict=True):
+            if leaf is not context.current(cell):
+                context.put(cell, leaf)
+    context.shifts = tuple(minima[kind] for kind in counter_types(evaluator.model))
+    return terms.concat([(terms.number(terms.lt(terms.int(0), number)), 1) for number in context.shifts])
+
+
+def check_initial_counters(model: Model) -> None:
+    """Raise ``ModelMistake`` unless the minimum of each kind of counter is 0 in every initial state.
+
+    Variables that cannot affect this are not enumerated.
+    """
+    if not model.counting:
+        return
+    methods = reachable_names(type(model), ("never_returns", *model.initial_names))
+    before = model.dump()
+    try:
+        for state in model.initial_states(by={*methods, *(variable.name for variable in model.counting)}):
+            check_deadlines()
+            model.load(state)
+            for counter, number in counter_minima(model).items():
+                if number:
+                    raise ModelMistake(f"the lowest {counter} is {number} at first", "let one begin with 0")
+    finally:
+        model.load(before)
+
+
+def _dead_nodes(evaluator: Evaluator) -> dict[str, list[Expr]]:
+    """For each variable with counters per node, return the condition that each node is permanently down."""
+    return {
+        variable.name: [
+            never_returns(evaluator, constant(evaluator.terms, variable.type.domain, node))
+            for node in variable.type.keys
+        ]
+        for variable in evaluator.model.counting
+        if variable.ignores_dead
+    }
+
+
+def _per_node(terms: Terms, value: Value, dead: list[Expr] | None) -> Iterator[tuple[Expr, Value]]:
+    """Yield each node's entry with the condition that it is dead, or the whole value if ``dead`` is None."""
+    if dead is None:
+        yield terms.false, value
+        return
+    assert isinstance(value.type, types.MapType)
+    for k, is_dead in enumerate(dead):
+        yield is_dead, _entry(value, k)
+
+
+def _entry(value: Value, k: int) -> Value:
+    value_type: types.MapType = value.type  # type: ignore[assignment]
+    width = len(value_type.element_type.leaves)
+    return Value(value_type.element_type, value.leaves[k * width : (k + 1) * width])
+
+
+def _counters_of(cells: Cells, value: Value) -> Sequence[tuple[CounterType, Expr, Expr]]:
+    """Return the kind, presence condition and value of every counter that may occur in a value."""
+    value_type = value.type
+    if isinstance(value_type, CounterType):
+        return [(value_type, cells.terms.true, value.leaf)]
+    result = cells.counters.get(value) if counters_in(value_type) else []
+    if result is None:
+        result = cells.counters[value] = [
+            (counter, cells.terms.and_(has_part, present), number)
+            for part, has_part in _cached_parts(cells, value)
+            for counter, present, number in _counters_of(cells, part)
+        ]
+    return result
+
+
+def _cached_parts(cells: Cells, value: Value) -> tuple[tuple[Value, Expr], ...]:
+    """Return the parts of a compound value with their presence conditions. Most values recur in many steps."""
+    result = cells.parts.get(value)
+    if result is None:
+        result = cells.parts[value] = tuple(_parts_of(cells.terms, value))
+    return result
+
+
+def _parts_of(terms: Terms, value: Value) -> Iterator[tuple[Value, Expr]]:
+    value_type = value.type
+    if isinstance(value_type, types.OptionalType):
+        yield unwrap(terms, value)
+    elif isinstance(value_type, types.RecordType):
+        yield from ((field_of(value, k), terms.true) for k in range(len(value_type.types)))
+    elif isinstance(value_type, types.MapType):
+        yield from ((_entry(value, k), terms.true) for k in range(len(value_type.keys)))
+    elif isinstance(value_type, types.BagType):
+        for slot in value.leaves:
+            yield (
+                unpack(terms, value_type.element_type, slot_content(terms, slot)),
+                terms.not_(terms.eq(slot, terms.int(0))),
+            )
+    elif isinstance(value_type, types.FifoType):
+        for k in range(value_type.capacity):
+            item = terms.item(value.leaf, terms.int(k))
+            yield unpack(terms, value_type.element_type, item), terms.lt(terms.int(k), terms.length(value.leaf))
+
+
+def _map_counters(cells: Cells, value: Value, change: Callable[[CounterType, Expr], Expr]) -> tuple[Expr, ...]:
+    """Return the leaves with ``change`` applied to each counter. Bags stay sorted, since the shift is uniform."""
+    value_type, terms = value.type, cells.terms
+    if not counters_in(value_type):
+        return value.leaves
+    if isinstance(value_type, CounterType):
+        return (change(value_type, value.leaf),)
+    parts = [
+        (Value(part.type, _map_counters(cells, part, change)), has_part)
+        for part, has_part in _cached_parts(cells, value)
+    ]
+    if isinstance(value_type, types.RecordType | types.MapType):
+        return tuple(leaf for part, _ in parts for leaf in part.leaves)
+    if isinstance(value_type, types.BagType):
+        return tuple(
+            terms.ite(has_part, terms.add(pack(terms, part), terms.int(1)), terms.int(0)) for part, has_part in parts
+        )
+    if isinstance(value_type, types.FifoType):
+        queue = terms.fifo_empty(value_type.element_type.bits, value_type.capacity)
+        for part, has_part in parts:
+            queue = terms.ite(has_part, terms.push(queue, pack(terms, part)), queue)
+        return (queue,)
+    (part, has_part), blank = parts[0], first_value(terms, value_type)
+    leaves = (terms.add(part.leaf, terms.int(1)),) if value_type.is_scalar else (terms.true, *part.leaves)
+    return tuple(terms.ite(has_part, x, y) for x, y in zip(leaves, blank.leaves, strict=True))

@@ -1,0 +1,203 @@
+"""Rejects early a model that would take too long to compile, and suggests the largest size that would work."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from typing import Any
+
+from conclave.base.deadline import Deadline, interruptible
+from conclave.base.errors import ConclaveError, UsageError
+from conclave.base.numerals import format_count
+from conclave.compiler.compile import compile_model
+from conclave.compiler.system import MAX_INITIAL, count_initial
+from conclave.language.ever_sent import SentSetType
+from conclave.language.model import Model, Rule
+from conclave.language.network import Order
+from conclave.language.properties import Property
+from conclave.language.types import FifoLeaf
+
+MAX_INSTANCES = 250_000
+"""Limit on the instances of one rule."""
+
+MAX_STATE_SIZE = 1_000_000
+"""Limit on the integers in a state, counting queues at full capacity."""
+
+MAX_COMPILE_SECONDS = 60.0
+"""Limit on processor time for compiling, unless the user has set a time limit."""
+
+_ESTIMATE_AFTER_SECONDS = 3.0
+
+_MANY_CELLS = 20_000
+"""With more cells than this, the compile time is estimated before compiling starts."""
+
+_TRIAL_SIZES = (2, 3, 4, 5, 6, 8, 10, 12, 16, 20, 24, 32, 48, 64, 100, 200)
+
+_ESTIMATES = ((1, 0.4, 2.0), (4, 2.0, 1.0))
+"""For each estimate: its start in units of ``_ESTIMATE_AFTER_SECONDS``, its trial seconds, and a safety factor.
+
+Small sizes understate the growth in time, so the second estimate tries larger ones.
+"""
+
+
+@contextmanager
+def compile_limits(model: Model, properties: Sequence[Property], deadline: Deadline) -> Iterator[None]:
+    """Raise ``UsageError`` in the block as soon as it is clear that compiling would take too long.
+
+    If ``deadline`` has a time limit, the user is willing to wait that long, and only the size limits apply.
+    """
+    for rule in model.rules:
+        steps = _count_instances(model, rule)
+        if steps > MAX_INSTANCES:
+            remedy = _remedy(
+                model,
+                lambda resized: all(
+                    _count_instances(resized, other_rule) <= MAX_INSTANCES for other_rule in resized.rules
+                ),
+            )
+            problem = f"the rule {rule.name} has {format_count(steps)} choices of its parameters, too many to compile"
+            raise UsageError(f"{problem}; {remedy}")
+    if _state_size(model) > MAX_STATE_SIZE:
+        remedy = _remedy(model, lambda resized: _state_size(resized) <= MAX_STATE_SIZE)
+        raise UsageError(
+            f"a state has room for more than {format_count(MAX_STATE_SIZE)} numbers, too many to compile; {remedy}"
+        )
+    if deadline.seconds is not None:
+        yield
+        return
+    if sum(len(value_type.leaves) for value_type in model.variables.values()) > _MANY_CELLS:
+        _check_estimate(model, properties, *_ESTIMATES[0][1:])
+    with interruptible(_CompileDeadline(model=model, properties=properties)):
+        yield
+
+
+def require_enumerable_initial(model: Model) -> None:
+    problem = too_many_initial(model)
+    if problem:
+        raise UsageError(f"{problem}, or use --engine auto")
+
+
+def too_many_initial(model: Model) -> str:
+    """Return a message with a remedy if the initial states are too many to enumerate, else an empty string."""
+    if count_initial(model) <= MAX_INITIAL:
+        return ""
+    remedy = _remedy(model, lambda resized: count_initial(resized) <= MAX_INITIAL)
+    return f"there are more than ten million initial states, too many to search one by one; {remedy}"
+
+
+@dataclass
+class _CompileDeadline(Deadline):
+    """A deadline that extrapolates the compile time after a while, and also enforces ``MAX_COMPILE_SECONDS``."""
+
+    model: Model = field(kw_only=True)
+    properties: Sequence[Property] = field(kw_only=True)
+    _started: float = field(default_factory=time.thread_time)
+    _estimates: list[tuple[int, float, float]] = field(default_factory=lambda: [*_ESTIMATES])
+    _is_estimating: bool = False
+    _next_check: float = _ESTIMATE_AFTER_SECONDS
+    """Wall-clock seconds after the start. Reading the processor time at every call would be too slow."""
+
+    def check_time(self) -> None:
+        super().check_time()
+        if self.elapsed < self._next_check:
+            return
+        self._next_check = self.elapsed + _ESTIMATE_AFTER_SECONDS / 4
+        cpu_seconds = time.thread_time() - self._started
+        if (
+            self._estimates
+            and cpu_seconds > self._estimates[0][0] * _ESTIMATE_AFTER_SECONDS
+            and not self._is_estimating
+        ):
+            self._is_estimating = True  # the trial compilations also call this method
+            _check_estimate(self.model, self.properties, *self._estimates.pop(0)[1:])
+            self._is_estimating = False
+        if cpu_seconds > MAX_COMPILE_SECONDS:
+            raise UsageError(
+                f"the model has not been compiled within {MAX_COMPILE_SECONDS:.0f} seconds: choose smaller parameters, "
+                "or wait for it with --seconds"
+            )
+
+
+def _check_estimate(model: Model, properties: Sequence[Property], trial_seconds: float, margin: float) -> None:
+    """Time the compilation of smaller sizes, extrapolate, and raise ``UsageError`` if the result is too long."""
+    name = _main_size_parameter(model)
+    if name is None:
+        return
+    tried: list[tuple[int, float]] = []
+    for size in _TRIAL_SIZES:
+        if size >= model.parameters[name] or sum(seconds for _, seconds in tried) > trial_seconds:
+            break
+        started = time.thread_time()
+        try:
+            compile_model(_resized(model, name, size), list(properties))
+        except ConclaveError:  # the model does not support this size
+            continue
+        tried.append((size, time.thread_time() - started))
+    if len(tried) < 2:
+        return
+    (small, small_time), (large, large_time) = tried[-2:]
+    ratio = max(1.01, large_time / small_time)
+    wanted = model.parameters[name]
+    seconds = large_time * float(wanted / large) ** (math.log(ratio) / math.log(large / small))  # a lower bound
+    if margin * seconds > MAX_COMPILE_SECONDS:
+        # This is an upper bound on the size that fits.
+        fitting = large + int(
+            math.log(max(1.0, MAX_COMPILE_SECONDS / 2 / large_time)) * (large - small) / math.log(ratio)
+        )
+        raise UsageError(
+            f"{name}={wanted} is too large: to compile the model would take {_format_duration(seconds)} or more; "
+            f"try {name}={min(fitting, wanted - 1)}, or wait for it with --seconds"
+        )
+
+
+def _state_size(model: Model) -> int:
+    """Return the number of integers in a state, counting queues at full capacity."""
+    leaves = (leaf for value_type in model.variables.values() for leaf in value_type.leaves)
+    return sum(leaf.capacity if isinstance(leaf, FifoLeaf) else 1 for leaf in leaves)
+
+
+def _format_duration(seconds: float) -> str:
+    return f"{seconds:.0f} seconds" if seconds < 100 else f"{seconds / 60:,.0f} minutes"
+
+
+def _remedy(model: Model, fits: Callable[[Model], bool]) -> str:
+    """Suggest the largest value of one parameter for which ``fits`` holds, found by bisection."""
+    for name in sorted(_size_parameters(model), key=lambda name: name != "n"):
+        low, high = 0, int(model.parameters[name])
+        while high - low > 1:
+            middle = (low + high) // 2
+            try:
+                is_small = fits(_resized(model, name, middle))
+            except ConclaveError:
+                is_small = False
+            low, high = (middle, high) if is_small else (low, middle)
+        if low:
+            return f"the largest {name} that would do is {name}={low}"
+    return "choose smaller parameters"
+
+
+def _size_parameters(model: Model) -> list[str]:
+    return [name for name, value in model.parameters.items() if type(value) is int and value > 1]
+
+
+def _main_size_parameter(model: Model) -> str | None:
+    names = _size_parameters(model)
+    return "n" if "n" in names else max(names, key=lambda name: model.parameters[name], default=None)
+
+
+def _resized(model: Model, name: str, size: int) -> Model:
+    return type(model)(**{**model.parameters, name: size})
+
+
+def _count_instances(model: Model, rule: Rule) -> int:
+    """Return the number of instances of a rule. A rule that receives has one for each link or slot."""
+    choices = math.prod(parameter.type.size for parameter in rule.parameters)
+    if rule.network is None:
+        return choices
+    links = model.networks[rule.network]
+    link: Any = links.link
+    slots = len(link.keys) if isinstance(link, SentSetType) else links.capacity if links.order is Order.ANY else 1
+    return choices * slots * links.node.size**2

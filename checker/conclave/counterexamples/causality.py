@@ -1,0 +1,156 @@
+"""The causal dependencies between the steps of a trace, used to slice a counterexample.
+
+Dependencies are found by experiment, without analyzing rules: a step depends on an earlier write if the interpreter
+executes it differently once that write is undone.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+
+from conclave.language.model import Model, State
+from conclave.language.types import MapType, Plain, Type
+from conclave.runs.arrows import Arrow, arrows_of
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.trace import Trace, TraceStep
+from conclave.runs.trace_text import budget_names
+
+StatePath = tuple[int, ...]
+"""A location in a state: a variable's index, followed by indices into its nested maps."""
+
+
+@dataclass(frozen=True)
+class Dependency:
+    """Step ``dependent`` depends on the earlier step ``source``, through the written ``cells`` or a message."""
+
+    dependent: int
+    source: int
+    cells: tuple[StatePath, ...] = ()
+    arrow: Arrow | None = None
+
+
+class CausalGraph:
+    """The dependency graph of a trace. Steps are identified by number."""
+
+    def __init__(self, trace: Trace) -> None:
+        self.trace = trace
+        self.arrows = arrows_of(trace)
+        self._interpreter = Interpreter(trace.model)
+        names = list(trace.model.variables)
+        self.links = {names.index(name) for name in trace.model.networks}
+        self._ignored = {names.index(name) for name in budget_names(trace.model)}
+
+    @cached_property
+    def dependencies(self) -> tuple[Dependency, ...]:
+        """All dependencies, in order of the dependent step."""
+        return tuple(dependency for step in self.trace for dependency in self._dependencies_of(step))
+
+    def _dependencies_of(self, step: TraceStep) -> Iterator[Dependency]:
+        for arrow in self.arrows:
+            if arrow.end == step.number and step.received == arrow.message and arrow.sent:
+                yield Dependency(step.number, arrow.sent, arrow=arrow)
+        for writer, changed in self._live_writes(step.number).items():
+            relevant = [cell for cell, old in changed.items() if self._behaves_differently(step, {cell: old})]
+            yield from (Dependency(step.number, writer, (cell,)) for cell in relevant)
+            non_link = {cell: old for cell, old in changed.items() if cell[0] not in self.links}
+            if not relevant and len(non_link) > 1 and self._behaves_differently(step, non_link):
+                yield Dependency(step.number, writer, tuple(non_link))
+
+    def _live_writes(self, number: int) -> dict[int, dict[StatePath, Plain]]:
+        """Map each step before ``number`` to the cells that it wrote last, with their previous values."""
+        last_write: dict[StatePath, tuple[int, Plain]] = {}
+        for step in self.trace.steps[: number - 1]:
+            if step.state is not None:
+                for cell, old in _changed_cells(self.trace.model, step.before, step.state):
+                    if cell[0] not in self._ignored:
+                        last_write[cell] = step.number, old
+        by_writer: dict[int, dict[StatePath, Plain]] = {}
+        for cell, (writer, old) in last_write.items():
+            by_writer.setdefault(writer, {})[cell] = old
+        return dict(sorted(by_writer.items()))
+
+    def _behaves_differently(self, step: TraceStep, earlier: Mapping[StatePath, Plain]) -> bool:
+        """Return whether the step has a different effect if some cells are reset to earlier values."""
+        is_link = any(cell[0] in self.links for cell in earlier)
+        if is_link and step.received is not None and any(step.rule.network == self._name(cell) for cell in earlier):
+            return False  # The arrow already records this dependency.
+        outcome = self._interpreter.perform(with_values(step.before, earlier), step.step)
+        if outcome is None:
+            return True
+        if outcome.state is None or step.state is None:
+            return (outcome.state is None) != (step.state is None) and not is_link
+        kept = {cell: value_at(step.state, cell) for cell in earlier}
+        untouched = {cell: value for cell, value in kept.items() if is_link or value == value_at(step.before, cell)}
+        return with_values(outcome.state, untouched) != step.state or outcome.sent != step.sent
+
+    def _name(self, cell: StatePath) -> str:
+        return list(self.trace.model.variables)[cell[0]]
+
+    def critical_writes(self, is_bad: Callable[[State], bool]) -> dict[int, list[StatePath]]:
+        """Return, by step, the writes whose undoing makes the last state satisfy the property."""
+        last = self.trace.states[-1]
+        critical = {
+            writer: [
+                cell
+                for cell, old in changed.items()
+                if cell[0] not in self.links and not is_bad(with_values(last, {cell: old}))
+            ]
+            for writer, changed in self._live_writes(len(self.trace) + 1).items()
+        }
+        return {writer: cells for writer, cells in critical.items() if cells}
+
+    def backward_slice(self, steps: Iterable[int]) -> frozenset[int]:
+        """Return the given steps and their transitive dependencies."""
+        closure = set(steps)
+        for dependency in reversed(self.dependencies):
+            if dependency.dependent in closure:
+                closure.add(dependency.source)
+        return frozenset(closure)
+
+    def causal_past(self, number: int) -> frozenset[int]:
+        """Return the steps that happen before a step in Lamport's sense, including the step itself."""
+        past = {number}
+        for step in reversed(self.trace.steps[:number]):
+            if step.number not in past:
+                continue
+            earlier = (s.number for s in reversed(self.trace.steps[: step.number - 1]) if s.actor == step.actor)
+            past.update([next(earlier, step.number)] if step.actor is not None else [])
+            past.update(a.sent for a in self.arrows if a.end == step.number and a.message == step.received)
+        return frozenset(past)
+
+
+def _changed_cells(model: Model, before: State, after: State) -> Iterator[tuple[StatePath, Plain]]:
+    """Yield each location that differs between two states, with its old value."""
+    for index, (value_type, old, new) in enumerate(zip(model.variables.values(), before, after, strict=True)):
+        yield from _diff(value_type, old, new, (index,))
+
+
+def _diff(value_type: Type, old: Plain, new: Plain, cell: StatePath) -> Iterator[tuple[StatePath, Plain]]:
+    if old == new:
+        return
+    if type(value_type) is MapType:
+        for k, (old_item, new_item) in enumerate(zip(old, new, strict=True)):
+            yield from _diff(value_type.element_type, old_item, new_item, (*cell, k))
+    else:
+        yield cell, old
+
+
+def value_at(state: Plain, cell: StatePath) -> Plain:
+    for index in cell:
+        state = state[index]
+    return state
+
+
+def with_values(state: State, values: Mapping[StatePath, Plain]) -> State:
+    """Return a copy of the state with the given locations replaced."""
+    for cell, value in values.items():
+        state = _with_value(state, cell, value)
+    return state
+
+
+def _with_value(state: Plain, cell: StatePath, value: Plain) -> Plain:
+    if not cell:
+        return value
+    return (*state[: cell[0]], _with_value(state[cell[0]], cell[1:], value), *state[cell[0] + 1 :])

@@ -1,0 +1,111 @@
+"""Selects the lemmas that make a quantified query unsatisfiable for every number of nodes.
+
+A solver either finds such a proof quickly or diverges, so many short attempts, with few lemmas first, do better than
+one long attempt. A small instance suggests which lemmas to try.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cached_property
+from itertools import product
+
+import z3
+
+from conclave.base.deadline import check_deadlines
+from conclave.every_n.invariants.lemmas import Lemma
+from conclave.every_n.invariants.small_instance import SmallInstance
+from conclave.every_n.translation.signature import Term
+from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.smt.solvers import check, new_context
+
+SEEDS = (0, 1, 2)
+FIRST_RLIMIT = 1_000_000
+SHORT_RLIMIT = 3_000_000
+"""Z3's resource limits for the first attempts and for attempts with few lemmas (about a second)."""
+
+LONG_RLIMIT = 5 * SHORT_RLIMIT
+"""Resource limit for one attempt per set of lemmas, if the short attempts fail."""
+
+NODES = 3
+MAX_CASES = 20_000
+"""The small instance has ``NODES`` nodes. It is skipped as too slow if the lemmas expand to more cases than this."""
+
+LemmaCore = Sequence[Lemma] | None
+
+
+class LemmaSelector:
+    def __init__(self, rules: TranslatedRules) -> None:
+        self._rules = rules
+        self._case_counts: dict[Lemma, int] = {}
+
+    def refute(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], target: Lemma | None = None) -> LemmaCore:
+        """Return lemmas that contradict ``formulas`` for every number of nodes, or None if none are found.
+
+        Lemmas with few instantiations and ``target`` are tried first, then those that suffice in the small instance. If
+        the small instance satisfies the formulas and all lemmas, no refutation exists.
+        """
+        simple = [lemma for lemma in lemmas if lemma is target or lemma.is_simple]
+        strategies = ((simple, False), (lemmas, False), (lemmas, True))
+        core = self._first_core(formulas, [(*strategy, FIRST_RLIMIT, SEEDS[0]) for strategy in strategies])
+        if core is not None:
+            return core
+        relevant = self._instance.refute(formulas, lemmas) if self._count_cases(lemmas) <= MAX_CASES else lemmas
+        if relevant is None:
+            return None
+        short = [(relevant, use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (True, False))]
+        long = [(lemmas, False, LONG_RLIMIT, SEEDS[0]), (relevant, True, LONG_RLIMIT, SEEDS[0])]
+        return self._first_core(formulas, [*short, *long] if len(relevant) < len(lemmas) else [*long, *short])
+
+    def _count_cases(self, lemmas: Sequence[Lemma]) -> int:
+        for lemma in lemmas:
+            if lemma not in self._case_counts:
+                self._case_counts[lemma] = self._instance.count_cases(lemma.closed)
+        return sum(self._case_counts[lemma] for lemma in lemmas)
+
+    @cached_property
+    def _instance(self) -> SmallInstance:
+        return SmallInstance(self._rules, max(NODES, self._rules.vocabulary.min_nodes))
+
+    def _first_core(
+        self, formulas: Sequence[Term], attempts: Sequence[tuple[Sequence[Lemma], bool, int, int]]
+    ) -> LemmaCore:
+        for lemmas, use_mbqi, rlimit, seed in attempts:
+            flags = {f"lemma {k}": lemma for k, lemma in enumerate(lemmas)}
+            solver = z3.Solver()
+            solver.add(*self._rules.axioms, *formulas)
+            solver.add(*(z3.Implies(z3.Bool(name), lemma.closed) for name, lemma in flags.items()))
+            used = try_unsat_core(solver.to_smt2(), use_mbqi, rlimit, seed, [*flags])
+            if used is not None:
+                return [flags[name] for name in used]
+        return None
+
+
+def find_unsat_core(text: str, names: Sequence[str] = ()) -> Sequence[str] | None:
+    """Return a subset of the flags ``names`` that contradicts the script ``text``, or None if Z3 finds none."""
+    short = [(use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (False, True))]
+    for strategy in [*short[:2], (False, LONG_RLIMIT, SEEDS[0]), *short[2:]]:
+        if (core := try_unsat_core(text, *strategy, names)) is not None:
+            return core
+    return None
+
+
+def try_unsat_core(
+    text: str, use_mbqi: bool, rlimit: int, seed: int, names: Sequence[str] = ()
+) -> Sequence[str] | None:
+    """Make one attempt of ``find_unsat_core``, in a fresh context so that earlier attempts have no influence.
+
+    ``use_mbqi`` enables model-based quantifier instantiation besides pattern matching.
+    """
+    check_deadlines()
+    context = new_context()
+    solver = z3.SimpleSolver(ctx=context)
+    solver.set("smt.random_seed", seed)
+    solver.set("smt.mbqi", use_mbqi)
+    solver.set("smt.phase_selection", 0)  # a lemma counts as false until it is needed
+    solver.set("rlimit", rlimit)
+    solver.from_string(text)
+    if check(solver, *(z3.Bool(name, context) for name in names)) != z3.unsat:
+        return None
+    core = {flag.decl().name() for flag in solver.unsat_core()}
+    return [name for name in names if name in core]

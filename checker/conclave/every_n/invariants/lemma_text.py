@@ -1,0 +1,68 @@
+"""Formats lemmas and states as English text."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+import z3
+
+from conclave.every_n.invariants.lemmas import Lemma
+from conclave.every_n.translation.majorities import majority_body
+from conclave.every_n.translation.signature import BOOL, COPIES, NIL, Leaf, ScalarKind, Term
+
+NO_PARTY_NAMES: Mapping[int, str] = {}
+
+_OPERATOR_TEXT = {z3.Z3_OP_EQ: "is", z3.Z3_OP_LT: "<"}
+
+
+def describe_lemma(lemma: Lemma, leaves: Mapping[str, Leaf]) -> str:
+    """Format a clause, such as "if alive[x] and x < y, then phase[x] is IDLE"."""
+    premises = [_format_term(part, leaves) for part, is_true in lemma.literals if not is_true]
+    conclusion = " or ".join(_format_term(part, leaves) for part, is_true in lemma.literals if is_true)
+    if not conclusion:
+        return f"never {' and '.join(premises)}"
+    return f"if {' and '.join(premises)}, then {conclusion}" if premises else f"always {conclusion}"
+
+
+def describe_state(
+    places: Sequence[tuple[Term, Term]], leaves: Mapping[str, Leaf], parties: Mapping[int, str] = NO_PARTY_NAMES
+) -> str:
+    """Format a state, such as "leads[1] and row is None". ``parties`` names the external processes."""
+    phrases = []
+    for place, value in places:
+        text, leaf = _format_term(place, leaves, parties), leaves.get(place.decl().name())
+        if z3.is_bool(place):
+            phrases.append(text if z3.is_true(value) else f"not {text}")
+        elif leaf is not None and leaf.value is COPIES:
+            phrases.append(text if str(value) == "1" else f"{text} {value} times")
+        else:
+            phrases.append(f"{text} is {_format_value(value, leaf.value if leaf else BOOL, leaves, parties)}")
+    return " and ".join(phrases)
+
+
+def _format_value(value: Term, kind: ScalarKind, leaves: Mapping[str, Leaf], parties: Mapping[int, str]) -> str:
+    text = _format_term(value, leaves, parties)
+    return parties.get(value.as_long(), text) if kind.bare.is_party and z3.is_int_value(value) else text
+
+
+def _format_term(formula: Term, leaves: Mapping[str, Leaf], parties: Mapping[int, str] = NO_PARTY_NAMES) -> str:
+    if formula.eq(NIL):
+        return "None"
+    if z3.is_quantifier(formula):
+        return f"({_format_term(z3.substitute_vars(majority_body(formula), z3.Int('w')), leaves)} for most nodes w)"
+    kind, leaf = formula.decl().kind(), leaves.get(formula.decl().name())
+    if kind == z3.Z3_OP_ITE:  # see has_passed
+        between = formula.arg(1)
+        start, node, target = between.arg(0).arg(0), between.arg(0).arg(1), between.arg(1).arg(1)
+        return f"{node} comes from {start} on before {target}"
+    parts = [_format_term(part, leaves) for part in formula.children()]
+    if leaf is not None:
+        parts = [_format_value(*pair, leaves, parties) for pair in zip(formula.children(), leaf.keys, strict=True)]
+    if leaf is not None and leaf.is_network:
+        source, target, *message = parts
+        return f"{' '.join(message)} is on its way from {source} to {target}"
+    if leaf is not None:
+        return leaf.title + "".join(f"[{part}]" for part in parts)
+    if kind in _OPERATOR_TEXT:
+        return f"{parts[0]} {_OPERATOR_TEXT[kind]} {parts[1]}"
+    return str(formula).rpartition(".")[2]

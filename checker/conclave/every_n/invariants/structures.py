@@ -1,0 +1,298 @@
+"""Evaluates formulas in finite structures, many states at once: sampled states, and counterexamples to induction."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterator, Mapping, Sequence
+from enum import Enum
+from functools import cache, reduce
+from typing import Any
+
+import numpy as np
+import z3
+from numpy.typing import NDArray
+
+from conclave.every_n.translation.history import History
+from conclave.every_n.translation.majorities import majority_body
+from conclave.every_n.translation.signature import Leaf, N, ScalarKind, Term
+from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
+from conclave.language import types
+from conclave.language.ever_sent import SentSetType
+from conclave.language.model import Model
+from conclave.language.types import Plain
+
+Entries = tuple[tuple[tuple[int, ...], tuple[int, ...]], ...]
+"""The value of a state variable, as pairs of keys and the scalar values under them."""
+
+ValueColumn = tuple[Sequence[Plain], NDArray[np.int64]]
+"""The distinct values of a state variable, and for each state the index of its value."""
+
+Values = Any
+"""A NumPy array of integers or Booleans, with one axis for the states and one per variable of a formula."""
+
+NONE = -(2**40)
+"""The integer that represents None in tables."""
+
+
+_AXES = -1
+"""The key under which a cache of values stores the number of variables."""
+
+
+class FiniteStructure(ABC):
+    """States with a fixed number of ``nodes``, in which each integer type has the values in ``ranges``."""
+
+    def __init__(self, nodes: int, leaves: Mapping[str, Leaf], ranges: dict[ScalarKind, Sequence[int]]) -> None:
+        self.nodes = nodes
+        self.leaves = leaves
+        self.ranges = ranges
+        self._values: dict[int, dict[int, Values]] = {}
+        self._keep_alive: list[Term] = []
+
+    @property
+    def _all_numbers(self) -> Sequence[int]:
+        """The range of a variable without a declared type."""
+        return sorted({number for numbers in self.ranges.values() for number in numbers})
+
+    @abstractmethod
+    def constant(self, term: Term) -> int:
+        """Return the interpretation of a constant."""
+
+    @abstractmethod
+    def lookup(self, leaf: Leaf, keys: Sequence[Values]) -> Values:
+        """Return the interpretation of ``leaf`` at ``keys``."""
+
+    def evaluate(self, formulas: Sequence[Term], variables: Sequence[tuple[Term, ScalarKind]]) -> list[Values]:
+        """Evaluate ``formulas`` in all states, for all values of ``variables``."""
+        cache = self._values.setdefault(id(variables), {_AXES: len(variables)})
+        for k, (variable, kind) in enumerate(variables):
+            shape = [1] * (len(variables) + 1)
+            shape[k + 1] = -1
+            values = np.array(self.ranges.get(kind, self._all_numbers), np.int64)
+            cache.setdefault(variable.get_id(), values.reshape(shape))
+        return [self._value(formula, cache) for formula in formulas]
+
+    def _value(self, formula: Term, cache: dict[int, Values]) -> Values:
+        value = cache.get(formula.get_id())
+        if value is None:
+            value = cache[formula.get_id()] = self._compute(formula, cache)
+        return value
+
+    def _compute(self, formula: Term, cache: dict[int, Values]) -> Values:
+        if z3.is_quantifier(formula):
+            return self._holds_for_majority(majority_body(formula), cache)
+        kind, leaf = formula.decl().kind(), self.leaves.get(formula.decl().name())
+        parts = [self._value(part, cache) for part in formula.children()]
+        if leaf is not None:
+            value = self.lookup(leaf, parts)
+            return value.reshape(-1, *[1] * cache[_AXES]) if np.ndim(value) and not parts else value
+        if z3.is_int_value(formula):
+            return np.int64(formula.as_long())
+        if kind in _OPERATIONS:
+            return _OPERATIONS[kind](*parts)
+        if kind == z3.Z3_OP_DT_CONSTRUCTOR:
+            return np.int64(enum_index(formula))
+        return np.int64(self.constant(formula))
+
+    def _holds_for_majority(self, body: Term, cache: dict[int, Values]) -> Values:
+        count: Values = 0
+        for node in range(self.nodes):
+            case = z3.substitute_vars(body, z3.IntVal(node))
+            self._keep_alive.append(case)  # Z3 may reuse the id of a freed term
+            count = count + np.asarray(self._value(case, cache)).astype(np.int64)
+        return 2 * count > self.nodes
+
+
+def enum_index(member: Term) -> int:
+    sort = member.sort()
+    return next(k for k in range(sort.num_constructors()) if sort.constructor(k).eq(member.decl()))
+
+
+_OPERATIONS: dict[int, Any] = {
+    z3.Z3_OP_TRUE: lambda: np.True_,
+    z3.Z3_OP_FALSE: lambda: np.False_,
+    z3.Z3_OP_AND: lambda *parts: reduce(np.logical_and, parts),
+    z3.Z3_OP_OR: lambda *parts: reduce(np.logical_or, parts),
+    z3.Z3_OP_NOT: np.logical_not,
+    z3.Z3_OP_IMPLIES: lambda a, b: np.logical_or(np.logical_not(a), b),
+    z3.Z3_OP_ITE: np.where,
+    z3.Z3_OP_EQ: np.equal,
+    z3.Z3_OP_LT: np.less,
+    z3.Z3_OP_LE: np.less_equal,
+    z3.Z3_OP_GT: np.greater,
+    z3.Z3_OP_GE: np.greater_equal,
+    z3.Z3_OP_ADD: lambda *parts: sum(parts),
+    z3.Z3_OP_MUL: lambda a, b: a * b,
+}
+"""The operators that occur in predicates and properties."""
+
+
+class SampledStates(FiniteStructure):
+    """States of one instance, stored as a table per function.
+
+    ``parents``: for history variables, the index of each state's predecessor in its run (its own for a first state).
+    """
+
+    def __init__(
+        self, model: Model, states: Mapping[str, ValueColumn], rules: TranslatedRules, parents: Sequence[int] = ()
+    ) -> None:
+        needed = {leaf.variable for leaf in rules.leaves.values()}
+        entries = {
+            name: [tuple(entries_of(model.variables[name], value)) for value in values]
+            for name, (values, _) in states.items()
+            if name in needed
+        }
+        declared = [leaf for leaf in rules.leaves.values() if leaf.variable in entries]
+        super().__init__(int(model.parameters["n"]), rules.leaves, {})
+        self._find_ranges(rules.vocabulary, declared, entries)
+        self._tables: dict[str, Values] = {}
+        for leaf in declared:
+            position = [part.name for part in _sibling_leaves(rules.vocabulary, leaf)].index(leaf.name)
+            values = np.stack([self._table(leaf, position, entry) for entry in entries[leaf.variable]])
+            self._tables[leaf.name] = values[states[leaf.variable][1]]
+        for history in rules.histories:
+            self._tables[history.leaf.name] = self._history_table(history, parents)
+
+    def _find_ranges(self, vocabulary: Vocabulary, leaves: Sequence[Leaf], entries: dict[str, list[Entries]]) -> None:
+        """Set the range of each type. An unbounded counter ranges up to its largest sampled value."""
+        largest = dict.fromkeys(vocabulary.unbounded, 0)
+        for variable, first in {leaf.variable: leaf for leaf in leaves}.items():
+            parts = _sibling_leaves(vocabulary, first)
+            kinds = [kind.bare for kind in (*parts[0].keys, *(leaf.value for leaf in parts))]
+            for entry in entries[variable]:
+                for keys, values in entry:
+                    for kind, number in zip(kinds, (*keys, *values), strict=True):
+                        if kind in largest:
+                            largest[kind] = max(largest[kind], number)
+        sizes = [(N, z3.IntVal(self.nodes)), *((kind.high, z3.IntVal(end + 1)) for kind, end in largest.items())]
+        for kind in vocabulary.declared.values():
+            low, high = (z3.simplify(z3.substitute(bound, *sizes)).as_long() for bound in (kind.low, kind.high))
+            self.ranges[kind] = range(low, high)
+
+    def _table(self, leaf: Leaf, part: int, entries: Entries) -> Values:
+        sizes = [self._size(kind) for kind in leaf.keys]
+        table: Values = np.zeros(sizes, np.bool_ if leaf.value.sort == z3.BoolSort() else np.int64)
+        for keys, values in entries:
+            table[tuple(int(self._index(kind, key)) for kind, key in zip(leaf.keys, keys, strict=True))] = values[part]
+        return table
+
+    def _size(self, kind: ScalarKind) -> int:
+        if kind.low is None:
+            return 2 if kind.sort == z3.BoolSort() else int(kind.sort.num_constructors())
+        return len(self.ranges[kind.bare]) + (kind.optional is not None)
+
+    def _index(self, kind: ScalarKind, key: Values) -> Values:
+        """Return the table index of a key. None comes first, and values out of range are clamped."""
+        lowest = 0 if kind.low is None else self.ranges[kind.bare][0] - (kind.optional is not None)
+        return np.clip(key - lowest, 0, self._size(kind) - 1)
+
+    def _history_table(self, history: History, parents: Sequence[int]) -> Values:
+        """Compute a history variable by accumulating the values along each run."""
+        states = np.arange(len(parents))
+        table = np.zeros((len(parents), *map(self._size, history.leaf.keys)), np.bool_)
+        for node in range(self.nodes):
+            columns = [self._tables[leaf.name][:, node] for leaf in history.tracked]
+            is_some = np.logical_and.reduce([column != NONE for column in columns])
+            for guard in history.presence_flags:
+                is_some &= self._tables[guard.name][:, node]
+            indices = [self._index(kind, column) for kind, column in zip(history.leaf.keys[1:], columns, strict=True)]
+            index: Any = (states, node, *indices)
+            table[index] = is_some
+        for state, last in enumerate(parents):
+            table[state] |= table[last]
+        return table
+
+    def constant(self, term: Term) -> int:
+        return self.nodes if term.eq(N) else NONE
+
+    def lookup(self, leaf: Leaf, keys: Sequence[Values]) -> Values:
+        table = self._tables[leaf.name]
+        if not keys:
+            return table
+        indices = [self._index(kind, key) for kind, key in zip(leaf.keys, keys, strict=True)]
+        states = np.arange(len(table)).reshape(-1, *[1] * (max(np.ndim(key) for key in keys) - 1))
+        return table[(states, *indices)]
+
+
+def _sibling_leaves(vocabulary: Vocabulary, leaf: Leaf) -> Sequence[Leaf]:
+    """Return all functions of the variable that ``leaf`` belongs to, including the constant ones."""
+    variable = vocabulary.variables[leaf.variable]
+    assert isinstance(variable, StateVariable)
+    return variable.leaves
+
+
+def entries_of(typ: Any, value: Any) -> Iterator[tuple[tuple[int, ...], tuple[int, ...]]]:
+    """Yield the keys of a value with the scalars under them. For sets and links, the elements are the keys."""
+    if isinstance(typ, types.MapType) and not isinstance(typ, SentSetType):
+        for key, item in zip(typ.keys, value, strict=True):
+            for keys, values in entries_of(typ.element_type, item):
+                yield (*numbers_of(typ.domain, key), *keys), values
+    elif isinstance(typ, types.SetType | types.FifoType | types.BagType | SentSetType):
+        for element in value:
+            yield numbers_of(typ.domain if isinstance(typ, SentSetType) else typ.element_type, element), (1,)
+    else:
+        yield (), numbers_of(typ, value)
+
+
+def queues_in(typ: Any, value: Any) -> Iterator[tuple[tuple[int, ...], Any, Any]]:
+    """Yield the keys, the type and the elements of each queue in a value."""
+    if isinstance(typ, types.MapType):
+        for key, item in zip(typ.keys, value, strict=True):
+            for keys, queue, items in queues_in(typ.element_type, item):
+                yield (*numbers_of(typ.domain, key), *keys), queue, items
+    else:
+        yield (), typ, value
+
+
+def numbers_of(typ: Any, value: Any) -> tuple[Any, ...]:
+    """Flatten a value to integers. A set becomes a frozenset of integers."""
+    if isinstance(typ, types.OptionalType) and not typ.is_scalar:
+        return (
+            int(value is not None),
+            *numbers_of(typ.element_type, typ.element_type.first if value is None else value),
+        )
+    if isinstance(typ, types.RecordType):
+        return tuple(number for part, item in zip(typ.types, value, strict=True) for number in numbers_of(part, item))
+    if value is None:
+        return (NONE,)
+    if isinstance(typ, types.SetType):
+        return (frozenset(number for item in value for number in numbers_of(typ.element_type, item)),)
+    return (list(type(value)).index(value) if isinstance(value, Enum) else int(value),)
+
+
+class CounterexampleToInduction(FiniteStructure):
+    """A single state, read from a Z3 model."""
+
+    def __init__(
+        self, model: Any, nodes: int, leaves: Mapping[str, Leaf], ranges: dict[ScalarKind, Sequence[int]]
+    ) -> None:
+        super().__init__(nodes, leaves, ranges)
+        self._model = model
+        self._cache: dict[tuple[Any, ...], int] = {}
+
+    def constant(self, term: Term) -> int:
+        value = self._model.eval(term, True)
+        if z3.is_int_value(value):
+            return int(value.as_long())
+        return int(z3.is_true(value)) if z3.is_bool(value) else enum_index(value)
+
+    def lookup(self, leaf: Leaf, keys: Sequence[Values]) -> Values:
+        rows = np.stack([key.ravel() for key in np.broadcast_arrays(*keys)], axis=1) if keys else np.zeros((1, 0), int)
+        distinct, inverse = np.unique(rows, axis=0, return_inverse=True)
+        values = np.array([self._read(leaf, tuple(map(int, row))) for row in distinct])
+        if leaf.value.sort == z3.BoolSort():
+            values = values.astype(np.bool_)
+        return values[inverse.ravel()].reshape(np.broadcast_shapes(*map(np.shape, keys)) if keys else ())
+
+    def _read(self, leaf: Leaf, keys: tuple[int, ...]) -> int:
+        if (leaf.name, *keys) not in self._cache:
+            terms = [_term(kind, key) for kind, key in zip(leaf.keys, keys, strict=True)]
+            self._cache[leaf.name, *keys] = self.constant(leaf(*terms))
+        return self._cache[leaf.name, *keys]
+
+
+@cache
+def _term(kind: ScalarKind, value: int) -> Term:
+    if kind.sort == z3.BoolSort():
+        return z3.BoolVal(bool(value))
+    return z3.IntVal(value) if kind.low is not None else kind.sort.constructor(value)()

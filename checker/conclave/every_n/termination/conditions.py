@@ -1,0 +1,228 @@
+"""Verification conditions stating that every run ends, and ends in the right state, for every number of nodes.
+
+Each step decreases the ranking function, so no run is infinite; faults are either counted or assumed to stop. A run may
+end only if no fair step is enabled, so one must be enabled in every state in which ending would violate the property.
+The only fairness assumed is that an enabled step is eventually taken if nothing else happens.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from itertools import product
+
+import z3
+
+from conclave.every_n.invariants.goals import translate_predicate
+from conclave.every_n.invariants.patterns import with_patterns
+from conclave.every_n.termination.measures import Measure, fresh_symbols
+from conclave.every_n.translation.arguments import constants_of
+from conclave.every_n.translation.evidence import PredicateFormula
+from conclave.every_n.translation.signature import FALSE, TRUE, Term
+from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.every_n.translation.translator import RuleTranslator
+from conclave.every_n.validation.refinement import EndConditions
+from conclave.language.final_conditions import excusing_steps, final_condition, witness_condition
+from conclave.language.formula import Atom, Formula, atom, eventually_always
+from conclave.language.model import Model, Rule
+from conclave.language.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
+from conclave.language.network import Order
+from conclave.language.properties import Property, is_checked_if_enabled
+from conclave.language.rules import RuleKind
+from conclave.language.timers import tick
+from conclave.smt.solvers import check
+
+RLIMIT = 1_000_000
+"""Z3's resource limit for showing that delivery does not depend on the content of a message."""
+
+
+@dataclass(frozen=True, eq=False)
+class VerificationCondition:
+    """Formulas that must be unsatisfiable together with the lemmas. ``problem`` describes what may happen if not."""
+
+    name: str
+    problem: str
+    formulas: Sequence[Term]
+    easier: VerificationCondition | None = None
+    """A variant with fewer formulas. Refuting it suffices."""
+
+
+class TerminationConditions:
+    """The conditions under which a temporal formula holds on all runs, given the measures."""
+
+    problem = "a run may end although the property does not hold"
+
+    def __init__(self, model: Model, rules: TranslatedRules, measures: Sequence[Measure], formula: Formula) -> None:
+        self._model, self._rules, self.measures = model, rules, measures
+        nnf = to_nnf(formula)
+        self.ending, self.fulfilled, self._assumed = (
+            final_condition(nnf),
+            witness_condition(nnf),
+            set(excusing_steps(nnf)),
+        )
+        self._declared = {rule.name: rule for rule in model.rules}
+        self._predicates: list[PredicateFormula] = []
+
+    @cached_property
+    def holds_at_end(self) -> Term:
+        """The condition on a state under which every run that ends there satisfies the property."""
+        return self._translate(self.ending)
+
+    @cached_property
+    def is_fulfilled(self) -> Term:
+        """The condition on a state under which every run through it satisfies the property, even an infinite one."""
+        return self._translate(self.fulfilled)
+
+    def is_assumed_finite(self, name: str) -> bool:
+        """Return whether a step need not decrease a measure: a bounded network fault, or a fault assumed to stop."""
+        rule = self._declared[name]
+        is_network_fault = rule.is_bounded and rule.function is None
+        return rule.kind is RuleKind.FAULT and (is_network_fault or name in self._assumed)
+
+    @property
+    def conditions(self) -> Iterator[VerificationCondition]:
+        for measure in self.measures:
+            if z3.is_int(measure.value):
+                problem = f'"{measure.description}" may be negative'
+                yield VerificationCondition(
+                    f"not negative: {measure.description}", problem, [*measure.type_guards, measure.value < 0]
+                )
+        for step in self._rules.steps:
+            if not self.is_assumed_finite(step.name):
+                yield from self._decrease_conditions(step)
+        yield self.final_condition
+
+    @property
+    def final_condition(self) -> VerificationCondition:
+        """The condition that the property holds wherever a run may end."""
+        return VerificationCondition("the end", self.problem, [z3.Not(self.holds_at_end), *self.ends.formulas])
+
+    @cached_property
+    def ends(self) -> EndConditions:
+        """The formulas that hold wherever a run may end."""
+        return EndConditions(
+            [self._disabled(step) for step in self._rules.steps if self._has_exact_guard(step)], self.prevents_end
+        )
+
+    @property
+    def predicates(self) -> list[PredicateFormula]:
+        """The model's predicates that were translated for the conditions so far."""
+        return self._predicates
+
+    def prevents_end(self, rule: Rule) -> bool:
+        """Return whether a run cannot end while ``rule`` is enabled."""
+        return rule.is_fair
+
+    def _decrease_conditions(self, step: GuardedTransition) -> Iterator[VerificationCondition]:
+        """Yield the conditions that ``step`` decreases some measure and increases no earlier one."""
+        taken: list[Term] = [step.guard, z3.Not(self.is_fulfilled)]
+        unchanged: list[Term] = []
+        for m in self.measures:
+            if step.changes(m.value):
+                problem = f'step {step.name} may raise "{m.description}" and lower nothing that comes before'
+                yield VerificationCondition(
+                    f"{step.name} does not raise: {m.description}", problem, [*taken, *unchanged, *m.increased_by(step)]
+                )
+                unchanged.append(m.unchanged_by(step))
+        problem = f"step {step.name} may lower no measure"
+        local = [*taken, *self._no_local_decrease(step)]
+        easier = VerificationCondition(f"{step.name} lowers a measure of its own nodes", problem, local)
+        yield VerificationCondition(f"{step.name} lowers a measure", problem, [*local, *unchanged], easier)
+
+    def _no_local_decrease(self, step: GuardedTransition) -> Iterator[Term]:
+        """Yield that no measure decreases at the step's own nodes. This spares the solver these instantiations."""
+        arguments = [constants_of(argument) for argument in step.arguments]
+        terms = [part for parts in arguments for part in parts]
+        kinds = self._rules.vocabulary.kinds
+        node = self._rules.vocabulary.node_kind
+        nodes = [term for term in terms if kinds[str(term)] is node]
+        for leaf in self._rules.identifiers:
+            owner = z3.Function(f"owner of {leaf.name}", z3.IntSort(), z3.IntSort())
+            for term in terms:
+                if z3.is_int(term) and kinds[str(term)] is not node:
+                    is_owned = z3.And(node.contains(owner(term)), leaf(owner(term)) == term)
+                    yield z3.Implies(leaf.value.contains(term), is_owned)
+                    nodes.append(owner(term))
+        for measure in self.measures:
+            if step.changes(measure.value):
+                sorts = [term.sort() for term in measure.names[measure.arity :]]
+                messages = [parts for parts in arguments if [term.sort() for term in parts] == sorts] if sorts else [()]
+                for chosen, message in product(product(nodes, repeat=measure.arity), messages):
+                    yield measure.instantiate([*chosen, *message]).not_decreased_by(step)
+
+    # Enabledness.
+
+    def _has_exact_guard(self, step: GuardedTransition) -> bool:
+        """Return whether ``step`` prevents a run from ending, and its guard is exact."""
+        rule = self._declared[step.name]
+        if not self.prevents_end(rule) or rule.function is None:
+            return False
+        if rule.function is tick:
+            return True
+        parameters = {str(part) for argument in step.arguments for part in constants_of(argument)}
+        hangs = rule.may_hang and self._model.parameters.get("hangs", 0) != 0
+        return (
+            {str(term) for term in fresh_symbols(step.guard)} <= parameters
+            and not hangs
+            and self._accepts_head(rule, step)
+        )
+
+    def _accepts_head(self, rule: Rule, step: GuardedTransition) -> bool:
+        """Return whether a link's head can be delivered if any message can. The formulas do not know the order."""
+        if rule.network is None or self._model.networks[rule.network].order is not Order.FIFO:
+            return True
+        variable = self._rules.vocabulary.attribute(rule.network)
+        target, source, message = step.arguments[:3]
+        first, parts = RuleTranslator(self._rules.vocabulary).fresh_value("first", variable.kind)
+        solver = z3.SimpleSolver()
+        solver.set("rlimit", RLIMIT)
+        solver.add(variable.kind.contains(first), variable.leaves[0](source, target, *parts) > 0, step.guard)
+        solver.add(z3.Not(z3.substitute(step.guard, *zip(constants_of(message), parts, strict=True))))
+        return bool(check(solver) == z3.unsat)
+
+    def _disabled(self, step: GuardedTransition) -> Term:
+        """Return a formula stating that ``step`` is disabled for all values of its parameters.
+
+        While a timer runs, either time passes or a prompt step is enabled, and that step is fair too.
+        """
+        if self._declared[step.name].function is tick:
+            return z3.Not(step.requirements[0][0])
+        constants = {str(term): term for term in fresh_symbols(step.narrow_guard)}
+        if not constants:
+            return z3.Not(step.narrow_guard)
+        return with_patterns(z3.ForAll([*constants.values()], z3.Not(step.narrow_guard)))
+
+    def _translate(self, formula: Nnf) -> Term:
+        match formula:
+            case NnfConstant(value):
+                return TRUE if value else FALSE
+            case Literal(Atom() as atom, positive):
+                assert atom.predicate is not None
+                pred = translate_predicate(self._rules.vocabulary, atom.predicate, atom.arguments)
+                self._predicates.append(pred if positive else replace(pred, formula=z3.Not(pred.formula), value=False))
+                return self._predicates[-1].formula
+            case NnfAnd(parts) | NnfOr(parts):
+                operands = [self._translate(part) for part in sorted(parts, key=str)]
+                return z3.And(operands) if isinstance(formula, NnfAnd) else z3.Or(operands)
+        raise AssertionError(formula)
+
+
+class QuiescenceConditions(TerminationConditions):
+    """The conditions for a property of quiescent or terminal states."""
+
+    problem = "the property may be false in a state in which it is asked"
+
+    def __init__(self, model: Model, rules: TranslatedRules, prop: Property) -> None:
+        super().__init__(model, rules, (), eventually_always(atom(prop.function, prop.name)))
+        self._scope = prop.scope
+
+    def is_assumed_finite(self, name: str) -> bool:
+        return True  # runs need not end
+
+    def prevents_end(self, rule: Rule) -> bool:
+        return not is_checked_if_enabled(rule, self._scope)
+
+    @property
+    def conditions(self) -> Iterator[VerificationCondition]:
+        yield self.final_condition

@@ -1,0 +1,131 @@
+"""Tests ranking decrease on runs of small instances, by running the model's own Python code.
+
+The test is independent of the translation. It also compares each measure with its translated formula.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from itertools import groupby, product
+from typing import Any
+
+from conclave.base.deadline import check_deadlines
+from conclave.base.errors import ModelFault
+from conclave.every_n.termination.conditions import TerminationConditions
+from conclave.every_n.termination.measures import Measure
+from conclave.every_n.validation.errors import TranslationMismatch
+from conclave.every_n.validation.instances import ConcreteInstance, CopyTable
+from conclave.every_n.validation.points import SamplePoint
+from conclave.every_n.validation.sampled import SampledValidation
+from conclave.language.formula import Atom
+from conclave.language.model import State
+from conclave.language.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr
+from conclave.language.source_positions import position_of
+from conclave.runs.interpreter import Interpreter
+
+MAX_NODES = 4
+
+COMPARED_STATES = 60
+"""Number of states per instance in which the formulas of the measures are compared with Python."""
+
+RankComponent = tuple[int, ...]
+"""One component of the lexicographic rank. Its entries are compared pointwise."""
+
+
+def check_ranking(validation: SampledValidation, conditions: TerminationConditions) -> None:
+    """Raise an error if a step of a small instance decreases no measure, or a run ends in a wrong state."""
+    measures = conditions.measures
+    values = [validation.coder.function(measure.value) for measure in measures]
+    names = [[str(variable) for variable in measure.names] for measure in measures]
+    for instance, points in validation.instances():
+        if instance.nodes <= MAX_NODES:
+            checker = _RankingChecker(instance, conditions)
+            for point in points:
+                check_deadlines()
+                if point.is_reached:
+                    checker.check(point.state)
+            for point in points[:: 1 + len(points) // COMPARED_STATES]:
+                _compare_measures(checker, values, names, point)
+
+
+class _RankingChecker:
+    def __init__(self, instance: ConcreteInstance, conditions: TerminationConditions) -> None:
+        self.instance, self.measures, self._conditions = instance, conditions.measures, conditions
+        self._interpreter = Interpreter(instance.model)
+        self._rules = {rule.name: rule for rule in instance.model.rules}
+        self._ranks: dict[State, list[RankComponent]] = {}
+
+    def check(self, state: State) -> None:
+        """Check that every step from ``state`` decreases the rank, and that the property holds if the run may end."""
+        if self._holds(self._conditions.fulfilled, state):
+            return
+        with_n = f"with n={self.instance.nodes}"
+        outcomes = self._interpreter.outcomes(state)
+        for outcome in outcomes:
+            if outcome.state is None or self._conditions.is_assumed_finite(outcome.step.rule):
+                continue
+            before, after = self._rank(state), self._rank(outcome.state)
+            changed = next(((a, b) for a, b in zip(before, after, strict=True) if a != b), None)
+            position = self._rules[outcome.step.rule].position
+            if changed is None:
+                raise TranslationMismatch(f"{outcome.step} {with_n} lowers no measure", position)
+            if any(new > old for old, new in zip(*changed, strict=True)):
+                raise TranslationMismatch(
+                    f"{outcome.step} {with_n} raises a measure and lowers none that comes before", position
+                )
+        must_continue = any(self._conditions.prevents_end(self._rules[outcome.step.rule]) for outcome in outcomes)
+        if not must_continue and not self._holds(self._conditions.ending, state) and not self._is_at_horizon(state):
+            raise TranslationMismatch(f"a run {with_n} may end in another state than the proof says")
+
+    def value(self, measure: Measure, state: State) -> dict[tuple[Any, ...], int]:
+        nodes = list(self._interpreter.evaluate(lambda m: m.Node, state))
+        tuples = list(product(nodes, repeat=measure.arity))
+        values = self._interpreter.evaluate(lambda m: [measure.function(m, *args) for args in tuples], state)
+        return dict(zip(tuples, map(int, values), strict=True))
+
+    def _rank(self, state: State) -> list[RankComponent]:
+        if state not in self._ranks:
+            rank: list[RankComponent] = []
+            for measure in self.measures:
+                values = self.value(measure, state)
+                parts = groupby(values, key=lambda nodes: nodes[0]) if measure.in_order else [(None, values)]
+                rank += [tuple(values[nodes] for nodes in part) for _, part in parts]
+            self._ranks[state] = rank
+        return self._ranks[state]
+
+    def _is_at_horizon(self, state: State) -> bool:
+        return any(
+            self._conditions.prevents_end(self._rules[step.rule]) for step in self._interpreter.cut_off_steps(state)
+        )
+
+    def _holds(self, formula: Nnf, state: State) -> bool:
+        match formula:
+            case Literal(Atom() as atom, positive):
+                assert atom.predicate is not None
+                predicate = atom.predicate
+                return bool(self._interpreter.evaluate(lambda m: predicate(m, *atom.arguments), state)) is positive
+            case NnfAnd(parts):
+                return all(self._holds(part, state) for part in parts)
+            case NnfOr(parts):
+                return any(self._holds(part, state) for part in parts)
+        return isinstance(formula, NnfConstant) and formula.value
+
+
+def _compare_measures(
+    checker: _RankingChecker, values: Sequence[Any], names: Sequence[Sequence[str]], point: SamplePoint
+) -> None:
+    """Check that the translated measures agree with Python at ``point``, which need not be reachable."""
+    instance = checker.instance
+    tables = instance.tables(point.state, point.memory)
+    sent = {key[2:] for table in tables if isinstance(table, CopyTable) for key in table}
+    for measure, coded, variables in zip(checker.measures, values, names, strict=True):
+        parts = len(variables) - measure.arity
+        messages = [message for message in sent if len(message) == parts] if parts else [()]
+        with suppress(ModelFault):
+            for nodes, value in checker.value(measure, point.state).items():
+                constants = [dict(zip(variables, (*nodes, *message), strict=True)) for message in messages]
+                counts = (coded(tables, instance.constants | env, instance.values(), None)[0] for env in constants)
+                if sum(counts) != value:
+                    problem = f'"{measure.description}" is {value} in a state where its formula says something else'
+                    raise TranslationMismatch(problem, position_of(measure.function))

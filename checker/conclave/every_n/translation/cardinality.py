@@ -1,0 +1,88 @@
+"""Cardinalities. They are havoc values, of which only the tests for any, several and a majority are exact."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+import z3
+
+from conclave.every_n.translation.evidence import TermWitness
+from conclave.every_n.translation.majorities import for_majority
+from conclave.every_n.translation.signature import N, Term, as_bool, is_term, subterms
+from conclave.every_n.translation.symbolic_state import TranslatorState
+from conclave.smt.solvers import check
+
+RLIMIT = 100_000
+"""Z3's resource limit for classifying a comparison with a cardinality."""
+
+
+@dataclass(frozen=True, eq=False)
+class Cardinality:
+    """The exact tests on a cardinality, as a function of the loop variables ``parameters``."""
+
+    parameters: Sequence[Term]
+    is_any: Term
+    is_several: Term | None = None
+    is_majority: Term | None = None
+
+
+def fresh_cardinality(ctx: TranslatorState, elements: Sequence[Term], condition: Term, may_repeat: bool) -> Term:
+    """Return a havoc value for the number of ``elements`` that satisfy ``condition``, and record its tests."""
+    vocabulary = ctx.vocabulary
+    number, node = ctx.havoc(z3.IntSort()), vocabulary.node_kind
+    are_nodes = len(elements) == 1 and not may_repeat and vocabulary.kind_of(elements[0]) is node
+    are_nodes = are_nodes and as_bool(z3.And(node.low == 0, node.high == N)) is True
+    second_elements = [ctx.fresh("other", vocabulary.kinds[str(a)]) for a in elements]
+    pairs = list(zip(elements, second_elements, strict=True))
+    are_two = z3.And(condition, z3.substitute(condition, *pairs), z3.Or([a != b for a, b in pairs]))
+    vocabulary.counts[number.decl().name()] = Cardinality(
+        number.children(),
+        z3.Exists(list(elements), condition),
+        None if may_repeat else z3.Exists([*elements, *second_elements], are_two),
+        for_majority(elements[0], condition) if are_nodes else None,
+    )
+    return number
+
+
+def cardinality_of(ctx: TranslatorState, value: object) -> Cardinality | None:
+    """Return the tests of ``value``, instantiated for its loop iteration, or None if it is not a cardinality."""
+    term: Term = value
+    recorded = ctx.vocabulary.counts.get(term.decl().name()) if is_term(value) and z3.is_app(term) else None
+    if recorded is None:
+        return None
+    pairs = list(zip(recorded.parameters, term.children(), strict=True))
+    tests = (recorded.is_any, recorded.is_several, recorded.is_majority)
+    return Cardinality(term.children(), *(None if test is None else z3.substitute(test, *pairs) for test in tests))
+
+
+def cardinality_facts(ctx: TranslatorState, value: Term) -> Iterator[Term]:
+    for number, count in _cardinalities_in(ctx, value):
+        yield z3.And(number >= 0, (number > 0) == count.is_any)
+
+
+def translate_comparison(ctx: TranslatorState, comparison: Term) -> Term:
+    """Translate a comparison with a cardinality: exactly for any, several and a majority, otherwise as havoc."""
+    number, tests = next(_cardinalities_in(ctx, comparison), (None, None))
+    if number is None or tests is None:
+        return comparison
+    known_tests = ((number > 0, tests.is_any), (number > 1, tests.is_several), (2 * number > N, tests.is_majority))
+    for test, meaning in known_tests:
+        for form, exact in () if meaning is None else ((test, meaning), (z3.Not(test), z3.Not(meaning))):
+            if _are_equivalent(comparison, form, number):
+                ctx.vocabulary.has_majorities |= meaning is tests.is_majority
+                return exact
+    return ctx.witness(ctx.havoc(z3.BoolSort()), TermWitness(comparison))
+
+
+def _cardinalities_in(ctx: TranslatorState, term: Term) -> Iterator[tuple[Term, Cardinality]]:
+    for part in subterms(term, is_deep=False) if ctx.vocabulary.counts else ():
+        if (count := cardinality_of(ctx, part)) is not None:
+            yield part, count
+
+
+def _are_equivalent(a: Term, b: Term, number: Term) -> bool:
+    solver = z3.SimpleSolver()
+    solver.set("rlimit", RLIMIT)
+    solver.add(number >= 0, N > 0, a != b)
+    return bool(check(solver) == z3.unsat)

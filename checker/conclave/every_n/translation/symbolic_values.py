@@ -1,0 +1,142 @@
+"""Values of expressions other than terms: places in the state, collections and callables."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+import z3
+
+from conclave.every_n.translation.records import AnyKind
+from conclave.every_n.translation.signature import Leaf, ScalarKind, Term, as_term
+from conclave.every_n.translation.writes import Keys, Write
+from conclave.frontend import core
+
+REMEDY = "only small numbers of nodes can be checked here: leave out --engine every-n, and give n=3"
+
+
+class Untranslatable(Exception):
+    """The formulas cannot express a construct. The message gives its text and ``reason``, or else ``subject``."""
+
+    def __init__(self, reason: str = "", remedy: str = REMEDY, subject: str = "") -> None:
+        super().__init__(reason or subject)
+        self.reason, self.remedy, self.subject = reason, remedy, subject
+
+
+class SelfReference:
+    """The value of ``self`` in a model's methods."""
+
+
+SELF = SelfReference()
+
+
+@dataclass(frozen=True, eq=False)
+class Place:
+    """A state variable, or its entry under some keys. It has one function, or one per part of a record.
+
+    ``snapshot``: for a map bound to a local name, the writes to each function at the time of the binding.
+    """
+
+    leaves: tuple[Leaf, ...]
+    kind: AnyKind
+    keys: Keys = ()
+    snapshot: Mapping[str, tuple[Write, ...]] | None = None
+
+    @property
+    def leaf(self) -> Leaf:
+        return self.leaves[0]
+
+    @property
+    def is_set(self) -> bool:
+        return self.leaf.is_set and len(self.keys) == len(self.leaf.keys) - len(self.kind.parts)
+
+    @property
+    def is_value(self) -> bool:
+        """Whether the place holds a value that is read and written as a whole."""
+        return len(self.keys) == len(self.leaf.keys) and not self.leaf.is_length
+
+    @property
+    def is_queue(self) -> bool:
+        return self.leaf.is_length and len(self.keys) == len(self.leaf.keys)
+
+    @property
+    def is_map(self) -> bool:
+        return not (self.is_value or self.is_queue or self.is_set or self.leaf.is_network)
+
+
+@dataclass(frozen=True, eq=False)
+class SymbolicCollection:
+    """The values of a type that satisfy ``contains``.
+
+    ``may_repeat``: iteration may yield an element several times.
+    ``copies``, ``weight``: the multiplicity of an element, for formulas (if they track it) and for witnesses.
+    ``is_in_order``: iteration is in ascending order.
+    ``is_whole``: it contains all values of its type.
+    """
+
+    kind: AnyKind
+    contains: Callable[[Any], Term]
+    is_set: bool = False
+    may_repeat: bool = False
+    copies: Callable[[Any], Term] | None = None
+    weight: Callable[[Any], Term] | None = None
+    capacity: Term = None
+    is_in_order: bool = False
+    is_whole: bool = False
+
+
+def all_of(kind: AnyKind) -> SymbolicCollection:
+    is_range = isinstance(kind, ScalarKind) and kind.low is not None and kind.optional is None
+    return SymbolicCollection(kind, kind.contains, is_in_order=is_range, is_whole=True)
+
+
+class ListValue(tuple[Any, ...]):
+    """A list or range of known length. Unlike a tuple, it never equals a tuple."""
+
+
+@dataclass(frozen=True, eq=False)
+class ForEach:
+    """A list of n values: ``value`` for each of n consecutive numbers ``node``, starting at ``first``."""
+
+    node: Term
+    value: Any
+    first: Term
+
+    def at(self, key: Term, kind: ScalarKind) -> Term:
+        """Return the entry for ``key``, whose type ``kind`` has n values."""
+        return z3.substitute(as_term(self.value), (self.node, z3.simplify(key - kind.low + self.first)))
+
+
+@dataclass(frozen=True, eq=False)
+class Repeated:
+    """A tuple of ``length`` equal values: a per-node parameter that is the same for all nodes."""
+
+    value: Any
+    length: Term
+
+
+@dataclass(frozen=True, eq=False)
+class Quotient:
+    """The result of ``/``, which can only be compared. The denominator is positive."""
+
+    numerator: Any
+    denominator: int
+
+
+@dataclass(frozen=True, eq=False)
+class Method:
+    """A bound method: ``function`` of the model, or method ``name`` of the state variable at ``place``."""
+
+    function: Callable[..., Any] | None = None
+    place: Place | None = None
+    name: str = ""
+
+
+@dataclass(frozen=True, eq=False)
+class Closure:
+    """An inner function with the values of its defaults and captured names."""
+
+    function: core.Function
+    defaults: Mapping[str, Any]
+    names: Mapping[str, Any]

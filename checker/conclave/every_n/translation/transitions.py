@@ -1,0 +1,390 @@
+"""The rules of a model as first-order transitions, each with a guard and symbolic writes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+import z3
+
+from conclave import language
+from conclave.base.errors import ConclaveError, ModelMistake, Position
+from conclave.every_n.translation import majorities
+from conclave.every_n.translation.arguments import narrow_parameter
+from conclave.every_n.translation.calls import call_hook, is_up
+from conclave.every_n.translation.declarations import UNKNOWN_START, initial_value_of, vocabulary_of
+from conclave.every_n.translation.evidence import Branch, TermWitness
+from conclave.every_n.translation.history import History
+from conclave.every_n.translation.kinds import declared_value
+from conclave.every_n.translation.signature import (
+    COPIES,
+    FALSE,
+    TRUE,
+    Leaf,
+    N,
+    Term,
+    as_bool,
+    as_term,
+    conjuncts,
+    has_quantifier,
+    is_havoc,
+    is_term,
+    open_quantifier,
+    subterms,
+)
+from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach, Untranslatable
+from conclave.every_n.translation.timing import any_timer_runs, decrement_timers
+from conclave.every_n.translation.translator import RuleTranslator
+from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
+from conclave.every_n.translation.writes import LoopVariable, Write, mentions, value_after
+from conclave.language.bound_rules import RuleParameter
+from conclave.language.domains import Permutations, Uniform
+from conclave.language.fault_bounds import budget_parameter
+from conclave.language.marks import mark_of
+from conclave.language.model import Model, Rule, RuleAction
+from conclave.language.network import Order
+from conclave.language.rules import RuleKind, Timing
+from conclave.language.timers import tick
+from conclave.smt.solvers import check
+
+_LANGUAGE = Path(language.__file__).parent
+
+
+@dataclass(frozen=True, eq=False)
+class GuardedTransition:
+    """A rule with symbolic parameters. It is enabled only if ``guard`` holds, and has ``writes`` by function name.
+
+    ``arguments``: the values of the parameters, or a mistake for one that cannot be translated.
+    ``is_first``: it is the initialization, whose pre-state is arbitrary.
+    ``requirements``: the conjuncts of the guard, with their source positions.
+    ``narrow_guard``: the guard, restricted to the arguments that the rule really takes.
+    """
+
+    name: str
+    guard: Term
+    writes: Mapping[str, tuple[Write, ...]]
+    leaves: Mapping[str, Leaf]
+    arguments: Sequence[Any] = ()
+    is_first: bool = False
+    is_impossible: bool = False
+    requirements: Sequence[tuple[Term, Position | None]] = ()
+    branches: Sequence[Branch] = ()
+    narrow_guard: Term = FALSE
+
+    def changes(self, formula: Term) -> bool:
+        """Return whether the step writes a function that ``formula`` mentions."""
+        return any(z3.is_app(term) and term.decl().name() in self.writes for term in subterms(formula))
+
+    def after(self, formula: Term) -> Term:
+        """Return the weakest precondition of ``formula`` under the step's writes."""
+        if z3.is_quantifier(formula):
+            names, body = open_quantifier(formula)
+            patterns = [
+                z3.MultiPattern(*(z3.substitute_vars(term, *reversed(names)) for term in formula.pattern(k).children()))
+                for k in range(formula.num_patterns())
+            ]
+            return (z3.ForAll if formula.is_forall() else z3.Exists)(names, self.after(body), patterns=patterns)
+        parts = [self.after(part) for part in formula.children()]
+        name = formula.decl().name()
+        if name in self.writes and name in self.leaves:
+            return value_after(self.leaves[name], self.writes[name], tuple(parts))
+        return formula.decl()(*parts) if parts else formula
+
+
+@dataclass(frozen=True, eq=False)
+class TranslatedRules:
+    """The transition system of a model for every number of nodes.
+
+    The functions of the ghost variables (``histories``) come last in ``leaves``. ``impossible`` steps are never
+    enabled.
+    """
+
+    vocabulary: Vocabulary
+    leaves: Mapping[str, Leaf]
+    steps: Sequence[GuardedTransition]
+    initially: GuardedTransition
+    histories: Sequence[History] = ()
+    impossible: Sequence[GuardedTransition] = ()
+
+    @cached_property
+    def facts(self) -> list[Term]:
+        """Axioms that hold in all states and for every n, independently of the steps."""
+        facts, variable = self.vocabulary.typing(TRUE), self.vocabulary.variable
+        for leaf in self.leaves.values():
+            keys = [variable(f"key {k} of {leaf.name}", kind) for k, kind in enumerate(leaf.keys)]
+            if leaf.value.low is not None:
+                is_typed = leaf.value.contains(leaf(*keys))
+                facts.append(z3.ForAll(keys, is_typed) if keys else is_typed)
+        for leaf in self.identifiers:  # each identifier belongs to exactly one node, its owner
+            owner = z3.Function(f"owner of {leaf.name}", z3.IntSort(), z3.IntSort())
+            node, name = variable("node", leaf.keys[0]), variable(f"value of {leaf.name}", leaf.value)
+            facts.append(z3.ForAll([node], z3.Implies(leaf.keys[0].contains(node), owner(leaf(node)) == node)))
+            is_owned = z3.And(leaf.keys[0].contains(owner(name)), leaf(owner(name)) == name)
+            facts.append(z3.ForAll([name], z3.Implies(leaf.value.contains(name), is_owned)))
+        return facts
+
+    @property
+    def axioms(self) -> list[Term]:
+        """The facts, and the axioms of majorities if a rule or property uses them."""
+        return [*self.facts, *(majorities.axioms() if self.vocabulary.has_majorities else ())]
+
+    @cached_property
+    def identifiers(self) -> list[Leaf]:
+        """The constant variables that give each node a unique identifier."""
+        changed = {name for step in self.steps for name in step.writes}
+        return [
+            leaf for name, leaf in self.leaves.items() if name not in changed and _is_permutation(self.vocabulary, leaf)
+        ]
+
+
+def translate_rules(model: Model, counts_messages: bool = False) -> TranslatedRules:
+    """Translate the rules of a model. Raises ``ModelMistake`` if one cannot be translated.
+
+    Variables that have one initial value and never change are replaced by that value. They are found as a greatest
+    fixpoint: all are assumed constant, and the rules are translated again without those that some step may change. For
+    ``counts_messages``, see ``Vocabulary``.
+    """
+    vocabulary = vocabulary_of(model, counts_messages)
+    vocabulary.min_nodes = _min_nodes(model)
+    _check_fault_budgets(vocabulary, model)
+    leaves = vocabulary.leaves
+    starts = {name: initial_value_of(vocabulary, leaf) for name, leaf in leaves.items()}
+    constants = {name: v for name, v in starts.items() if v is not UNKNOWN_START and not isinstance(v, ForEach)}
+    changed = {""}
+    while changed:
+        vocabulary.constants = constants
+        results = [
+            tick_transition(vocabulary, rule)
+            if rule.function is tick
+            else _translate_or_refuse(vocabulary, rule, leaves)
+            for rule in model.rules
+            if counts_messages or rule.action is not RuleAction.DUPLICATE
+        ]
+        ticks = {rule.name for rule in model.rules if rule.timing is Timing.TICK}
+        results = [_with_urgency(step, results, model) if step.name in ticks else step for step in results]
+        steps = [step for step in results if _may_be_satisfiable(vocabulary, step.guard)]
+        changed = {name for step in results for name in constants if _may_change(vocabulary, step, name)}
+        constants = {name: start for name, start in constants.items() if name not in changed}
+    mutable = {name: leaf for name, leaf in leaves.items() if name not in constants}
+    impossible = [replace(t, writes={}, leaves=mutable, is_impossible=True) for t in results if t not in steps]
+    return TranslatedRules(vocabulary, mutable, steps, initial_transition(vocabulary, mutable), impossible=impossible)
+
+
+def _check_fault_budgets(vocabulary: Vocabulary, model: Model) -> None:
+    """A variable counts a fault if it starts at the fault's bound. Check that this does not depend on n."""
+    for rule in (rule for rule in model.rules if rule.kind is RuleKind.FAULT):
+        variable = vocabulary.variables.get(f"{budget_parameter(rule.name, model.declared_parameters)}_left")
+        if isinstance(variable, StateVariable) and not _is_built_in(variable.declared.position):
+            start = initial_value_of(vocabulary, variable.leaves[0])
+            if (start is UNKNOWN_START and rule.counter is not None) or (is_term(start) and mentions(start, N)):
+                problem = f"a bound on {rule.name} that depends on n cannot be translated for every n"
+                raise ModelMistake(problem, REMEDY, variable.declared.position)
+
+
+def tick_transition(vocabulary: Vocabulary, rule: Rule) -> GuardedTransition:
+    """Return the step that decrements all running timers. It is enabled if any timer runs."""
+    translator = RuleTranslator(vocabulary)
+    translator.require(any_timer_runs(translator))
+    decrement_timers(translator)
+    return GuardedTransition(
+        rule.name, translator.enabled, translator.writes, vocabulary.leaves, requirements=tuple(translator.requirements)
+    )
+
+
+def _with_urgency(step: GuardedTransition, steps: Sequence[GuardedTransition], model: Model) -> GuardedTransition:
+    """Disable a tick while a prompt step is enabled. Only prompt steps with an exact guard are considered."""
+    urgent = {rule.name for rule in model.rules if rule.timing is Timing.PROMPT and not _is_fifo_delivery(model, rule)}
+    conditions = []
+    for guard in (other.narrow_guard for other in steps if other.name in urgent):
+        if not any(map(is_havoc, subterms(guard))):
+            free = {term.get_id(): term for term in subterms(guard) if z3.is_const(term) and "!" in term.decl().name()}
+            conditions.append(z3.ForAll([*free.values()], z3.Not(guard)) if free else z3.Not(guard))
+    demands = (*step.requirements, *((term, None) for term in conditions))
+    return replace(step, guard=z3.And(step.guard, *conditions), requirements=demands)
+
+
+def _is_fifo_delivery(model: Model, rule: Rule) -> bool:
+    """Return whether delivery depends on the order of messages, which the formulas do not track."""
+    return rule.network is not None and model.networks[rule.network].order is Order.FIFO
+
+
+def _min_nodes(model: Model) -> int:
+    for n in range(1, model.parameters["n"]):
+        with suppress(ConclaveError):
+            return int(type(model)(**{**model.parameters, "n": n}).parameters["n"])
+    return int(model.parameters["n"])
+
+
+def _translate_or_refuse(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> GuardedTransition:
+    """Translate a rule. If a built-in rule fails, name the rule rather than a line of Conclave."""
+    try:
+        return translate_rule(vocabulary, rule, leaves)
+    except (Untranslatable, z3.Z3Exception):  # outside of its method, such as an untranslatable actor
+        raise ModelMistake(f"the step {rule.name} cannot be translated for every n", REMEDY, rule.position) from None
+    except ModelMistake as mistake:
+        if not _is_built_in(mistake.position):
+            raise
+        raise ModelMistake(f"the step {rule.name} cannot be translated for every n", REMEDY) from None
+
+
+def _is_built_in(position: Position | None) -> bool:
+    return position is not None and Path(position.file).is_relative_to(_LANGUAGE)
+
+
+def translate_rule(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> GuardedTransition:
+    """Translate a rule. The free constants of the result stand for its parameters and for havoc values."""
+    translator = RuleTranslator(vocabulary)
+    arguments: list[Any] = []
+    choices: list[tuple[RuleParameter, Any, Any]] = []
+    if rule.network is not None:
+        variable = vocabulary.attribute(rule.network)
+        (net,), kinds = variable.leaves, (variable.leaves[0].keys[0],) * 2 + (variable.kind,)
+        fresh = [translator.fresh_value(name, kind) for name, kind in zip(rule.message_names, kinds, strict=True)]
+        arguments = [value for value, _ in fresh]
+        for kind, value in zip(kinds, arguments, strict=True):
+            translator.require(kind.contains(value))
+        (_, (target,)), (_, (source,)), (_, message) = fresh
+        keys = (source, target, *message)
+        if variable.ends:  # no message is in transit where there is no link
+            translator.require(variable.has_link(source, target))
+        translator.require(as_term(translator.read(net, keys)))
+        left = translator.witness(translator.havoc(z3.BoolSort()), TermWitness(net.copies(*keys) > 1))  # a copy is left
+        if net.value is COPIES:
+            left = net(*keys) + (1 if rule.action is RuleAction.DUPLICATE else -1)
+        translator.write(net, Write(TRUE, keys, left))
+    if rule.receivers is not None:
+        translator.require(_receives(translator, rule.name, arguments[0]))
+    if rule.action is RuleAction.METHOD:
+        assert rule.function is not None
+        mark = mark_of(vocabulary.cls, rule.name)
+        for arg in rule.parameters:
+            declared = _crashing_party(vocabulary, rule) if mark is None else mark[1].parameters[arg.name]
+            arguments.append(
+                _argument(translator, arg.name, declared.of if isinstance(declared, Uniform) else declared)
+            )
+            choices.append((arg, declared, arguments[-1]))
+        if not translator.is_disabled and rule.actor is not None and (rule.is_node_step or rule.network is not None):
+            translator.require(is_up(translator, arguments[rule.actor]))
+        if not translator.is_disabled and rule.is_node_step and vocabulary.attribute("is_paused") is not None:
+            translator.require(z3.Not(call_hook(translator, "is_paused", arguments[rule.actor or 0])))
+        if not translator.is_disabled and rule.may_hang and vocabulary.attribute("is_hung") is not None:
+            translator.require(z3.Not(call_hook(translator, "is_hung", arguments[rule.actor or 0])))
+        if not translator.is_disabled:
+            _perform(translator, rule, arguments)
+    step = GuardedTransition(rule.name, translator.enabled, dict(translator.writes), leaves, arguments)
+    branches = (*translator.branches, Branch(translator.enabled, rule.position, rule.name))
+    narrow_guard = step.guard
+    for choice in choices:
+        narrow_guard = narrow_parameter(translator, narrow_guard, *choice)
+    return replace(step, requirements=tuple(translator.requirements), branches=branches, narrow_guard=narrow_guard)
+
+
+def _receives(translator: RuleTranslator, name: str, target: Term) -> Term:
+    """State that ``target`` receives by this rule: its ``at`` includes the target, or no other rule's ``at`` does."""
+    cls = translator.vocabulary.cls
+    marks = {rule: mark_of(cls, rule) for rule in cls.rule_names}
+    mark = marks.pop(name)
+    assert mark is not None
+    if mark[1].at is not None:
+        return as_term(translator.kind(mark[1].at).contains(target))
+    domains = [other[1].at for other in marks.values() if other is not None and other[1].network is mark[1].network]
+    return z3.And([z3.Not(translator.kind(domain).contains(target)) for domain in domains if domain is not None])
+
+
+def _crashing_party(vocabulary: Vocabulary, rule: Rule) -> Any:
+    parties = vocabulary.cls.declared_parties.values()
+    return next(p for p in parties if rule.name in (f"{verb}_{p.name}".lower() for verb in ("crash", "restart")))
+
+
+def _perform(translator: RuleTranslator, rule: Rule, arguments: Sequence[Any]) -> None:
+    """Execute the method of a rule, and decrement its fault budget unless the method does so itself."""
+    assert rule.function is not None
+    if rule.counter is None:
+        translator.call(rule.function, [SELF, *arguments])
+        return
+    (leaf,) = translator.vocabulary.attribute(rule.counter).leaves
+    left = translator.read(leaf, ())
+    translator.require(as_term(left > 0))
+    translator.call(rule.function, [SELF, *arguments])
+    if translator.is_disabled:
+        return
+    now, less = as_term(translator.read(leaf, ())), as_term(left - 1)
+    if as_bool(now == less) is not True:
+        translator.write(
+            leaf, Write(TRUE, (), z3.If(now < left, now, less) if leaf.name in translator.writes else less)
+        )
+
+
+def _argument(translator: RuleTranslator, name: str, declared: Any) -> Any:
+    """Return an arbitrary argument. An untranslatable type yields a mistake, which is raised only on use."""
+    try:
+        kind = translator.kind(declared)
+    except ModelMistake as mistake:
+        return mistake
+    value, _ = translator.fresh_value(name, kind)
+    translator.require(kind.contains(value))
+    return value
+
+
+def initial_transition(vocabulary: Vocabulary, leaves: Mapping[str, Leaf]) -> GuardedTransition:
+    """Return a step from an arbitrary state to an initial state."""
+    starts = {name: initial_value_of(vocabulary, leaf) for name, leaf in leaves.items()}
+    writes = {
+        name: (_initial_write(vocabulary, leaves[name], v),) for name, v in starts.items() if v is not UNKNOWN_START
+    }
+    return GuardedTransition("the beginning", TRUE, writes, leaves, is_first=True)
+
+
+def _initial_write(vocabulary: Vocabulary, leaf: Leaf, start: Any) -> Write:
+    translator = RuleTranslator(vocabulary)
+    keys = [translator.fresh("key", kind) for kind in leaf.keys]
+    value = start
+    if isinstance(start, ForEach):
+        value = start.at(keys[0], leaf.keys[0])
+    return Write(TRUE, tuple(keys), as_term(value), tuple(LoopVariable(key, TRUE) for key in keys))
+
+
+def _is_permutation(vocabulary: Vocabulary, leaf: Leaf) -> bool:
+    """Return whether a variable initially holds each value of its type exactly once."""
+    declared, start = vocabulary.declaration(leaf), None
+    with suppress(ModelMistake):
+        start = declared_value(RuleTranslator(vocabulary), getattr(declared, "initial", None))
+    if start is not Permutations or len(leaf.keys) != 1 or leaf.value.low is None or leaf.value.optional:
+        return False
+    (key,) = leaf.keys
+    return key.low is not None and as_bool(leaf.value.high - leaf.value.low == key.high - key.low) is True
+
+
+# Queries that need no lemmas.
+
+
+def _may_be_satisfiable(vocabulary: Vocabulary, *conditions: Term) -> bool:
+    """Return False only if the quantifier-free conjuncts of ``conditions`` are unsatisfiable."""
+    solver = z3.SimpleSolver()
+    solver.set("rlimit", 1_000_000)
+    for part in conjuncts(z3.And(conditions)):
+        if not has_quantifier(part):
+            solver.add(part, *vocabulary.typing(part))
+    return bool(check(solver) != z3.unsat)
+
+
+def _may_change(vocabulary: Vocabulary, step: GuardedTransition, name: str) -> bool:
+    """Return whether ``step`` may write another value to a variable that is assumed constant.
+
+    Guards after the write are ignored, because they were translated as if the variable had not changed.
+    """
+    value = as_term(vocabulary.constants[name])
+    return any(
+        _may_be_satisfiable(
+            vocabulary,
+            write.enabled,
+            write.condition,
+            *(loop.in_range for loop in write.loop_vars),
+            write.value != value,
+        )
+        for write in step.writes.get(name, ())
+    )

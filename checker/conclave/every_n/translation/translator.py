@@ -1,0 +1,198 @@
+"""Symbolic execution of the core language on an arbitrary state, with all calls inlined.
+
+``NODES`` has one entry per node class, which either translates the node with all its fields or refuses it by name. The
+functions in that table take the translator as ``ctx``.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from enum import Enum
+from typing import Any
+
+import z3
+
+from conclave.base.deadline import check_deadlines
+from conclave.base.errors import ModelMistake
+from conclave.every_n.translation import calls, expressions, kinds, loops, reductions, statements, variables
+from conclave.every_n.translation.frames import Frame, refusal
+from conclave.every_n.translation.operators import choose, negation, term, truth
+from conclave.every_n.translation.records import KindMismatch, RecordKind
+from conclave.every_n.translation.sets import array_elements, is_array
+from conclave.every_n.translation.signature import Term, as_bool
+from conclave.every_n.translation.symbolic_state import TranslatorState
+from conclave.every_n.translation.symbolic_values import Closure, ListValue, Place, Untranslatable
+from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.frontend import core
+from conclave.frontend.binding import bind, default_of
+from conclave.frontend.lowering import lower
+from conclave.language.domains import Domain
+
+
+class RuleTranslator(TranslatorState):
+    """Executes functions in sequence on one symbolic state. Raises ``ModelMistake`` for untranslatable code."""
+
+    def __init__(self, vocabulary: Vocabulary) -> None:
+        super().__init__(vocabulary)
+        self.frames: list[Frame] = []
+        self.is_declaration = False  # evaluating an argument of a declaration, which cannot read the state
+
+    @property
+    def frame(self) -> Frame:
+        return self.frames[-1]
+
+    def kind(self, declared: Domain[Any]) -> Any:
+        return kinds.kind_of(self, declared)
+
+    def call(self, function: Any, arguments: Sequence[Any], named: Mapping[str, Any] | None = None) -> Any:
+        """Inline a Python function or a closure, and return its merged result."""
+        is_inner = isinstance(function, Closure)
+        lowered: core.Function = function.function if is_inner else lower(function)
+
+        def default(name: str) -> Any:
+            return function.defaults[name] if is_inner else expressions.from_python(default_of(lowered, name))
+
+        names = bind(lowered, arguments, named or {}, self.position, default)
+        frame, path = Frame(lowered, {**(function.names if is_inner else {}), **names}), self.path
+        with self.at(lowered):
+            if any(caller.function is lowered for caller in self.frames):
+                raise Untranslatable(subject=f"{lowered.name}, which calls itself,")
+            self.frames.append(frame)
+            self.block(lowered.body)
+            self.frames.pop()
+            if as_bool(self.path) is not False or not frame.returns:
+                frame.returns.append((self.path, None))
+            self.path, result = path, frame.returns[-1][1]
+            for condition, value in reversed(frame.returns[:-1]):
+                result = choose(self, condition, value, result)
+        return result
+
+    def apply(self, callee: Any, arguments: Sequence[Any]) -> Any:
+        return calls.apply_callee(self, callee, arguments, {})
+
+    def block(self, body: Sequence[core.Statement]) -> None:
+        """Execute statements until the path condition is false."""
+        for statement in body:
+            check_deadlines()
+            if self.is_disabled or as_bool(self.path) is False:
+                return
+            self.evaluate(statement)
+
+    def evaluate(self, node: core.Node) -> Any:
+        """Evaluate a node. A part of the state evaluates to a ``Place``, which is not read yet."""
+        with self.at(node):
+            if type(node) not in NODES:
+                raise Untranslatable
+            return NODES[type(node)](self, node)
+
+    @contextmanager
+    def at(self, node: core.Node) -> Iterator[None]:
+        """Attribute translation errors inside the block to the position and text of ``node``."""
+        outer, self.node = self.node, node
+        try:
+            yield
+        except Untranslatable as error:
+            raise refusal(error, node) from None
+        except (KindMismatch, z3.Z3Exception):
+            raise refusal(Untranslatable("with a value of another type"), node) from None
+        self.node = outer
+
+    def value(self, node: core.Expression) -> Any:
+        """Evaluate an expression, and read it if it is a place."""
+        result = self.evaluate(node)
+        with self.at(node):
+            return self.load(result)
+
+    def load(self, value: Any) -> Any:
+        """Read ``value`` if it is a place, and otherwise return it unchanged."""
+        return variables.load(self, value) if isinstance(value, Place) else value
+
+    def condition(self, node: core.Expression) -> Term:
+        return term(self.value(node))
+
+    def collection(self, node: core.Expression) -> Any:
+        """Evaluate an expression that is iterated over."""
+        value = self.value(node)
+        if isinstance(value, type) and issubclass(value, Enum):
+            return ListValue(value)
+        return array_elements(self, value) if is_array(value) else value
+
+    def operands(self, nodes: Sequence[core.Expression], may_be_unknown: bool = False) -> list[Any]:
+        """Evaluate expressions from left to right.
+
+        With ``may_be_unknown``, an untranslatable local (or its length) is passed on, and fails only when it is read.
+        """
+        if not nodes:
+            return []
+        first = self._unknown(nodes[0]) if may_be_unknown else None
+        first = first or self.evaluate(nodes[0])
+        value = self.load(first)
+        with self.forbid_changes(first):
+            return [value, *self.operands(nodes[1:], may_be_unknown)]
+
+    def _unknown(self, node: core.Expression) -> ModelMistake | None:
+        inner = node.arguments[0] if isinstance(node, core.Builtin) and node.name == "len" else node
+        value = self.frame.names.get(inner.name) if isinstance(inner, core.Local) else None
+        return value if isinstance(value, ModelMistake) else None
+
+    @contextmanager
+    def forbid_changes(self, operand: Any) -> Iterator[None]:
+        """Refuse writes to ``operand`` inside the block if it is a view of the state, as Python would see them."""
+        is_view = isinstance(operand, Place) and (
+            not operand.is_value or isinstance(operand.kind, RecordKind) or operand.leaf.value.element is not None
+        )
+        before = variables.snapshot(self, operand) if is_view else {}
+        yield
+        if not variables.is_unchanged_since(self, before):
+            raise Untranslatable("in which one operand changes another", "make the call in a statement of its own")
+
+
+def _refuse(reason: str, remedy: str = "") -> Callable[[RuleTranslator, Any], Any]:
+    def refused(ctx: RuleTranslator, node: core.Node) -> Any:
+        raise Untranslatable(reason, remedy) if remedy else Untranslatable(reason)
+
+    return refused
+
+
+def _not_in_the_language(ctx: RuleTranslator, node: core.Refused) -> Any:
+    raise node.mistake
+
+
+NODES: dict[type[core.Node], Callable[[RuleTranslator, Any], Any]] = {
+    core.Constant: lambda ctx, node: node.value,
+    core.Local: expressions.local,
+    core.Outer: expressions.outer,
+    core.Super: _refuse("without a method"),
+    core.Attribute: expressions.attribute,
+    core.Index: expressions.index,
+    core.Slice: _refuse("a slice"),
+    core.Spread: _refuse("which spreads a collection"),
+    core.CollectionLiteral: expressions.display,
+    core.Unary: expressions.unary,
+    core.Binary: expressions.binary,
+    core.Compare: expressions.compare,
+    core.Truth: lambda ctx, node: truth(ctx, ctx.value(node.value)),
+    core.Not: lambda ctx, node: negation(ctx.value(node.condition)),
+    core.Junction: expressions.junction,
+    core.Conditional: expressions.conditional,
+    core.Let: expressions.let,
+    core.Lambda: expressions.closure,
+    core.Call: calls.call,
+    core.Builtin: calls.builtin,
+    core.Generator: _refuse("a generator that is not consumed at once", "write it inside any, all, sum, min or max"),
+    core.Reduce: reductions.reduction,
+    core.Refused: _not_in_the_language,
+    core.Assign: statements.assign,
+    core.Update: statements.update,
+    core.Delete: statements.delete,
+    core.Evaluate: statements.expression_statement,
+    core.If: statements.if_statement,
+    core.For: loops.loop,
+    core.While: _refuse("a while loop", "use a for loop, or a rule for each turn"),
+    core.Break: statements.break_or_continue,
+    core.Continue: statements.break_or_continue,
+    core.Return: statements.return_statement,
+    core.Assert: statements.assert_statement,
+    core.Fail: statements.fail,
+}

@@ -1,0 +1,92 @@
+"""Parsing and formatting of parameters: ``n=4``, ``crashes=1``, ``identities=1,4,7``, or a table in a suite."""
+
+from __future__ import annotations
+
+import difflib
+import sys
+from collections.abc import Mapping, Sequence
+from contextlib import redirect_stdout
+from dataclasses import is_dataclass
+from typing import Any
+
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.language.model import Model
+from conclave.language.params import Parameter
+
+
+def parse_parameters(model: type[Model], assignments: Sequence[str]) -> dict[str, Any]:
+    """Parse ``name=value`` arguments; raise ``UsageError`` for one that does not fit the model.
+
+    A model's attribute ``where``, such as ``where = {"n": 3}``, supplies values for omitted parameters.
+    """
+    values: dict[str, Any] = {}
+    for assignment in assignments:
+        name, equals, text = assignment.partition("=")
+        name = name.strip()
+        if not equals or not name:
+            raise UsageError(f"{assignment} is not of the form name=value, such as n=4")
+        if name in values:
+            raise UsageError(f"parameter {name} is given twice")
+        values[name] = _parameter(model, name).parse(text)
+    return parameters_from_keywords(model, getattr(model, "where", None) or {}) | values
+
+
+def parameters_from_table(model: type[Model], table: Mapping[str, Any]) -> dict[str, Any]:
+    """Convert a table of a suite file; raise ``UsageError`` for a value that does not fit the model."""
+    values: dict[str, Any] = {}
+    for name, value in table.items():
+        parameter = _parameter(model, name)
+        is_text = isinstance(value, str) or parameter.unlimited  # Only "unlimited" may mean UNLIMITED.
+        values[name] = parameter.parse(str(value)) if is_text else parameter.accept(value)
+    return values
+
+
+def parameters_from_keywords(model: type[Model], given: Mapping[str, Any]) -> dict[str, Any]:
+    """Convert Python keyword arguments, which may be ``UNLIMITED``; raise ``UsageError`` for an invalid one."""
+    return {
+        name: parameter.parse(value) if isinstance(value, str) else parameter.accept(value)
+        for name, value in given.items()
+        for parameter in [_parameter(model, name)]
+    }
+
+
+def _parameter(model: type[Model], name: str) -> Parameter:
+    declared = model.declared_parameters
+    if name in declared:
+        return declared[name]
+    close = difflib.get_close_matches(name.lower(), declared, n=1)
+    hint = f"; did you mean {close[0]}?" if close else ""
+    listed = ", ".join(f"{p.name}={p.show(p.default)}" for p in declared.values()) or "none"
+    raise UsageError(f"{model.__name__} has no parameter {name}{hint}\n    its parameters and defaults: {listed}")
+
+
+def instantiate(model: type[Model], values: Mapping[str, Any]) -> Model:
+    """Return the model bound to ``values``; raise ``UsageError`` or ``ModelMistake`` if that fails."""
+    if is_dataclass(model):
+        raise ModelMistake(f"{model.__name__} is a dataclass, which has no rules", "remove @dataclass above the class")
+    try:
+        with redirect_stdout(sys.stderr):  # Keep the model's prints out of the results.
+            return model(**values)
+    except (UsageError, ModelMistake):
+        raise
+    except RecursionError:
+        raise UsageError(f"the parameters of {model.__name__} depend on each other in a circle") from None
+
+
+def title_of(name: str, model: Model) -> str:
+    """Format a bound model's configuration: ``bully n=3 crashes=1``."""
+    return format_title(name, shown_parameters(model))
+
+
+def shown_parameters(model: Model) -> dict[str, str]:
+    """Format ``n`` and the parameters with non-default values, in the order in which they were given."""
+    declared = model.declared_parameters
+    return {
+        name: declared[name].show(model.parameters[name])
+        for name in dict.fromkeys([*model.__given__, *declared])
+        if name == "n" or declared[name].show(model.parameters[name]) != declared[name].show(declared[name].default)
+    }
+
+
+def format_title(name: str, parameters: Mapping[str, str]) -> str:
+    return " ".join([name, *(f"{parameter}={value}" for parameter, value in parameters.items())])

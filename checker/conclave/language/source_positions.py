@@ -1,0 +1,130 @@
+"""Source positions in a model's files, and the conversion of its exceptions to errors with a position."""
+
+from __future__ import annotations
+
+import inspect
+import linecache
+import os
+import sys
+import sysconfig
+import traceback
+from collections.abc import Callable
+from itertools import islice
+from pathlib import Path
+from types import FrameType
+from typing import Any
+
+from conclave.base.errors import ConclaveError, ModelFault, ModelMistake, Position
+
+LIBRARY_DIRS = tuple({sysconfig.get_path(name) + os.sep for name in ("stdlib", "platstdlib", "purelib", "platlib")})
+"""Directories of the standard library and of installed packages."""
+
+_PACKAGE = str(Path(__file__).parent.parent) + os.sep
+SHIPPED_DIRS = tuple(f"{_PACKAGE}{name}{os.sep}" for name in ("models", "specs"))
+"""Directories of the shipped models and of their specifications."""
+
+_PROOFS_DIR = f"{SHIPPED_DIRS[1]}proofs{os.sep}"
+_ENVIRONMENT_FILES = tuple(
+    f"{_PACKAGE}language{os.sep}{name}.py"
+    for name in ("crashes", "clocks", "partitions", "detector", "links", "election", "party_crashes")
+)
+
+
+def is_checker_file(file: str) -> bool:
+    """Return whether a file belongs to the checker rather than to a model. Environment classes count as models."""
+    return file.startswith(_PACKAGE) and not file.startswith(SHIPPED_DIRS) and file not in _ENVIRONMENT_FILES
+
+
+def is_environment_file(file: str) -> bool:
+    """Return whether a file holds code that all models share: fault models or standard properties."""
+    return file in _ENVIRONMENT_FILES or (file.startswith(SHIPPED_DIRS[1]) and not file.startswith(_PROOFS_DIR))
+
+
+def current_position() -> Position | None:
+    """Return the position of the innermost stack frame outside the checker."""
+    frame: FrameType | None = sys._getframe(1)
+    while frame is not None and is_checker_file(frame.f_code.co_filename):
+        frame = frame.f_back
+    if frame is None or frame.f_code.co_filename.startswith("<frozen"):
+        return None
+    instruction = islice(frame.f_code.co_positions(), frame.f_lasti // 2, None)
+    line, _, column, _ = next(instruction, (None, None, None, None))
+    return Position(frame.f_code.co_filename, line or frame.f_lineno, (column or 0) + 1)
+
+
+def local_name_of(value: object) -> str | None:
+    """Return the name of ``value`` in the innermost stack frame outside the checker, or None."""
+    frame: FrameType | None = sys._getframe(1)
+    while frame is not None and is_checker_file(frame.f_code.co_filename):
+        frame = frame.f_back
+    names = {} if frame is None else frame.f_locals
+    return next((name for name, local in names.items() if local is value), None)
+
+
+def calling_model() -> Any:
+    """Return the bound model whose method or property is on the call stack, or None."""
+    frame: FrameType | None = sys._getframe(1)
+    while frame is not None and frame.f_code.co_flags & inspect.CO_OPTIMIZED:  # Stop at a class or module body.
+        code = frame.f_code
+        if code.co_argcount and not is_checker_file(code.co_filename):
+            receiver = frame.f_locals.get(code.co_varnames[0])
+            if hasattr(type(receiver), "declared_variables"):
+                return receiver if "initial_values" in vars(receiver) else None
+        frame = frame.f_back
+    return None
+
+
+def mistake_here(problem: str, remedy: str = "") -> ModelMistake:
+    """Return a ``ModelMistake`` located at the declaration that is being executed."""
+    return ModelMistake(problem, remedy, current_position())
+
+
+def position_of(function: Callable[..., Any]) -> Position:
+    """Return the position of a function's definition, which starts at its first decorator."""
+    code = function.__code__
+    line = linecache.getline(code.co_filename, code.co_firstlineno, function.__globals__)
+    return Position(code.co_filename, code.co_firstlineno, len(line) - len(line.lstrip()) + 1)
+
+
+def class_position(cls: type) -> Position | None:
+    try:
+        return Position(inspect.getfile(cls), inspect.getsourcelines(cls)[1], 1)
+    except (OSError, TypeError):
+        return None
+
+
+def exception_position(error: BaseException) -> Position | None:
+    """Return the innermost position in the traceback that is in the model's own code.
+
+    Shared environment code is only a fallback, since its caller is usually to blame, as by passing an invalid node.
+    """
+    in_model = in_environment = None
+    for frame in traceback.extract_tb(error.__traceback__):
+        if is_checker_file(frame.filename) or frame.filename.startswith(LIBRARY_DIRS):
+            continue
+        position = Position(frame.filename, frame.lineno or 1, (frame.colno or 0) + 1)
+        if is_environment_file(frame.filename):
+            in_environment = position
+        else:
+            in_model = position
+    return in_model or in_environment
+
+
+def as_mistake(error: Exception, subject: str, fallback: Position | None) -> ConclaveError:
+    """Convert an exception that the model's code raised while ``subject`` was computed.
+
+    Errors meant for the user are kept. A mistake without a position gets one from the traceback, or else ``fallback``.
+    """
+    if isinstance(error, ModelMistake):
+        if error.position is not None:
+            return error
+        return ModelMistake(error.problem, error.remedy, fallback)
+    if isinstance(error, ModelFault):
+        return ModelMistake(f"{subject}: {error.problem}", "", exception_position(error) or fallback)
+    if isinstance(error, ConclaveError):
+        return error
+    return ModelMistake(
+        f"{subject} raised {type(error).__name__}: {error}",
+        "this is computed once the parameters are known: see that it can be",
+        exception_position(error) or fallback,
+    )

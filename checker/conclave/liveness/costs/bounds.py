@@ -1,0 +1,281 @@
+"""Computes the exact minimum and maximum cost of reaching a goal, such as the number of messages or steps.
+
+The cost of a run is the sum of its transition weights up to the first goal state. If no cycle before the goal has
+positive weight, dynamic programming over the SCCs in reverse topological order gives both bounds. Otherwise such a
+cycle shows that the maximum is unbounded, and the minimum is a shortest path (E. W. Dijkstra, Numer. Math. 1, 1959).
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+from numpy.typing import ArrayLike
+
+from conclave.base.errors import UsageError
+from conclave.language.formula import TRUE
+from conclave.liveness.costs.extremes import SccCosts, dijkstra, nearest_heavy_edge, optimal_exit, scc_costs
+from conclave.liveness.graph.csr import BoolArray, Graph, GraphArrays, Int32Array, Int64Array, UInt32Array
+from conclave.liveness.graph.fairness import FairnessGroups
+from conclave.liveness.graph.lasso import Lasso, Path, Steps
+from conclave.liveness.graph.scc import find_sccs
+from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
+from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.ltl.emptiness import Arena, find_fair_sccs
+from conclave.liveness.ltl.lasso_check import observe, starved_groups
+from conclave.liveness.ltl.short_lassos import PathStages, path_along, shortest_lasso
+
+MAX_WEIGHT = (1 << 32) - 1
+
+
+@dataclass(frozen=True)
+class Extremum:
+    """The minimum or maximum cost over a set of runs.
+
+    value: the exact cost; None if there is no such run or the cost is unbounded.
+    path: a run that attains ``value``.
+    lasso: if the cost is unbounded, a run whose loop has positive weight.
+    fair: whether that lasso is fair. If not, fair runs have finite but arbitrarily large costs.
+    """
+
+    value: int | None = None
+    path: Path | None = None
+    lasso: Lasso | None = None
+    fair: bool = False
+
+    @property
+    def unbounded(self) -> bool:
+        return self.lasso is not None
+
+    def __str__(self) -> str:
+        if self.unbounded:
+            return "unbounded" if self.fair else "unbounded (by runs that are not fair for ever)"
+        return "no such run" if self.value is None else str(self.value)
+
+
+@dataclass(frozen=True)
+class CostBounds:
+    """Bounds on the cost of runs, up to the first goal state.
+
+    ``*_to_goal`` covers the runs that reach the goal, and ``*_to_end`` those that terminate without reaching it.
+    ``most`` covers all runs, infinite ones included.
+    """
+
+    most_to_goal: Extremum
+    fewest_to_goal: Extremum
+    most_to_end: Extremum
+    fewest_to_end: Extremum
+    most: Extremum
+
+
+def cost_bounds(
+    graph: GraphArrays,
+    goal: ArrayLike,
+    *,
+    edge_weights: ArrayLike | None = None,
+    fairness: FairnessGroups | None = None,
+) -> CostBounds:
+    """Compute the minimum and maximum cost of reaching a goal state.
+
+    goal: a bool for each state.
+    edge_weights: a non-negative integer for each transition; 1 by default.
+    fairness: if given, ``most.fair`` says whether a fair run avoids the goal at infinite cost. By default, every run is
+        fair.
+
+    Raise ``UsageError`` if a weight is negative or an array does not match the graph.
+    """
+    csr = Graph.wrap(graph)
+    weights = _validate_weights(csr, edge_weights)
+    goals = np.ascontiguousarray(goal, np.bool_)
+    if goals.size != csr.states:
+        raise UsageError(f"the goal has {goals.size} values for {csr.states} states")
+    if fairness is not None:
+        fairness.validate(csr)
+    return _CostAnalysis(csr, goals, weights, fairness).bounds()
+
+
+def cheapest_run(graph: GraphArrays, goal: ArrayLike, edge_weights: ArrayLike) -> Extremum:
+    """Find a cheapest run to a goal state, breaking ties by length. Raise ``UsageError`` for invalid weights."""
+    csr = Graph.wrap(graph)
+    weights = _validate_weights(csr, edge_weights)
+    # Each step adds 1, and weights are scaled so that the length of a simple path only breaks ties.
+    unit = csr.states + 1
+    cheapest, _ = _minimum_costs(csr, np.ascontiguousarray(goal, np.bool_), weights, unit, 1)
+    return cheapest if cheapest.value is None else Extremum(cheapest.value // unit, cheapest.path)
+
+
+def _validate_weights(graph: Graph, edges: ArrayLike | None) -> UInt32Array:
+    if edges is None:
+        return np.empty(0, np.uint32)
+    weights = np.ascontiguousarray(edges)
+    if weights.dtype == np.bool_:
+        weights = weights.view(np.uint8)
+    if weights.dtype.kind not in "iu":
+        raise UsageError("weights are whole numbers")
+    if weights.size < graph.transitions:
+        raise UsageError(f"{weights.size} weights are given where {graph.transitions} are needed")
+    if weights.size and int(weights.min()) < 0:
+        raise UsageError("weights are not negative")
+    if int(weights.max(initial=0)) > MAX_WEIGHT:
+        raise UsageError(f"weights are at most {MAX_WEIGHT}")
+    if weights.size == 0:
+        weights = np.zeros(1, np.uint32)
+    return weights.astype(np.uint32, copy=False)
+
+
+def _minimum_costs(
+    graph: Graph, goal: BoolArray, weights: UInt32Array, unit: int = 1, step: int = 0
+) -> tuple[Extremum, Extremum]:
+    """Return the minimum costs to a goal and to a terminal state, by Dijkstra's algorithm."""
+    distance, parent_edge, *nearest = dijkstra(graph.offsets, graph.targets, weights, goal, graph.initial, unit, step)
+    minima = []
+    for last in nearest:
+        if last < 0:
+            minima.append(Extremum())
+            continue
+        steps: list[tuple[int, int]] = []
+        state = last
+        while parent_edge[state] >= 0:
+            edge = int(parent_edge[state])
+            steps.append((int(graph.labels[edge]), state))
+            state = int(np.searchsorted(graph.offsets, edge, side="right")) - 1
+        minima.append(Extremum(int(distance[last]), Path(state, tuple(reversed(steps)))))
+    return minima[0], minima[1]
+
+
+class _CostAnalysis:
+    """The SCCs of the graph before the goal, with the extreme costs of each."""
+
+    def __init__(self, graph: Graph, goal: BoolArray, weights: UInt32Array, fairness: FairnessGroups | None) -> None:
+        self.graph = graph
+        self.goal = goal
+        self.weights = weights
+        self.fairness = fairness
+        self.region = np.where(goal, np.int32(-1), np.int32(0)).astype(np.int32, copy=False)
+        self.roots = graph.initial[~goal[graph.initial]]
+        self.component, self.order, self.scc_bounds = find_sccs(graph.offsets, graph.targets, self.region, self.roots)
+        self.costs: SccCosts = scc_costs(
+            graph.offsets,
+            graph.targets,
+            weights,
+            goal,
+            self.component,
+            self.order,
+            self.scc_bounds,
+        )
+
+    def bounds(self) -> CostBounds:
+        most_to_goal, most_to_end, most, least_to_goal, least_to_end, heavy = self.costs
+        if heavy.any():
+            fewest_to_goal, fewest_to_end = _minimum_costs(self.graph, self.goal, self.weights)
+        else:
+            fewest_to_goal = self.optimum(least_to_goal, maximize=False, ends=False)
+            fewest_to_end = self.optimum(least_to_end, maximize=False, ends=True)
+        return CostBounds(
+            self.maximum(most_to_goal, ends=False),
+            fewest_to_goal,
+            self.maximum(most_to_end, ends=True),
+            fewest_to_end,
+            self.maximum(most, ends=True, all_runs=True),
+        )
+
+    def maximum(self, best: Int64Array, *, ends: bool, all_runs: bool = False) -> Extremum:
+        """Return the maximum cost, or a cycle that makes it unbounded."""
+        heavy = self.costs[5] & (best >= 0)
+        if heavy.any():
+            fair = self.fair_lasso() if all_runs and self.fairness is not None else None
+            lasso = fair or self.positive_cycle(heavy)
+            return Extremum(lasso=lasso, fair=fair is not None or self.is_fair(lasso))
+        return self.optimum(best, maximize=True, ends=ends, anywhere=all_runs)
+
+    def is_fair(self, lasso: Lasso) -> bool:
+        if self.fairness is None:
+            return True
+        run = observe(self.graph, lasso, TRUE, Valuation({}, {}), self.fairness)
+        return not starved_groups(run, self.fairness.kinds)
+
+    def optimum(self, best: Int64Array, *, maximize: bool, ends: bool, anywhere: bool = False) -> Extremum:
+        """Return the best cost over all initial states, with a run that attains it."""
+        initial = self.graph.initial
+        at_goal = initial[self.goal[initial]]
+        values = best[self.component[self.roots]]
+        is_defined = values >= 0
+        value, start = None, -1
+        if is_defined.any():
+            roots, values = self.roots[is_defined], values[is_defined]
+            index = int(np.argmax(values) if maximize else np.argmin(values))
+            value, start = int(values[index]), int(roots[index])
+        if at_goal.size and (not ends or anywhere) and (value is None or (not maximize and value > 0)):
+            value, start = 0, int(at_goal[0])
+        if value is None:
+            return Extremum()
+        return Extremum(value, self.witness(best, start, value, to_goal=not ends or anywhere, anywhere=anywhere))
+
+    def witness(self, best: Int64Array, start: int, value: int, *, to_goal: bool, anywhere: bool) -> Path:
+        """Build a run of cost ``value`` from ``start``, leaving each SCC by an optimal edge."""
+        graph = self.graph
+        steps: list[tuple[int, int]] = []
+        state = start
+        while not self.goal[state]:
+            scc = int(self.component[state])
+            if anywhere and value == 0:
+                break
+            source, edge = optimal_exit(
+                graph.offsets,
+                graph.targets,
+                self.weights,
+                self.goal,
+                self.component,
+                self.order[self.scc_bounds[scc] : self.scc_bounds[scc + 1]],
+                best,
+                value,
+                to_goal,
+            )
+            if source != state:
+                tree = breadth_first(graph.offsets, graph.targets, self.component, np.array([state], np.int64))
+                steps += path_along(graph, tree.path(source)).steps
+            if edge < 0:
+                break
+            state = int(graph.targets[edge])
+            value -= self.weight(edge)
+            steps.append((int(graph.labels[edge]), state))
+        return Path(start, tuple(steps))
+
+    def weight(self, edge: int) -> int:
+        return int(self.weights[edge]) if self.weights.size else 1
+
+    def path_tree(self) -> PathTree:
+        """Return the shortest paths through the states before the goal."""
+        return breadth_first(self.graph.offsets, self.graph.targets, self.region, self.roots)
+
+    def positive_cycle(self, heavy: BoolArray) -> Lasso:
+        """Return a lasso, fair or not, whose loop has positive weight and lies in one of the ``heavy`` SCCs."""
+        graph = self.graph
+        tree = self.path_tree()
+        source, edge = nearest_heavy_edge(
+            graph.offsets,
+            graph.targets,
+            self.weights,
+            self.component,
+            heavy,
+            tree.depth,
+        )
+        prefix = path_along(graph, tree.path(source))
+        target = int(graph.targets[edge])
+        back = breadth_first(graph.offsets, graph.targets, self.component, np.array([target], np.int64))
+        loop: Steps = (
+            (int(graph.labels[edge]), target),
+            *path_along(graph, back.path(source)).steps,
+        )
+        return Lasso(prefix.initial, prefix.steps, loop)
+
+    def fair_lasso(self) -> Lasso | None:
+        """Return a fair run of infinite cost that never reaches the goal, if there is one."""
+        assert self.fairness is not None
+        graph = self.graph
+        positive: Int32Array = np.ones(graph.transitions, np.int32)
+        if self.weights.size:
+            positive = self.weights.astype(np.bool_).astype(np.int32)
+        arena = Arena.from_graph(graph, self.fairness, edge_acceptance=positive, required=1)
+        fair = find_fair_sccs(arena, self.region, self.roots)
+        return shortest_lasso(arena, fair, PathStages([self.path_tree()])) if fair.count else None

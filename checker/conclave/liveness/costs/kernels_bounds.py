@@ -1,0 +1,265 @@
+"""Kernels for the minimum and maximum cost of reaching a goal: dynamic programming over SCCs, and Dijkstra.
+
+Graphs are compressed sparse rows. A cost, state or edge of -1 means "none". Common parameters:
+
+has_weights: whether ``weights`` has an entry for each edge; otherwise every weight is 1.
+goal: for each state, whether it is a goal.
+component: the SCC of each state; negative if no run reaches the state before a goal.
+"""
+
+from __future__ import annotations
+
+from conclave.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export, inline, kernel
+
+
+@inline
+def weight_of(weights: Halves, has_weights: int, edge: int) -> int:
+    if has_weights == 0:
+        return 1
+    return weights[edge]
+
+
+@inline
+def min_cost(total: int, candidate: int) -> int:
+    """Return the smaller cost, where a negative ``total`` stands for infinity."""
+    if total < 0 or candidate < total:
+        return candidate
+    return total
+
+
+@export
+def compute_scc_costs(
+    offsets: Longs,
+    targets: Halves,
+    weights: Halves,
+    has_weights: int,
+    goal: Bytes,
+    component: Ints,
+    order: Ints,
+    bounds: Ints,
+    components: int,
+    max_to_goal: Longs,
+    max_to_end: Longs,
+    max_any: Longs,
+    min_to_goal: Longs,
+    min_to_end: Longs,
+    heavy: Bytes,
+) -> int:
+    """Compute the extreme costs from each SCC, which are exact if none is heavy. Return the number of heavy SCCs.
+
+    order, bounds: the states of each SCC, in reverse topological order.
+    heavy: output; whether an SCC contains an edge of positive weight.
+    """
+    heavy_count = 0
+    for scc in range(components):
+        goal_max = -1
+        end_max = -1
+        any_max = 0
+        goal_min = -1
+        end_min = -1
+        is_heavy = False
+        for i in range(bounds[scc], bounds[scc + 1]):
+            state = order[i]
+            begin = offsets[state]
+            end = offsets[state + 1]
+            if begin == end:
+                end_max = max(end_max, 0)
+                end_min = 0
+            for edge in range(begin, end):
+                target = targets[edge]
+                weight = weight_of(weights, has_weights, edge)
+                if goal[target] != 0:
+                    goal_max = max(goal_max, weight)
+                    any_max = max(any_max, weight)
+                    goal_min = min_cost(goal_min, weight)
+                    continue
+                next_scc = component[target]
+                if next_scc == scc:
+                    is_heavy = is_heavy or weight > 0
+                    continue
+                any_max = max(any_max, weight + max_any[next_scc])
+                if max_to_goal[next_scc] >= 0:
+                    goal_max = max(goal_max, weight + max_to_goal[next_scc])
+                    goal_min = min_cost(goal_min, weight + min_to_goal[next_scc])
+                if max_to_end[next_scc] >= 0:
+                    end_max = max(end_max, weight + max_to_end[next_scc])
+                    end_min = min_cost(end_min, weight + min_to_end[next_scc])
+        max_to_goal[scc] = goal_max
+        max_to_end[scc] = end_max
+        max_any[scc] = any_max
+        min_to_goal[scc] = goal_min
+        min_to_end[scc] = end_min
+        heavy[scc] = int(is_heavy)
+        heavy_count += int(is_heavy)
+    return heavy_count
+
+
+@export
+def find_scc_exit(
+    offsets: Longs,
+    targets: Halves,
+    weights: Halves,
+    has_weights: int,
+    goal: Bytes,
+    component: Ints,
+    members: Ints,
+    size: int,
+    best: Longs,
+    value: int,
+    to_goal: int,
+    edge_out: Longs,
+) -> int:
+    """Return a state among ``members`` from which a run can leave their SCC at a total cost of ``value``.
+
+    best: the cost that is attainable from each SCC.
+    to_goal: whether the run may end in a goal.
+    edge_out: receives the leaving edge, or -1 if the run ends in the returned state.
+    """
+    edge_out[0] = -1
+    for i in range(size):
+        state = members[i]
+        begin = offsets[state]
+        end = offsets[state + 1]
+        if begin == end and value == 0:
+            return state
+        for edge in range(begin, end):
+            target = targets[edge]
+            rest = value - weight_of(weights, has_weights, edge)
+            is_exit = False
+            if goal[target] != 0:
+                is_exit = to_goal != 0 and rest == 0
+            elif component[target] != component[state]:
+                is_exit = rest >= 0 and best[component[target]] == rest
+            if is_exit:
+                edge_out[0] = edge
+                return state
+    return -1
+
+
+@export
+def find_heavy_edge(
+    offsets: Longs,
+    targets: Halves,
+    weights: Halves,
+    has_weights: int,
+    component: Ints,
+    states: int,
+    heavy: Bytes,
+    depth: Ints,
+    edge_out: Longs,
+) -> int:
+    """Return the source of least ``depth`` of a positive edge inside a heavy SCC. Store the edge in ``edge_out``."""
+    edge_out[0] = -1
+    source = -1
+    for state in range(states):
+        if component[state] < 0 or heavy[component[state]] == 0:
+            continue
+        if source >= 0 and depth[state] >= depth[source]:
+            continue
+        for edge in range(offsets[state], offsets[state + 1]):
+            if component[targets[edge]] == component[state] and weight_of(weights, has_weights, edge) > 0:
+                source = state
+                edge_out[0] = edge
+                break
+    return source
+
+
+@export
+def run_dijkstra(
+    offsets: Longs,
+    targets: Halves,
+    weights: Halves,
+    has_weights: int,
+    unit: int,
+    step: int,
+    goal: Bytes,
+    initial: Longs,
+    roots: int,
+    distance: Longs,
+    parent_edge: Longs,
+    settled: Bytes,
+    totals: Longs,
+    vertices: Longs,
+    nearest: Longs,
+) -> int:
+    """Find the cheapest paths from the ``roots`` initial states. Return the number of states reached.
+
+    An edge costs ``unit * weight + step``.
+
+    distance, parent_edge: outputs, initially -1. ``settled`` is initially 0. totals, vertices: the binary heap, with a
+    slot for each root and each edge.
+    nearest: receives the cheapest goal state and the cheapest terminal state.
+    """
+    heap_size = 0
+    for k in range(roots):
+        distance[initial[k]] = 0
+        heap_size = heap_push(totals, vertices, heap_size, 0, initial[k])
+    nearest[0] = -1
+    nearest[1] = -1
+    reached = 0
+    while heap_size > 0:
+        total = totals[0]
+        vertex = vertices[0]
+        heap_size = heap_pop(totals, vertices, heap_size)
+        if settled[vertex] != 0:
+            continue
+        settled[vertex] = 1
+        reached += 1
+        if goal[vertex] != 0:
+            if nearest[0] < 0:
+                nearest[0] = vertex
+            continue
+        begin = offsets[vertex]
+        end = offsets[vertex + 1]
+        if begin == end and nearest[1] < 0:
+            nearest[1] = vertex
+        for edge in range(begin, end):
+            target = targets[edge]
+            candidate = total + weight_of(weights, has_weights, edge) * unit + step
+            if settled[target] == 0 and (distance[target] < 0 or candidate < distance[target]):
+                distance[target] = candidate
+                parent_edge[target] = edge
+                heap_size = heap_push(totals, vertices, heap_size, candidate, target)
+    return reached
+
+
+@inline
+def heap_less(total: int, vertex: int, other_total: int, other_vertex: int) -> bool:
+    return total < other_total or (total == other_total and vertex < other_vertex)
+
+
+@kernel
+def heap_push(totals: Longs, vertices: Longs, size: int, total: int, vertex: int) -> int:
+    """Insert an entry into a min-heap, and return the new size."""
+    i = size
+    while i > 0:
+        parent = (i - 1) >> 1
+        if not heap_less(total, vertex, totals[parent], vertices[parent]):
+            break
+        totals[i] = totals[parent]
+        vertices[i] = vertices[parent]
+        i = parent
+    totals[i] = total
+    vertices[i] = vertex
+    return size + 1
+
+
+@kernel
+def heap_pop(totals: Longs, vertices: Longs, size: int) -> int:
+    """Remove the minimum of a min-heap, and return the new size."""
+    last = size - 1
+    total = totals[last]
+    vertex = vertices[last]
+    i = 0
+    while 2 * i + 1 < last:
+        child = 2 * i + 1
+        if child + 1 < last and heap_less(totals[child + 1], vertices[child + 1], totals[child], vertices[child]):
+            child += 1
+        if not heap_less(totals[child], vertices[child], total, vertex):
+            break
+        totals[i] = totals[child]
+        vertices[i] = vertices[child]
+        i = child
+    totals[i] = total
+    vertices[i] = vertex
+    return last

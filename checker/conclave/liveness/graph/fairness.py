@@ -1,0 +1,78 @@
+"""Weak and strong fairness constraints on groups of transition labels."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from enum import Enum
+
+import numpy as np
+from numpy.typing import ArrayLike
+
+from conclave.base.errors import UsageError
+from conclave.liveness.graph.csr import Graph, Int32Array
+
+
+class FairnessKind(Enum):
+    """The strength of a fairness constraint.
+
+    WEAK: a group that is eventually always enabled is taken infinitely often. STRONG: a group that is enabled
+    infinitely often is taken infinitely often.
+    """
+
+    WEAK = "weak"
+    STRONG = "strong"
+
+
+WEAK = FairnessKind.WEAK
+STRONG = FairnessKind.STRONG
+
+
+@dataclass(frozen=True)
+class FairnessGroups:
+    """A partition of labels into groups, each weakly or strongly fair.
+
+    A transition takes the group of its label. A state enables the groups of its outgoing transitions.
+
+    group_of_label: the group of each label, or -1 if no fairness is assumed, as for faults.
+    kinds: the strength of each group. A missing entry raises ``UsageError``.
+    """
+
+    group_of_label: Int32Array
+    kinds: tuple[FairnessKind, ...] = ()
+
+    def __post_init__(self) -> None:
+        if self.group_of_label.size and int(self.group_of_label.max()) >= len(self.kinds):
+            raise UsageError(
+                f"a label belongs to fairness group {int(self.group_of_label.max())}; "
+                f"kinds are given for {len(self.kinds)} groups"
+            )
+
+    @staticmethod
+    def from_array(group_of_label: ArrayLike, kinds: Sequence[FairnessKind]) -> FairnessGroups:
+        return FairnessGroups(np.ascontiguousarray(group_of_label, np.int32), tuple(kinds))
+
+    @staticmethod
+    def none(labels: int) -> FairnessGroups:
+        """Return constraints under which every run is fair."""
+        return FairnessGroups(np.full(labels, -1, np.int32))
+
+    @property
+    def groups(self) -> int:
+        return len(self.kinds)
+
+    def group(self, label: int) -> int:
+        """Return the group of ``label``, or -1 if it has none or is ``STUTTER``."""
+        return int(self.group_of_label[label]) if label >= 0 else -1
+
+    def enabled(self, graph: Graph, state: int) -> frozenset[int]:
+        """Return the groups that are enabled in ``state``."""
+        return frozenset(self.group(label) for label, _ in graph.successors(state)) - {-1}
+
+    def validate(self, graph: Graph) -> None:
+        """Raise ``UsageError`` unless every label of the graph has an entry."""
+        if graph.transitions and int(graph.labels.max()) >= self.group_of_label.size:
+            raise UsageError(
+                f"fairness is given for {self.group_of_label.size} labels; "
+                f"the graph has a label {int(graph.labels.max())}"
+            )

@@ -1,0 +1,137 @@
+"""Kernels that scan, trim, transpose and extend a graph in compressed sparse rows."""
+
+from __future__ import annotations
+
+from conclave.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export
+
+SETTLED = 255
+
+
+@export
+def find_idle_states(offsets: Longs, labels: Halves, groups: Ints, states: int, idle: Longs, capacity: int) -> int:
+    """Count the non-terminal states that enable no fairness group, and store up to ``capacity`` of them in ``idle``."""
+    count = 0
+    edge = 0
+    for state in range(states):
+        end = offsets[state + 1]
+        is_excluded = edge == end
+        while edge < end:
+            if groups[labels[edge]] >= 0:
+                is_excluded = True
+                break
+            edge += 1
+        edge = end
+        if not is_excluded:
+            if count < capacity:
+                idle[count] = state
+            count += 1
+    return count
+
+
+@export
+def trim_sources(offsets: Longs, targets: Halves, region: Ints, vertices: int, in_degree: Bytes, queue: Ints) -> int:
+    """Repeatedly remove the vertices of in-degree 0. Return how many remain, or -1 if an in-degree overflows.
+
+    The remaining vertices are those that a cycle can reach. This is faster than an SCC search (A. B. Kahn, *Topological
+    sorting of large networks*, CACM 5(11), 1962).
+
+    region: negative for the vertices to ignore.
+    in_degree: initially 0; afterwards 0 or ``SETTLED`` for the removed vertices.
+    queue: a buffer with a slot for each vertex.
+    """
+    remaining = 0
+    for vertex in range(vertices):
+        if region[vertex] >= 0:
+            remaining += 1
+            for edge in range(offsets[vertex], offsets[vertex + 1]):
+                count = in_degree[targets[edge]] + 1
+                if count == SETTLED:
+                    return -1  # the in-degree does not fit into a byte
+                in_degree[targets[edge]] = count
+    # Sweeps read memory sequentially, so they beat the queue as long as each removes many vertices.
+    is_productive = True
+    while is_productive:
+        removed = 0
+        for vertex in range(vertices):
+            if in_degree[vertex] == 0 and region[vertex] >= 0:
+                in_degree[vertex] = SETTLED
+                removed += 1
+                for edge in range(offsets[vertex], offsets[vertex + 1]):
+                    in_degree[targets[edge]] -= 1
+        remaining -= removed
+        is_productive = removed * 32 > vertices
+    tail = 0
+    for vertex in range(vertices):
+        if in_degree[vertex] == 0 and region[vertex] >= 0:
+            queue[tail] = vertex
+            tail += 1
+    head = 0
+    while head < tail:
+        vertex = queue[head]
+        head += 1
+        for edge in range(offsets[vertex], offsets[vertex + 1]):
+            target = targets[edge]
+            in_degree[target] -= 1
+            if in_degree[target] == 0 and region[target] >= 0:
+                queue[tail] = target
+                tail += 1
+    return remaining - tail
+
+
+@export
+def reverse_edges(offsets: Longs, targets: Halves, states: int, reverse: Longs, sources: Halves, cursor: Longs) -> int:
+    """Transpose the graph by counting sort, and return the number of edges.
+
+    reverse: receives the offsets; ``states + 1`` entries, initially 0.
+    cursor: a buffer with a slot for each state.
+    """
+    transitions = offsets[states]
+    for edge in range(transitions):
+        reverse[targets[edge] + 1] += 1
+    for state in range(states):
+        cursor[state] = reverse[state]
+        reverse[state + 1] += reverse[state]
+    for state in range(states):
+        for edge in range(offsets[state], offsets[state + 1]):
+            target = targets[edge]
+            sources[cursor[target]] = state
+            cursor[target] += 1
+    return transitions
+
+
+@export
+def insert_edges(
+    offsets: Longs,
+    states: int,
+    targets: Halves,
+    labels: Halves,
+    sources: Longs,
+    count: int,
+    new_targets: Halves,
+    label: int,
+    out_states: int,
+    out_offsets: Longs,
+    out_targets: Halves,
+    out_labels: Halves,
+) -> int:
+    """Copy a graph, appending an edge to each of the ``count`` ascending ``sources``. Return the number of edges.
+
+    The copy has ``out_states`` states, of which the additional ones are terminal.
+    """
+    out_offsets[0] = 0
+    total = 0
+    i = 0
+    for state in range(states):
+        for edge in range(offsets[state], offsets[state + 1]):
+            out_targets[total] = targets[edge]
+            out_labels[total] = labels[edge]
+            total += 1
+        if i < count and sources[i] == state:
+            out_targets[total] = new_targets[i]
+            out_labels[total] = label
+            total += 1
+            i += 1
+        out_offsets[state + 1] = total
+    for state in range(states, out_states):
+        out_offsets[state + 1] = total
+    return total

@@ -1,0 +1,267 @@
+"""Maps the transition labels of a state graph to rules, fairness groups and step names."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from typing import Any
+
+import numpy as np
+from numpy.typing import NDArray
+
+from conclave.compiler.expr import Expr, Op, cell_of
+from conclave.compiler.system import LabelBlock, TransitionSystem
+from conclave.language.bound_rules import Rule
+from conclave.language.counters import counter_values, counters_in, map_counters
+from conclave.language.model import RuleAction
+from conclave.language.params import UNLIMITED
+from conclave.language.properties import Scope, is_checked_if_enabled
+from conclave.language.rules import Fairness as Owed
+from conclave.language.rules import RuleKind
+from conclave.language.steps import Argument
+from conclave.language.types import CounterType, Plain
+from conclave.liveness.graph.csr import BoolArray, Int32Array
+from conclave.liveness.graph.fairness import STRONG, WEAK, FairnessGroups, FairnessKind
+from conclave.liveness.graph.step_names import parse_step_names
+from conclave.liveness.horizon.sink import CutStep
+from conclave.runs.horizon import HORIZONS
+
+MAX_SPARSE_LABELS = 1 << 22
+"""A system with more labels is renumbered densely."""
+
+
+MAX_UNSCANNED_LABELS = 4096
+"""Up to this number, all labels are assumed to occur, which is cheaper than scanning the graph. This does not apply if
+labels encode messages, since some codes are invalid.
+"""
+
+
+class Labels:
+    """The labels of a state graph.
+
+    Each instance of a fair rule is a fairness group. An instance fixes the rule's parameters, except those chosen at
+    random; for a delivery, it is a link and a message. Under weak fairness, a FIFO link alone suffices if its head
+    stays in place until it is delivered. ``Rule.group`` can merge instances into larger groups.
+
+    ``of_transitions`` holds the label of each transition. These are the system's labels, unless there are too many or
+    they lack a message that matters; then they are renumbered from 0 and ``dense`` is set.
+    """
+
+    def __init__(
+        self,
+        system: TransitionSystem,
+        used: NDArray[np.uint32],
+        messages: NDArray[np.uint32] | None = None,
+        beyond: Sequence[CutStep] = (),
+    ) -> None:
+        """Index the labels that occur in a graph.
+
+        used: the system's label of each transition.
+        messages: the code of the message that each transition delivers, if fairness depends on it.
+        beyond: the steps that a bound cuts off. Their labels come last, starting at ``self.steps``.
+        """
+        self.system = system
+        self._span = 1 if messages is None else int(messages.max(initial=0)) + 1
+        self.dense = messages is not None or system.labels > MAX_SPARSE_LABELS
+        if self.dense:
+            self._keys, self.of_transitions = _renumber(used, messages, system.labels, self._span)
+            self.count = self._keys.size
+        else:
+            assume_all = system.labels <= MAX_UNSCANNED_LABELS and all(block.count == 1 for block in system.blocks)
+            self._keys = np.arange(system.labels) if assume_all else _occurring(used, system.labels)
+            self.of_transitions = used
+            self.count = system.labels
+        self.steps, self._beyond = self.count, beyond
+        self.count += len(beyond)
+        firsts = np.array([block.first for block in system.blocks], np.int64)
+        self._block: NDArray[np.int64] = np.searchsorted(firsts, self._keys // self._span, side="right") - 1
+
+    def original(self, label: int) -> int:
+        """Return the system's label for a label of the graph."""
+        return int(self._keys[label]) // self._span if self.dense else label
+
+    def fairness(self, growing: Collection[CounterType] = ()) -> FairnessGroups:
+        """Assign the labels that occur to fairness groups.
+
+        growing: counter types that are assumed to grow forever. A message that carries such a counter needs no weak
+            fairness: if it stayed in transit, the minimum could not grow. Under strong fairness, messages that differ
+            only in such counters count as retransmissions and share a group.
+        """
+        groups: dict[tuple[Any, ...], int] = {}
+        kinds: list[FairnessKind] = []
+        group_of_label: Int32Array = np.full(self.count, -1, np.int32)
+        for index, label, message, block in self._entries():
+            rule = self.system.rules[block.rule]
+            if not rule.is_fair:
+                continue
+            key = self._choice_key(block, label, message)
+            if (group := rule.fairness_group(block.arguments)) is not None:
+                key = (group,)
+            elif growing and self._carries_counter(growing, block, label, message):
+                if rule.fairness is not Owed.STRONG:
+                    continue
+                key = (*key[:2], self._erase_counters(growing, block, label, message))
+            if key not in groups:
+                groups[key] = len(kinds)
+                kinds.append(STRONG if rule.fairness is Owed.STRONG else WEAK)
+            group_of_label[index] = groups[key]
+        return FairnessGroups(group_of_label, tuple(kinds))
+
+    def choices(self) -> tuple[Int32Array, list[Rule]]:
+        """Return the nondeterministic choice of each label, ignoring random outcomes, and the rule of each choice."""
+        numbers: dict[tuple[Any, ...], int] = {}
+        rules: list[Rule] = []
+        choice_of_label: Int32Array = np.full(self.count, -1, np.int32)
+        for index, label, message, block in self._entries():
+            choice_of_label[index] = numbers.setdefault(self._choice_key(block, label, message), len(rules))
+            if len(numbers) > len(rules):
+                rules.append(self.system.rules[block.rule])
+        return choice_of_label, rules
+
+    def _choice_key(self, block: LabelBlock, label: int, message: int) -> tuple[Any, ...]:
+        """Return a key that identifies a step up to its random parameters."""
+        random_names = {parameter.name for parameter in self.system.rules[block.rule].parameters if parameter.is_random}
+        chosen = tuple(argument for argument in block.arguments if argument.name not in random_names)
+        return block.rule, chosen, label - block.first, message
+
+    def _carries_counter(self, kinds: Collection[CounterType], block: LabelBlock, label: int, message: int) -> bool:
+        """Return whether the delivered message contains an unbounded counter of one of these types."""
+        if block.message is None or not counters_in(block.message[1]):
+            return False
+        packed = message if block.queue is not None else label - block.first
+        return any(kind in kinds for kind, _ in counter_values(block.message[1], block.message[1].unpack(packed)))
+
+    def _erase_counters(self, kinds: Collection[CounterType], block: LabelBlock, label: int, message: int) -> Plain:
+        """Return the delivered message with its counters of these types set to 0."""
+        assert block.message is not None
+        message_type = block.message[1]
+        packed = message if block.queue is not None else label - block.first
+        return map_counters(
+            message_type, message_type.unpack(packed), lambda kind, number: 0 if kind in kinds else number
+        )
+
+    def actors(self) -> tuple[BoolArray, NDArray[np.int64]]:
+        """Return, for each label, whether it is a fault, and the index of the acting node or -1."""
+        faults = np.zeros(self.count, np.bool_)
+        actors: NDArray[np.int64] = np.full(self.count, -1, np.int64)
+        numbers: dict[Plain, int] = {}
+        for index, _, _, block in self._entries():
+            rule = self.system.rules[block.rule]
+            faults[index] = rule.kind is RuleKind.FAULT
+            if rule.is_node_step and rule.actor is not None:
+                actors[index] = numbers.setdefault(block.arguments[rule.actor].value, len(numbers))
+        return faults, actors
+
+    def rules(self) -> Int32Array:
+        """Return the rule index of each label that occurs."""
+        rule_of_label: Int32Array = np.zeros(self.count, np.int32)
+        for index, _, _, block in self._entries():
+            rule_of_label[index] = block.rule
+        return rule_of_label
+
+    def horizon(self) -> BoolArray:
+        """Return the mask of the labels that belong to the ``HORIZONS`` pseudo-rules."""
+        is_horizon = np.zeros(self.count, np.bool_)
+        for index, _, _, block in self._entries():
+            is_horizon[index] = self.system.rules[block.rule] in HORIZONS
+        return is_horizon
+
+    def checked_while_enabled(self, scope: Scope) -> BoolArray:
+        """Return, for each label, whether properties of ``scope`` are checked even while its step is enabled."""
+        is_checked = np.zeros(self.count, np.bool_)
+        for index, _, _, block in self._entries():
+            is_checked[index] = is_checked_if_enabled(self.system.rules[block.rule], scope)
+        return is_checked
+
+    def matching(self, text: str) -> BoolArray:
+        """Return the mask of the labels that a step name matches. Raise ``UsageError`` for an unknown name."""
+        names = parse_step_names(self.system.model, text)
+        is_match = np.zeros(self.count, np.bool_)
+        for index, label, _, block in self._entries():
+            rule = self.system.rules[block.rule].name
+            arguments = self._arguments(block, label)
+            is_match[index] = any(name.matches(rule, arguments) for name in names)
+        return is_match
+
+    def _entries(self) -> Iterator[tuple[int, int, int, LabelBlock]]:
+        """Yield the array index, system label, message code and block of each label that occurs."""
+        blocks = self.system.blocks
+        for k, (key, block) in enumerate(zip(self._keys.tolist(), self._block.tolist(), strict=True)):
+            label, message = divmod(key, self._span)
+            yield (k if self.dense else label), label, message, blocks[block]
+        for k, (label, message, cut_block) in enumerate(self._beyond, start=self.steps):
+            yield k, label, message, cut_block
+
+    def _arguments(self, block: LabelBlock, label: int) -> tuple[Argument, ...]:
+        if block.message is None or block.queue is not None:
+            return block.arguments
+        name, carried = block.message
+        return (
+            *block.arguments[:2],
+            Argument(name, carried, carried.unpack(label - block.first)),
+            *block.arguments[2:],
+        )
+
+
+def _renumber(
+    used: NDArray[np.uint32], messages: NDArray[np.uint32] | None, labels: int, span: int
+) -> tuple[NDArray[Any], NDArray[np.uint32]]:
+    """Return the distinct (label, message) pairs as integer keys, and each transition's index among them."""
+    if messages is not None and labels * span <= min(
+        MAX_SPARSE_LABELS, 8 * used.size
+    ):  # a table is quicker than sorting
+        packed = used * np.uint32(span) + messages.astype(np.uint32, copy=False)
+        occurring, number_of_key = _occurring(packed, labels * span), np.zeros(labels * span, np.uint32)
+        number_of_key[occurring] = np.arange(occurring.size)
+        return occurring, number_of_key[packed]
+    keys = used if messages is None else used.astype(np.uint64) * np.uint64(span) + messages
+    unique = np.unique(keys)
+    return unique, np.searchsorted(unique, keys).astype(np.uint32)
+
+
+def _occurring(used: NDArray[np.uint32], labels: int) -> NDArray[np.int64]:
+    seen = np.zeros(labels, np.bool_)
+    seen[used] = True
+    return np.flatnonzero(seen)
+
+
+def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:
+    """Return the cells of the FIFO links whose head can be replaced infinitely often, other than by a delivery.
+
+    Fairness must distinguish the messages on these links.
+    """
+    model = system.model
+    links = {block.queue for block in system.blocks if block.queue is not None}
+    unstable: set[int] = set()
+    for instance in system.instances:
+        rule = system.rules[instance.rule]
+        delivered_queue = system.block_of(instance.label).queue if rule.kind is RuleKind.RECEIVE else None
+        if rule.action is RuleAction.LOSE:
+            assert rule.network is not None
+            if model.networks[rule.network].losses != UNLIMITED:
+                continue
+        if rule.action is RuleAction.DUPLICATE:
+            continue  # the copy equals the head
+        unstable.update(
+            cell
+            for cell, update in instance.updates.items()
+            if cell in links and cell != delivered_queue and not _keeps_head(update, cell)
+        )
+    return frozenset(unstable)
+
+
+def _keeps_head(queue: Expr, cell: int) -> bool:
+    """Return whether ``queue`` is empty or extends the queue in ``cell``."""
+    if queue.op is Op.FIFO_EMPTY:
+        return True
+    if queue.op is Op.ITE:
+        return all(_keeps_head(side, cell) for side in queue.args[1:])
+    return _extends(queue, cell)
+
+
+def _extends(queue: Expr, cell: int) -> bool:
+    """Return whether ``queue`` is the queue in ``cell`` with zero or more items appended."""
+    if queue.op is Op.ITE:
+        return all(_extends(side, cell) for side in queue.args[1:])
+    if queue.op is Op.PUSH:
+        return _extends(queue.args[0], cell)
+    return cell_of(queue) == cell

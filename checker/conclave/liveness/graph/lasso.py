@@ -1,0 +1,78 @@
+"""Finite paths and lassos. A lasso is an infinite run made of a prefix and a loop that repeats forever."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from random import Random
+
+from conclave.liveness.graph.csr import STUTTER, Graph
+
+Steps = tuple[tuple[int, int], ...]
+"""The label and the target state of each step."""
+
+
+@dataclass(frozen=True)
+class Path:
+    """A finite run."""
+
+    initial: int
+    steps: Steps
+
+
+@dataclass(frozen=True)
+class Lasso:
+    """An infinite run. The loop is never empty: in a terminal state, it is one ``STUTTER`` step."""
+
+    initial: int
+    prefix: Steps
+    loop: Steps
+
+    @property
+    def loop_state(self) -> int:
+        """The state in which the loop begins and ends."""
+        return self.prefix[-1][1] if self.prefix else self.initial
+
+    @property
+    def states(self) -> tuple[int, ...]:
+        """The source state of each step of the prefix and the loop."""
+        return (self.initial, *(target for _, target in (*self.prefix, *self.loop)))[:-1]
+
+    @property
+    def labels(self) -> tuple[int, ...]:
+        return tuple(label for label, _ in (*self.prefix, *self.loop))
+
+    @property
+    def stutters(self) -> bool:
+        """Whether the run ends in a terminal state."""
+        return self.loop[0][0] == STUTTER
+
+
+def random_lasso(graph: Graph, max_steps: int = 200) -> Lasso | None:
+    """Walk at random, with a fixed seed, until a state repeats. Return None if that takes over ``max_steps``."""
+    if not graph.initial.size:
+        return None
+    random, state = Random(0), int(graph.initial[0])
+    position_of, steps = {state: 0}, list[tuple[int, int]]()
+    while len(steps) < max_steps:
+        steps.append(random.choice(list(graph.successors(state)) or [(STUTTER, state)]))
+        state = steps[-1][1]
+        if state in position_of:
+            return Lasso(int(graph.initial[0]), tuple(steps[: position_of[state]]), tuple(steps[position_of[state] :]))
+        position_of[state] = len(steps)
+    return None
+
+
+def fold_lasso(lasso: Lasso) -> Lasso:
+    """Return the shortest lasso that denotes the same infinite run."""
+    prefix, loop = list(lasso.prefix), list(lasso.loop)
+    for period in range(1, len(loop)):
+        if len(loop) % period == 0 and loop == loop[:period] * (len(loop) // period):
+            loop = loop[:period]
+            break
+    while prefix and prefix[-1] == loop[-1]:
+        before = prefix[-2][1] if len(prefix) > 1 else lasso.initial
+        if before != (loop[-2][1] if len(loop) > 1 else loop[-1][1]):
+            break
+        loop.insert(0, loop.pop())
+        prefix.pop()
+    return Lasso(lasso.initial, tuple(prefix), tuple(loop))

@@ -1,0 +1,158 @@
+"""Finds states from which every run reaches the horizon without progress, although the bounds allow an attempt.
+
+Near the horizon, every model has states that cannot reach a goal, simply because the necessary step is cut off. To tell
+these from a livelock, we count *attempts*: steps of a rule that the horizon cuts off later. A state is a *candidate* if
+it cannot reach a goal, yet every run from it to the horizon makes an attempt.
+
+Example: a timeout starts a new term, terms are bounded by 3, and the goal is to have a leader. Suppose that no leader
+is reachable from any of these states:
+
+    s1 (term 1) --timeout--> s2 (term 2) --timeout--> s3 (term 3) --timeout--> cut off
+
+s3 is no candidate, since the very next attempt might succeed. s2 is a candidate with one failed attempt, and s1 with
+two. The caller continues beyond the horizon to find out whether the algorithm merely needs wider bounds.
+"""
+
+from __future__ import annotations
+
+from functools import cached_property
+
+import numpy as np
+
+from conclave.language.formula import Formula, StepAtom
+from conclave.language.rules import RuleKind
+from conclave.liveness.ctl import CtlChecker, has_successor
+from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array
+from conclave.liveness.graph.lasso import Path
+from conclave.liveness.graph.shortest_paths import breadth_first
+from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.horizon.obligations import ProgressObligation
+from conclave.liveness.ltl.short_lassos import PathStages, path_along
+from conclave.liveness.run_graph import RunGraph
+
+
+class NoProgressCandidates:
+    """The candidates for one obligation. With ``all_steps``, faults and optional steps may lead to a goal."""
+
+    def __init__(self, runs: RunGraph, valuation: Valuation, obligation: ProgressObligation, all_steps: bool) -> None:
+        assert runs.sink is not None
+        self._runs, self._valuation, self._obligation = runs, valuation, obligation
+        self._full_graph = graph = runs.sink.graph
+        self._all_steps = all_steps
+        usable = graph if all_steps else _subgraph(graph, (runs.fairness.group_of_label >= 0)[graph.labels])
+        is_hopeless = ~_reaches(usable, self._goal_states(obligation.goals, usable))
+        self._hopeless = _subgraph(usable, np.repeat(is_hopeless, np.diff(usable.offsets)))
+        """The subgraph of the states that cannot reach a goal. It is closed under successors."""
+        self._is_cut = np.arange(runs.labels.count) >= runs.labels.steps
+        self._is_sink = np.arange(graph.states) == graph.states - 1
+
+    def by_attempts(self) -> tuple[BoolArray, BoolArray, BoolArray]:
+        """Return three state masks: all candidates, those that attempt every cut rule, and those with two attempts."""
+        hopeless, empty = self._hopeless, np.zeros(self._runs.graph.states, np.bool_)
+        if not hopeless.transitions:
+            return empty, empty, empty
+        rules = self._runs.exploration.system.rules
+        is_fault = np.array([rule.kind is RuleKind.FAULT for rule in rules])[self._rule_of]
+        is_cut, masks = self._count_attempts(_subgraph(hopeless, ~is_fault[hopeless.labels]))
+        if self._all_steps and (_reaches(hopeless, self._is_sink) & ~is_cut).any():  # only faults continue
+            masks = [np.where(is_cut, a, b) for a, b in zip(masks, self._count_attempts(hopeless)[1], strict=True)]
+        if not masks[0].any():
+            return empty, empty, empty
+        is_open = (self.depth >= 0) & (self._triggers if self._obligation.is_immediate else True)
+        once, every_rule, twice = (part[:-1] & is_open for part in masks)
+        return once, every_rule, twice
+
+    def _count_attempts(self, graph: Graph) -> tuple[BoolArray, list[BoolArray]]:
+        """Return the states of ``graph`` that reach the sink, and the three masks of ``by_attempts`` among them."""
+        reaches_sink = _reaches(graph, self._is_sink)
+        cut_rules = np.unique(self._rule_of[graph.labels[self._is_cut[graph.labels]]])
+        without_attempts = _subgraph(graph, (np.isin(self._rule_of, cut_rules) == self._is_cut)[graph.labels])
+        no_attempt = _reaches(without_attempts, self._is_sink)
+        by_all = reaches_sink & ~no_attempt
+        for rule in cut_rules if by_all.any() and cut_rules.size > 1 else ():
+            by_all &= ~_reaches(
+                _subgraph(graph, ((self._rule_of == rule) == self._is_cut)[graph.labels]), self._is_sink
+            )
+        one_attempt = _reaches(without_attempts, no_attempt | has_successor(graph.offsets, graph.targets, no_attempt))
+        return reaches_sink, [reaches_sink & ~no_attempt, by_all, reaches_sink & ~one_attempt]
+
+    @cached_property
+    def _rule_of(self) -> Int32Array:
+        return self._runs.labels.rules()
+
+    def horizon_states_from(self, state: int) -> Int64Array:
+        """Return the horizon states that are reachable from a candidate."""
+        return np.flatnonzero(self._descendants(state) & self._at_horizon)
+
+    def cut_rules_from(self, state: int) -> list[str]:
+        """Return the names of the rules that are cut off in runs from a candidate."""
+        graph, rules = self._hopeless, self._runs.exploration.system.rules
+        labels = np.unique(graph.labels[np.repeat(self._descendants(state), np.diff(graph.offsets))])
+        return [rules[rule].name for rule in np.unique(self._rule_of[labels[self._is_cut[labels]]])]
+
+    def ancestors(self, state: int) -> BoolArray:
+        """Return the states that can reach ``state`` but no goal."""
+        return _reaches(self._hopeless, np.arange(self._hopeless.states) == state)[:-1]
+
+    def _descendants(self, state: int) -> BoolArray:
+        graph = self._hopeless
+        return (
+            breadth_first(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), np.array([state])).depth >= 0
+        )
+
+    @cached_property
+    def _at_horizon(self) -> BoolArray:
+        return np.asarray(has_successor(self._hopeless.offsets, self._hopeless.targets, self._is_sink) & ~self._is_sink)
+
+    @property
+    def depth(self) -> Int32Array:
+        """The length of a shortest run to each state that leaves the obligation pending, or -1."""
+        return self._stages.trees[-1].depth
+
+    def path(self, state: int) -> Path:
+        """Return a shortest run to ``state`` that leaves the obligation pending."""
+        return path_along(self._runs.graph, self._stages.path(state))
+
+    @cached_property
+    def _triggers(self) -> BoolArray:
+        graph = self._runs.graph
+        triggers: BoolArray = self._valuation.states(self._obligation.start, graph.states)
+        if not self._obligation.is_anywhere:
+            triggers = triggers & np.isin(np.arange(graph.states), graph.initial)
+        return triggers
+
+    @cached_property
+    def _stages(self) -> PathStages:
+        graph = self._runs.graph
+        region = np.zeros(graph.states, np.int32)
+        to_trigger = breadth_first(graph.offsets, graph.targets, region, graph.initial)
+        if self._obligation.is_immediate:
+            return PathStages([to_trigger])
+        is_met = self._goal_states(self._obligation.met, self._full_graph)[:-1]
+        roots = np.flatnonzero(self._triggers & ~is_met)
+        region[is_met] = -1
+        return PathStages(
+            [to_trigger, breadth_first(graph.offsets, graph.targets, region, roots, to_trigger.depth[roots])]
+        )
+
+    def _goal_states(self, goals: tuple[Formula, ...], graph: Graph) -> BoolArray:
+        """Return the states that satisfy a goal predicate or enable a goal step."""
+        is_goal = np.zeros(graph.states, np.bool_)
+        for goal in goals:
+            if isinstance(goal, StepAtom):
+                edges = np.flatnonzero(self._valuation.steps[goal.name][graph.labels])
+                is_goal[np.searchsorted(graph.offsets, edges, side="right") - 1] = True
+            else:
+                is_goal[:-1] |= self._valuation.states(goal, graph.states - 1)
+        return is_goal
+
+
+def _subgraph(graph: Graph, kept: BoolArray) -> Graph:
+    if kept.all():
+        return graph
+    offsets = np.concatenate([[0], np.cumsum(kept)])[graph.offsets]
+    return Graph.from_arrays(offsets, graph.targets[kept], graph.labels[kept], graph.initial)
+
+
+def _reaches(graph: Graph, goal: BoolArray) -> BoolArray:
+    return CtlChecker(graph, Valuation({}, {})).exists_until(None, goal)

@@ -1,0 +1,227 @@
+"""Translates an LTL formula to a transition-based generalized Büchi automaton.
+
+An automaton state is the set of formulas that must hold from the current position on. A transition reads one position
+(a state and the step taken from it) and passes the remaining formulas to the next. Each ``until`` has an acceptance
+set, made of the transitions that do not postpone it. An accepting run visits every set infinitely often.
+
+The construction follows J.-M. Couvreur, *On-the-fly verification of linear temporal logic*, FM 1999. The tableau rules
+are from R. Gerth, D. Peled, M. Vardi, P. Wolper, *Simple on-the-fly automatic verification of linear temporal logic*,
+PSTV 1995.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import reduce
+from itertools import islice, pairwise
+from operator import or_
+
+import numpy as np
+
+from conclave.base.errors import UsageError
+from conclave.language.formula import Atom, Formula, StepAtom
+from conclave.language.negation_normal_form import (
+    NNF_TRUE,
+    Literal,
+    Nnf,
+    NnfAnd,
+    NnfConstant,
+    NnfNext,
+    NnfOr,
+    NnfRelease,
+    NnfUntil,
+    to_nnf,
+)
+from conclave.liveness.graph.scc import find_sccs
+
+MAX_STATES = 5_000
+MAX_EXPANSIONS = 1_500
+"""Limit on the tableau expansions of one automaton state."""
+
+FormulaSet = frozenset[Nnf]
+
+
+@dataclass(frozen=True)
+class BuchiTransition:
+    """A transition, enabled if all atoms in ``positive`` hold and none in ``negative`` does.
+
+    Both are bit sets of atoms. ``accepts`` is the bit set of the acceptance sets that contain the transition.
+    """
+
+    positive: int
+    negative: int
+    target: int
+    accepts: int
+
+
+@dataclass(frozen=True)
+class BuchiAutomaton:
+    """A transition-based generalized Büchi automaton. State 0 is initial; without states, the language is empty.
+
+    atoms: the atom for each bit of a guard.
+    sets: the number of acceptance sets.
+    """
+
+    atoms: tuple[Atom | StepAtom, ...]
+    transitions: tuple[tuple[BuchiTransition, ...], ...]
+    sets: int
+
+    @property
+    def states(self) -> int:
+        return len(self.transitions)
+
+
+@dataclass(frozen=True)
+class Expansion:
+    """A tableau branch: the literals that hold now, the formulas that hold next, and the postponed untils."""
+
+    literals: frozenset[Literal]
+    pending: FormulaSet
+    delayed: frozenset[NnfUntil]
+
+
+def to_buchi(formula: Formula, positive: bool = True) -> BuchiAutomaton:
+    """Build the automaton of an LTL formula, or of its negation. Raise ``UsageError`` if it is too large."""
+    start = _conjuncts(to_nnf(formula, positive))
+    numbers: dict[FormulaSet, int] = {start: 0}
+    table: list[list[Expansion]] = []
+    queue = [start]
+    while queue:
+        pending = queue.pop(0)
+        expansions = list(islice(_expand(sorted(pending, key=repr)), MAX_EXPANSIONS + 1))
+        if len(expansions) > MAX_EXPANSIONS or len(numbers) > MAX_STATES:
+            raise UsageError(f"{formula} needs too large an automaton: split it into parts")
+        table.append(_drop_subsumed(expansions))
+        for branch in table[-1]:
+            if branch.pending not in numbers:
+                numbers[branch.pending] = len(numbers)
+                queue.append(branch.pending)
+    untils = sorted({until for row in table for branch in row for until in branch.delayed}, key=repr)
+    atoms = sorted({literal.atom for row in table for branch in row for literal in branch.literals}, key=repr)
+    if len(atoms) > 60 or len(untils) > 30:
+        raise UsageError(f"{formula} has {len(atoms)} atoms and {len(untils)} obligations: split it into parts")
+    bit = {atom: 1 << k for k, atom in enumerate(atoms)}
+    rows = [
+        {
+            BuchiTransition(
+                sum(bit[literal.atom] for literal in branch.literals if literal.positive),
+                sum(bit[literal.atom] for literal in branch.literals if not literal.positive),
+                numbers[branch.pending],
+                sum(1 << k for k, until in enumerate(untils) if until not in branch.delayed),
+            )
+            for branch in row
+        }
+        for row in table
+    ]
+    return BuchiAutomaton(tuple(atoms), _minimize(rows, len(untils)), len(untils))
+
+
+def _conjuncts(formula: Nnf) -> FormulaSet:
+    if isinstance(formula, NnfAnd):
+        return frozenset(formula.parts)
+    return frozenset() if formula == NNF_TRUE else frozenset({formula})
+
+
+def _expand(
+    todo: Sequence[Nnf],
+    literals: frozenset[Literal] = frozenset(),
+    pending: FormulaSet = frozenset(),
+    delayed: frozenset[NnfUntil] = frozenset(),
+    done: frozenset[Nnf] = frozenset(),
+) -> Iterator[Expansion]:
+    """Yield every tableau expansion of the formulas in ``todo``."""
+    if not todo:
+        yield Expansion(literals, pending, delayed)
+        return
+    formula, rest = todo[0], todo[1:]
+    if formula in done:
+        yield from _expand(rest, literals, pending, delayed, done)
+        return
+    done |= {formula}
+    match formula:
+        case NnfConstant(value):
+            if value:
+                yield from _expand(rest, literals, pending, delayed, done)
+        case Literal(operand, positive):
+            if Literal(operand, not positive) not in literals:
+                yield from _expand(rest, literals | {formula}, pending, delayed, done)
+        case NnfAnd(parts):
+            yield from _expand((*sorted(parts, key=repr), *rest), literals, pending, delayed, done)
+        case NnfOr(parts):
+            for part in sorted(parts, key=repr):
+                yield from _expand((part, *rest), literals, pending, delayed, done)
+        case NnfNext(operand):
+            yield from _expand(rest, literals, pending | _conjuncts(operand), delayed, done)
+        case NnfUntil(left, right):
+            yield from _expand((right, *rest), literals, pending, delayed, done)
+            yield from _expand((left, *rest), literals, pending | {formula}, delayed | {formula}, done)
+        case NnfRelease(left, right):
+            yield from _expand((left, right, *rest), literals, pending, delayed, done)
+            yield from _expand((right, *rest), literals, pending | {formula}, delayed, done)
+
+
+def _drop_subsumed(expansions: list[Expansion]) -> list[Expansion]:
+    """Drop each expansion for which another one requires no more, now and later, and postpones no more."""
+    kept: list[Expansion] = []
+    for branch in sorted(expansions, key=lambda m: (len(m.literals), len(m.pending), len(m.delayed))):
+        if not any(
+            weaker.literals <= branch.literals and weaker.pending <= branch.pending and weaker.delayed <= branch.delayed
+            for weaker in kept
+        ):
+            kept.append(branch)
+    return kept
+
+
+def _minimize(rows: list[set[BuchiTransition]], sets: int) -> tuple[tuple[BuchiTransition, ...], ...]:
+    """Remove the states whose language is empty, and merge bisimilar states."""
+    useful = _useful_states(rows, sets)
+    live = [{t for t in row if t.target in useful} if state in useful else set() for state, row in enumerate(rows)]
+    # Partition refinement: states share a block while their transitions agree up to blocks.
+    block = [0] * len(rows)
+    while True:
+        signatures = [
+            (block[state], frozenset((t.positive, t.negative, block[t.target], t.accepts) for t in row))
+            for state, row in enumerate(live)
+        ]
+        numbers = {signature: k for k, signature in enumerate(dict.fromkeys(signatures))}
+        refined = [numbers[signature] for signature in signatures]
+        if len(numbers) == len(set(block)):
+            break
+        block = refined
+    merged: dict[int, set[BuchiTransition]] = {}
+    for state, row in enumerate(live):
+        if state in useful:
+            merged[block[state]] = {BuchiTransition(t.positive, t.negative, block[t.target], t.accepts) for t in row}
+    if 0 not in useful:
+        return ()
+    # Renumber the reachable blocks breadth first.
+    new_number = {block[0]: 0}
+    order = [block[0]]
+    for old in order:
+        for transition in sorted(merged[old], key=repr):
+            if transition.target not in new_number:
+                new_number[transition.target] = len(new_number)
+                order.append(transition.target)
+    return tuple(
+        tuple(
+            BuchiTransition(t.positive, t.negative, new_number[t.target], t.accepts)
+            for t in sorted(merged[old], key=repr)
+        )
+        for old in order
+    )
+
+
+def _useful_states(rows: list[set[BuchiTransition]], sets: int) -> set[int]:
+    """Return the states that can reach an accepting SCC."""
+    offsets = np.cumsum([0, *map(len, rows)], dtype=np.int64)
+    targets = np.array([t.target for row in rows for t in row], np.uint32)
+    _, order, bounds = find_sccs(offsets, targets, np.zeros(len(rows), np.int32), np.arange(len(rows)))
+    useful: set[int] = set()
+    for begin, end in pairwise(bounds.tolist()):  # successors come first
+        component = set(order[begin:end].tolist())
+        outgoing = [t for state in component for t in rows[state]]
+        inside = [t.accepts for t in outgoing if t.target in component]
+        if (inside and reduce(or_, inside) == (1 << sets) - 1) or any(t.target in useful for t in outgoing):
+            useful |= component
+    return useful

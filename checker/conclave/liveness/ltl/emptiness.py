@@ -1,0 +1,169 @@
+"""The emptiness check: finds the SCCs in which a fair, accepting run can stay forever.
+
+An SCC is fair if it contains every acceptance set, and every weakly fair group is taken in it or disabled in one of its
+states. If a strongly fair group is enabled in the SCC but never taken, the states that enable it are removed and the
+rest is decomposed again.
+
+This is Streett emptiness: E. A. Emerson, C.-L. Lei, *Modalities for model checking*, Sci. Comput. Program. 8, 1987; O.
+Lichtenstein, A. Pnueli, *Checking that finite state concurrent programs satisfy their linear specification*, POPL 1985.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import numpy as np
+
+from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, UInt32Array
+from conclave.liveness.graph.fairness import FairnessGroups, FairnessKind
+from conclave.liveness.graph.kernel_calls import call
+from conclave.liveness.graph.kernels_csr import SETTLED, trim_sources
+from conclave.liveness.graph.kernels_scc import classify_components
+from conclave.liveness.graph.scc import find_sccs
+from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
+
+EMPTY = np.empty(0, np.int32)
+
+MAX_CORE_FRACTION = 0.5
+"""If trimming leaves at most this fraction of the vertices, the SCC search is restricted to them."""
+
+
+@dataclass(frozen=True)
+class Arena:
+    """The graph on which emptiness is checked: the state graph, or its product with a Büchi automaton.
+
+    offsets, targets, labels: compressed sparse rows, as in ``Graph``.
+    state_of: the state in ``graph`` of each vertex; empty if the vertices are the states.
+    vertex_acceptance, edge_acceptance: bit sets of acceptance sets; empty if unused.
+    required: the bit set of all acceptance sets, each of which a run must visit infinitely often.
+    stutters: whether a vertex without edges stutters forever (state graph) or is a dead end (product).
+    """
+
+    graph: Graph
+    fairness: FairnessGroups
+    offsets: Int64Array
+    targets: UInt32Array
+    labels: UInt32Array
+    state_of: Int32Array
+    vertex_acceptance: Int32Array
+    edge_acceptance: Int32Array
+    required: int
+    stutters: bool
+
+    @staticmethod
+    def from_graph(
+        graph: Graph,
+        fairness: FairnessGroups,
+        vertex_acceptance: Int32Array = EMPTY,
+        edge_acceptance: Int32Array = EMPTY,
+        required: int = 0,
+    ) -> Arena:
+        return Arena(
+            graph,
+            fairness,
+            graph.offsets,
+            graph.targets,
+            graph.labels,
+            EMPTY,
+            vertex_acceptance,
+            edge_acceptance,
+            required,
+            True,
+        )
+
+    @property
+    def vertices(self) -> int:
+        return int(self.offsets.size) - 1
+
+    def state(self, vertex: int) -> int:
+        return int(self.state_of[vertex]) if self.state_of.size else vertex
+
+
+@dataclass(frozen=True)
+class FairSccs:
+    """Fair SCCs: number c is ``vertices[bounds[c]:bounds[c + 1]]``. ``tree`` has the paths to them, if computed."""
+
+    vertices: Int32Array
+    bounds: Int64Array
+    tree: PathTree | None = None
+
+    @property
+    def count(self) -> int:
+        return int(self.bounds.size) - 1
+
+    def members(self, scc: int) -> Int32Array:
+        return self.vertices[self.bounds[scc] : self.bounds[scc + 1]]
+
+
+def find_fair_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
+    """Return all fair SCCs that are reachable from ``roots`` without leaving the root's region."""
+    core_size, on_cycles = trim_acyclic(arena, region)
+    terminals = accepting_terminals(arena, region)
+    if core_size == 0 and not terminals.size:
+        return FairSccs(EMPTY, np.zeros(1, np.int64))
+    if core_size < 0 or core_size > MAX_CORE_FRACTION * arena.vertices:
+        return _refine_sccs(arena, region, roots)
+    tree = breadth_first(arena.offsets, arena.targets, region, roots)
+    singletons = terminals[(tree.depth[terminals] >= 0) & ~on_cycles[terminals]]
+    core = on_cycles & (tree.depth >= 0)
+    sccs = _refine_sccs(arena, np.where(core, region, np.int32(-1)), np.flatnonzero(core))
+    vertices = np.concatenate([singletons.astype(np.int32), sccs.vertices])
+    bounds = np.concatenate([np.arange(singletons.size, dtype=np.int64), sccs.bounds + singletons.size])
+    return FairSccs(vertices, bounds, tree)
+
+
+def _refine_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
+    """Decompose and classify until no SCC is undecided."""
+    vertices: list[Int32Array] = []
+    sizes: list[Int64Array] = []
+    while roots.size:
+        component, order, bounds = find_sccs(arena.offsets, arena.targets, region, roots)
+        region, roots, fair, fair_sizes = classify_sccs(arena, component, order, bounds)
+        vertices.append(fair)
+        sizes.append(fair_sizes)
+    all_sizes = np.concatenate([np.zeros(1, np.int64), *sizes])
+    return FairSccs(np.concatenate([EMPTY, *vertices]), np.cumsum(all_sizes))
+
+
+def trim_acyclic(arena: Arena, region: Int32Array) -> tuple[int, BoolArray]:
+    """Return the number (-1 if unknown) and the mask of the vertices in ``region`` that a cycle can reach."""
+    in_degree, queue = np.zeros(arena.vertices, np.uint8), np.empty(arena.vertices, np.int32)
+    core_size = call(trim_sources, arena.offsets, arena.targets, region, arena.vertices, in_degree, queue)
+    return core_size, (in_degree != 0) & (in_degree != SETTLED) & (region >= 0)
+
+
+def accepting_terminals(arena: Arena, region: Int32Array) -> Int64Array:
+    """Return the vertices of ``region`` that have no edges and in which stuttering is accepted."""
+    if not arena.stutters:
+        return np.empty(0, np.int64)
+    terminals = np.flatnonzero((arena.offsets[1:] == arena.offsets[:-1]) & (region >= 0))
+    visited = arena.vertex_acceptance[terminals] if arena.vertex_acceptance.size else np.zeros(terminals.size, np.int32)
+    return np.asarray(terminals[visited & arena.required == arena.required], np.int64)
+
+
+def classify_sccs(
+    arena: Arena, component: Int32Array, order: Int32Array, bounds: Int32Array
+) -> tuple[Int32Array, Int64Array, Int32Array, Int64Array]:
+    """Classify each SCC as fair, unfair or undecided.
+
+    Return the regions and roots for the next decomposition, then the vertices and sizes of the fair SCCs. The regions
+    are the undecided SCCs without the states that enable a strongly fair group that is never taken.
+    """
+    weak = np.array([kind is FairnessKind.WEAK for kind in arena.fairness.kinds], np.bool_)
+    groups, group_of_label = weak.size, arena.fairness.group_of_label
+    next_region = EMPTY if weak.all() else np.full(arena.vertices, -1, np.int32)
+    next_roots, fair, sizes = np.empty(order.size, np.int64), np.empty_like(order), np.empty(bounds.size, np.int64)
+    counts = np.zeros(2, np.int64)
+    per_group = np.zeros(groups, np.int64), np.full(groups, -1, np.int64), np.zeros(groups, np.bool_)
+    members = call(
+        classify_components,
+        *(arena.offsets, arena.targets, arena.labels),
+        *(arena.graph.offsets, arena.graph.labels, arena.state_of, arena.state_of.size),
+        *(group_of_label, group_of_label.size, weak),
+        *(arena.vertex_acceptance, arena.vertex_acceptance.size, arena.edge_acceptance, arena.edge_acceptance.size),
+        *(arena.required, arena.stutters),
+        *(component, order, bounds, bounds.size - 1),
+        *(*per_group, np.empty(groups, np.int32)),
+        *(next_region, next_roots, fair, sizes, counts),
+    )
+    return next_region, next_roots[: counts[0]].copy(), fair[:members].copy(), sizes[: counts[1]].copy()

@@ -1,0 +1,173 @@
+"""Validates a counterexample independently: the lasso must be a run, close, be fair and violate the formula.
+
+This module uses neither SCCs nor automata, and only looks up single transitions. The same check therefore works on
+traces that the reference interpreter has replayed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass
+
+from conclave.base.errors import UsageError
+from conclave.language.formula import (
+    Always,
+    And,
+    Atom,
+    Constant,
+    Eventually,
+    Formula,
+    Implies,
+    LeadsTo,
+    Next,
+    Not,
+    Or,
+    Release,
+    StepAtom,
+    Until,
+    WeakUntil,
+    atoms_of,
+    steps_of,
+)
+from conclave.liveness.graph.csr import STUTTER, Graph
+from conclave.liveness.graph.fairness import FairnessGroups, FairnessKind
+from conclave.liveness.graph.lasso import Lasso
+from conclave.liveness.graph.valuation import Valuation
+
+
+@dataclass(frozen=True)
+class Position:
+    """One position of a run: a state and the step taken from it.
+
+    state: any value that identifies the state.
+    atoms: the state predicates that hold.
+    steps: the names that match the step; empty if the run stutters.
+    enabled, taken: the fairness groups that the state enables and that the step takes.
+    """
+
+    state: Hashable
+    atoms: frozenset[str]
+    steps: frozenset[str]
+    enabled: frozenset[int]
+    taken: frozenset[int]
+
+
+@dataclass(frozen=True)
+class ObservedRun:
+    """A lasso as a sequence of positions. ``final_state`` is the target of the last step."""
+
+    positions: tuple[Position, ...]
+    loop_start: int
+    final_state: Hashable
+
+
+def observe(
+    graph: Graph, lasso: Lasso, formula: Formula, valuation: Valuation, fairness: FairnessGroups
+) -> ObservedRun:
+    """Record the atoms of ``formula`` and the fairness groups at each position of ``lasso``."""
+    positions = []
+    for state, label in zip(lasso.states, lasso.labels, strict=True):
+        positions.append(
+            Position(
+                state,
+                frozenset(name for name in atoms_of(formula) if valuation.atoms[name][state]),
+                frozenset(name for name in steps_of(formula) if label != STUTTER and valuation.steps[name][label]),
+                fairness.enabled(graph, state),
+                frozenset({fairness.group(label)} - {-1}),
+            )
+        )
+    return ObservedRun(tuple(positions), len(lasso.prefix), lasso.loop[-1][1])
+
+
+def check_run(graph: Graph, lasso: Lasso) -> list[str]:
+    """Return the reasons why ``lasso`` is not a run of ``graph``, if any."""
+    problems = []
+    if lasso.initial not in graph.initial:
+        problems.append(f"state {lasso.initial} is not initial")
+    state = lasso.initial
+    for label, target in (*lasso.prefix, *lasso.loop):
+        successors = list(graph.successors(state)) or [(STUTTER, state)]
+        if (label, target) not in successors:
+            problems.append(f"no step {label} leads from state {state} to state {target}")
+        state = target
+    if not lasso.loop or state != lasso.loop_state:
+        problems.append("the loop does not close")
+    return problems
+
+
+def check_lasso(run: ObservedRun, formula: Formula, kinds: Sequence[FairnessKind]) -> list[str]:
+    """Return the reasons why ``run`` is not a fair counterexample to an LTL formula, if any."""
+    if not 0 <= run.loop_start < len(run.positions):
+        return ["the loop has no steps"]
+    problems = []
+    loop = run.positions[run.loop_start :]
+    if run.final_state != loop[0].state:
+        problems.append("the loop does not close")
+    for group in starved_groups(run, kinds):
+        problems.append(f"the loop is unfair: group {group} ({kinds[group].value}) is enabled but never taken")
+    if evaluate(run, formula)[0]:
+        problems.append(f"the run satisfies {formula}")
+    return problems
+
+
+def starved_groups(run: ObservedRun, kinds: Sequence[FairnessKind]) -> list[int]:
+    """Return the groups whose fairness constraint the loop violates."""
+    starved = []
+    loop = run.positions[run.loop_start :]
+    for group in sorted(frozenset().union(*(position.enabled for position in loop))):
+        taken = any(group in position.taken for position in loop)
+        enabled = [group in position.enabled for position in loop]
+        if not taken and (all(enabled) if kinds[group] is FairnessKind.WEAK else any(enabled)):
+            starved.append(group)
+    return starved
+
+
+def evaluate(run: ObservedRun, formula: Formula) -> list[bool]:
+    """Evaluate an LTL formula at each position of a lasso. Raise ``UsageError`` for CTL operators."""
+    count = len(run.positions)
+    successor = [*range(1, count), run.loop_start]
+
+    def fixpoint(start: bool, now: list[bool], carry: list[bool]) -> list[bool]:
+        # The least (from False) or greatest (from True) solution of: value = now or (carry and next value).
+        value = [start] * count
+        while True:
+            updated = [now[k] or (carry[k] and value[successor[k]]) for k in range(count)]
+            if updated == value:
+                return value
+            value = updated
+
+    always_true, never = [True] * count, [False] * count
+    parts = [evaluate(run, part) for part in formula.parts]
+    match formula:
+        case Constant(value):
+            return [value] * count
+        case Atom(name=name):
+            return [name in position.atoms for position in run.positions]
+        case StepAtom(name=name):
+            return [name in position.steps for position in run.positions]
+        case Not():
+            return [not value for value in parts[0]]
+        case And():
+            return [left and right for left, right in zip(*parts, strict=True)]
+        case Or():
+            return [left or right for left, right in zip(*parts, strict=True)]
+        case Implies():
+            return [not left or right for left, right in zip(*parts, strict=True)]
+        case Next():
+            return [parts[0][successor[k]] for k in range(count)]
+        case Eventually():
+            return fixpoint(False, parts[0], always_true)
+        case Always():
+            return fixpoint(True, never, parts[0])
+        case Until():
+            return fixpoint(False, parts[1], parts[0])
+        case WeakUntil():
+            return fixpoint(True, parts[1], parts[0])
+        case Release():
+            both = [left and right for left, right in zip(*parts, strict=True)]
+            return fixpoint(True, both, parts[1])
+        case LeadsTo():
+            eventually = fixpoint(False, parts[1], always_true)
+            responds = [not left or right for left, right in zip(parts[0], eventually, strict=True)]
+            return fixpoint(True, never, responds)
+    raise UsageError(f"{formula} is not a formula of linear time")

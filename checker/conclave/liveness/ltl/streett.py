@@ -1,0 +1,207 @@
+"""Checks subformulas of the form ``GF p -> GF q``, such as fairness premises, as Streett pairs.
+
+A pair requires that if its request holds infinitely often, so does its response. In an SCC that has a request but no
+response, the requesting edges are removed and the rest is decomposed again, as for strong fairness in ``emptiness.py``.
+The cost is polynomial in the number of pairs, whereas a Büchi automaton would be exponential.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import reduce
+
+import numpy as np
+
+from conclave.language.formula import (
+    FALSE,
+    TRUE,
+    Always,
+    And,
+    Atom,
+    Constant,
+    CtlFormula,
+    Eventually,
+    Formula,
+    Implies,
+    LeadsTo,
+    LtlBinary,
+    LtlUnary,
+    Not,
+    Or,
+    is_propositional,
+)
+from conclave.liveness.graph.csr import NO_STEP, BoolArray, Int64Array
+from conclave.liveness.graph.lasso import Lasso
+from conclave.liveness.graph.positions import evaluate_at
+from conclave.liveness.graph.shortest_paths import breadth_first
+from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.ltl.emptiness import Arena, FairSccs, find_fair_sccs
+from conclave.liveness.ltl.shapes import MAX_ACCEPTANCE_SETS
+from conclave.liveness.ltl.short_lassos import PathStages, chained_lasso, shortest_lasso
+
+_BYTES_PER_EDGE = 48
+"""Memory that the Streett check needs for each edge of the product."""
+
+
+@dataclass(frozen=True)
+class StreettPair:
+    """If ``request`` holds infinitely often in a run, so does ``response``."""
+
+    request: Formula
+    response: Formula
+
+
+def split_negation(formula: Formula) -> tuple[list[StreettPair], Formula]:
+    """Split the negation of ``formula`` into a conjunction of Streett pairs and a remaining formula."""
+    pairs, rest = [], []
+    for part in _operands(~formula, And):
+        pair = _as_pair(part)
+        if pair is None:
+            rest.append(part)
+        else:
+            pairs.append(pair)
+    return pairs, reduce(And, rest) if rest else TRUE
+
+
+def _operands(formula: Formula, operator: type[Formula]) -> Iterator[Formula]:
+    """Yield the operands of a conjunction or disjunction, pushing negations inward as needed."""
+    match formula:
+        case And(left, right) | Or(left, right) if isinstance(formula, operator):
+            operands = [left, right]
+        case Not(And(left, right) | Or(left, right) as operand) if not isinstance(operand, operator):
+            operands = [~left, ~right]
+        case Implies(left, right) if operator is Or:
+            operands = [~left, right]
+        case Not(Implies(left, right)) if operator is And:
+            operands = [left, ~right]
+        case Always(And(left, right)) if operator is And:
+            operands = [Always(left), Always(right)]
+        case Not(Not(operand)):
+            operands = [operand]
+        case _:
+            yield formula
+            return
+    for part in operands:
+        yield from _operands(part, operator)
+
+
+def _as_pair(formula: Formula) -> StreettPair | None:
+    match formula:
+        case LeadsTo(premise, goal) | Always(Implies(premise, Eventually(goal))) if _is_non_temporal(goal):
+            match premise:  # strong and weak fairness, as TLA+ defines them
+                case Always(Eventually(p)) if _is_non_temporal(p):
+                    return StreettPair(p, goal)
+                case Always(p) if _is_non_temporal(p):
+                    return StreettPair(TRUE, Or(~p, goal))
+    requests, responses = list[Formula](), list[Formula]()
+    for part in _operands(formula, Or):
+        match part:
+            case Always(Eventually(p)):
+                responses.append(p)
+            case Not(Eventually(Always(p))):
+                responses.append(~p)
+            case Eventually(Always(p)):
+                requests.append(~p)
+            case Not(Always(Eventually(p))):
+                requests.append(p)
+            case _:
+                return None
+    if len(requests) > 1 or not all(map(_is_non_temporal, (*requests, *responses))):
+        return None
+    return StreettPair(requests[0] if requests else TRUE, reduce(Or, responses) if responses else FALSE)
+
+
+def _is_non_temporal(formula: Formula) -> bool:
+    return not any(isinstance(part, LtlUnary | LtlBinary | CtlFormula) for part in formula.walk())
+
+
+def abstract_state_formulas(formula: Formula, valuation: Valuation, states: int) -> tuple[Formula, Valuation]:
+    """Replace each maximal propositional subformula by a fresh atom. Return the result and its valuation."""
+    atoms: dict[Formula, Atom] = {}
+
+    def abstract(part: Formula) -> Formula:
+        if not isinstance(part, Not | Constant) and is_propositional(part):
+            return atoms.setdefault(part, Atom(f"p{len(atoms)}"))
+        return part.rebuild(*map(abstract, part.parts))
+
+    abstracted = abstract(formula)
+    values = {atom.name: valuation.states(part, states) for part, atom in atoms.items()}
+    return abstracted, Valuation(values, valuation.steps)
+
+
+def find_streett_lasso(
+    pairs: Sequence[StreettPair], product: Arena, roots: Int64Array, valuation: Valuation, free_memory: int | None
+) -> Lasso | None:
+    """Return a fair accepting lasso that satisfies all ``pairs``. Raise ``MemoryError`` if memory is short."""
+    fair = find_fair_sccs(product, np.zeros(product.vertices, np.int32), roots)
+    if fair.count and free_memory is not None and _BYTES_PER_EDGE * product.targets.size > free_memory:
+        raise MemoryError(f"there is no room to look at {product.targets.size} transitions under assumptions")
+    arena = product
+    while fair.count:
+        inside = _SccEdges(arena, fair, valuation)
+        is_kept = np.ones(inside.edges.size, np.bool_)
+        for pair in pairs:
+            is_kept &= inside.any_in_scc(inside.holds(pair.response)) | ~inside.holds(pair.request)
+        arena = inside.restrict(is_kept)
+        if is_kept.all():
+            tree = breadth_first(product.offsets, product.targets, np.zeros(product.vertices, np.int32), roots)
+            return _build_lasso(pairs, inside, arena, PathStages([tree]), product)
+        fair = find_fair_sccs(arena, inside.component, fair.vertices.astype(np.int64))
+    return None
+
+
+class _SccEdges:
+    """The edges whose two ends lie in the same fair SCC."""
+
+    def __init__(self, arena: Arena, fair: FairSccs, valuation: Valuation) -> None:
+        self._arena, self.fair = arena, fair
+        self.component = np.full(arena.vertices, -1, np.int32)
+        self.component[fair.vertices] = np.repeat(np.arange(fair.count), np.diff(fair.bounds))
+        sources = np.repeat(np.arange(arena.vertices, dtype=np.int32), np.diff(arena.offsets))
+        source_scc = self.component[sources]
+        self.edges = np.flatnonzero((source_scc >= 0) & (source_scc == self.component[arena.targets]))
+        self._sources, self._scc_of_edge = sources[self.edges], source_scc[self.edges]
+        self._states = arena.state_of[self._sources]
+        labels = arena.labels[self.edges]
+        self._labels = np.where(labels == NO_STEP, -1, labels.astype(np.int64))  # -1 is stuttering: no atom holds
+        self._valuation = Valuation(
+            valuation.atoms,
+            {name: np.append(values, False).astype(np.bool_) for name, values in valuation.steps.items()},
+        )
+
+    def holds(self, formula: Formula) -> BoolArray:
+        """Evaluate a non-temporal formula on each edge and its source state."""
+        return evaluate_at(formula, self._valuation, self._states, self._labels)
+
+    def any_in_scc(self, values: BoolArray) -> BoolArray:
+        """Return, for each edge, whether ``values`` is true for some edge of its SCC."""
+        by_scc = np.zeros(self.fair.count, np.bool_)
+        by_scc[self._scc_of_edge[values]] = True
+        return by_scc[self._scc_of_edge]
+
+    def restrict(self, is_kept: BoolArray) -> Arena:
+        """Return the arena with only the edges that ``is_kept`` selects."""
+        arena, kept = self._arena, self.edges[is_kept]
+        offsets = np.concatenate([[0], np.cumsum(np.bincount(self._sources[is_kept], minlength=arena.vertices))])
+        edges = {name: getattr(arena, name)[kept] for name in ("targets", "labels", "edge_acceptance")}
+        return replace(arena, offsets=offsets, **edges)
+
+
+def _build_lasso(
+    pairs: Sequence[StreettPair], inside: _SccEdges, arena: Arena, stages: PathStages, product: Arena
+) -> Lasso:
+    """Build a lasso into SCCs that answer every request, treating each response as an acceptance set."""
+    satisfied = (inside.holds(pair.response) | ~inside.any_in_scc(inside.holds(pair.request)) for pair in pairs)
+    sets = [edges for edges in satisfied if not edges.all()]
+    first_bit = arena.required.bit_length()
+    batch_size = max(MAX_ACCEPTANCE_SETS - first_bit, 1)
+    arenas = []
+    for start in range(0, max(len(sets), 1), batch_size):
+        accepts, batch = arena.edge_acceptance.copy(), sets[start : start + batch_size]
+        for k, edges in enumerate(batch, start=first_bit):
+            accepts |= edges.astype(np.int32) << k
+        arenas.append(replace(arena, edge_acceptance=accepts, required=(1 << first_bit + len(batch)) - 1))
+    if len(arenas) == 1:
+        return shortest_lasso(arenas[0], inside.fair, stages, product)
+    return chained_lasso(arenas, inside.fair, stages, product)

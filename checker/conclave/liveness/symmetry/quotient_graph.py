@@ -1,0 +1,238 @@
+"""Decides temporal formulas on the quotient graph, whose states are the representatives of symmetry orbits.
+
+A symmetric CTL formula has the same value throughout an orbit, and needs no fairness. An LTL formula is decided if its
+violations have a common shape, with fairness tracked through permutations (``symmetric_fairness.py``). All other
+formulas need the full graph.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+import numpy as np
+from numpy.typing import NDArray
+
+from conclave.compiler.expr import Terms
+from conclave.language.formula import Always, Atom, Eventually, Formula, Implies, Not, Or, StepAtom, is_ctl
+from conclave.language.model import State
+from conclave.language.steps import Step
+from conclave.liveness.decide import TemporalChecker, TemporalResult
+from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array
+from conclave.liveness.graph.labels import Labels
+from conclave.liveness.graph.lasso import Lasso, Steps
+from conclave.liveness.graph.shortest_paths import breadth_first
+from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.ltl.emptiness import Arena, FairSccs
+from conclave.liveness.ltl.shapes import FormulaShape, conjuncts, shape_of
+from conclave.liveness.run_graph import RunGraph
+from conclave.liveness.symmetry.formula_symmetry import FormulaSymmetry
+from conclave.liveness.symmetry.quotient_lasso import QuotientLasso, TooLargeToUnfold, lift_lasso
+from conclave.liveness.symmetry.symmetric_fairness import AnnotatedFairSccs, Permutations, ThreadAnalysis, invert_rows
+from conclave.liveness.vacuity import find_vacuity
+from conclave.search.memory.state_graph import weigh
+from conclave.search.symmetry.group import GroupAction, Permutation
+from conclave.search.symmetry.native_symmetry import pack_names, unpack_names
+from conclave.search.symmetry.quotient_search import QuotientSearch
+from conclave.search.symmetry.renaming import Renaming
+
+if TYPE_CHECKING:
+    from conclave.search.exploration import Exploration
+
+MAX_PERMUTED_NODES = 8
+"""Permutations of more nodes are not tracked."""
+
+
+class NeedsFullGraph(Exception):
+    """A formula cannot be decided on the quotient graph."""
+
+
+class QuotientGraph(RunGraph):
+    """The run graph of a symmetry-reduced search. Any query may raise ``NeedsFullGraph``."""
+
+    def __init__(self, exploration: Exploration) -> None:
+        super().__init__(exploration)
+        search, system = exploration.search, exploration.system
+        assert isinstance(search, QuotientSearch)
+        self.search = search
+        self.can_permute_labels = not self.labels.dense
+        """False if the labels are renumbered, since then only those that occur are known."""
+        if self.can_permute_labels:  # include labels that occur only in permuted states
+            self.labels = Labels(system, np.arange(system.labels, dtype=np.uint32), beyond=self._beyond.steps)
+        self.formulas = FormulaSymmetry(self, search.prover)
+
+    def evaluate(self, atoms: Sequence[Atom]) -> None:
+        super().evaluate(atoms)
+        if any(self.values(atom).error_state >= 0 for atom in atoms):  # only the full graph shows which state fails
+            raise NeedsFullGraph
+
+    def decide(self, formula: Formula, valuation: Valuation) -> TemporalResult:
+        self.formulas.register(formula)
+        if is_ctl(formula):
+            if not self.formulas.is_decided_by_representatives(formula):
+                raise NeedsFullGraph
+            return super().decide(formula, valuation)
+        is_open = self.exploration.model.counting or self.sink is not None
+        if not self.can_permute_labels or self.search.symmetry.group.nodes > MAX_PERMUTED_NODES or is_open:
+            raise NeedsFullGraph  # growing counters change the fairness constraints
+        checker = _QuotientChecker(
+            self.ltl_graph.graph, valuation, self.ltl_graph.fairness, self.free_memory, runs=self
+        )
+        lasso = checker.counterexample(formula)
+        vacuous = find_vacuity(formula, checker.holds) if lasso is None else None
+        return TemporalResult(lasso is None, lasso, vacuous=vacuous)
+
+    @cached_property
+    def all_end_at_horizon(self) -> bool:
+        if self.sink is not None:
+            raise NeedsFullGraph
+        return False
+
+    def holds_somewhere(self, formula: Formula, valuation: Valuation) -> bool:
+        self.formulas.register(formula)
+        if not self.formulas.is_invariant(formula):
+            raise NeedsFullGraph
+        return super().holds_somewhere(formula, valuation)
+
+    def decode_path(self, initial: int, steps: Steps) -> tuple[State, list[Step]]:
+        numbers = [initial, *(self.ltl_graph.original(target) for _, target in steps)]
+        states, labels = self.search.runs.lift(np.stack([self.search.quotient.state(number) for number in numbers]))
+        return self.exploration.decode_path(states, labels)
+
+    def lasso(self, decode_lasso: Lasso) -> tuple[State, list[Step], int]:
+        assert isinstance(decode_lasso, QuotientLasso)
+        initial, steps = self.exploration.decode_path(decode_lasso.concrete_states, decode_lasso.concrete_labels)
+        return initial, steps, decode_lasso.prefix_length
+
+    def permutations(self, transitions: Int64Array) -> Permutations:
+        """Return the permutation that each of these transitions of ``ltl_graph`` applies to the nodes."""
+        return invert_rows(unpack_names(self._packed_inverses[transitions], self.search.symmetry.group.nodes))
+
+    @cached_property
+    def _packed_inverses(self) -> NDArray[np.uint32]:
+        """The inverse permutation of each transition, packed into an integer."""
+        search, offsets = self.search, self.graph.offsets
+        address, threads = search.symmetry.names_step, self.exploration.request.threads
+        inverses = weigh(search.quotient, address, offsets, (1 << 32) - 1, threads)
+        if self.ltl_graph.graph.transitions > inverses.size:  # stuttering edges get the identity
+            inverses = np.insert(
+                inverses, offsets[self.ltl_graph.idle + 1], pack_names(range(search.symmetry.group.nodes))
+            )
+        return inverses
+
+    def permute_groups(self, perm: Permutation) -> Int64Array:
+        """Return the image of each fairness group under a proved symmetry."""
+        system, group_of = self.exploration.system, self.fairness.group_of_label
+        label_image = np.arange(system.labels)
+        for k, image in enumerate(self.search.prover.proved[perm].images):
+            source, target = system.instances[k], system.instances[image]
+            messages = (
+                self._permute_messages(source.rule, perm) if source.message_code is not None else np.zeros(1, np.int64)
+            )
+            label_image[source.label : source.label + messages.size] = target.label + messages
+        group_image = np.arange(self.fairness.groups)
+        fair_labels = np.flatnonzero(group_of >= 0)
+        group_image[group_of[fair_labels]] = group_of[label_image[fair_labels]]
+        if (group_image[group_of[fair_labels]] != group_of[label_image[fair_labels]]).any():
+            raise NeedsFullGraph
+        return group_image
+
+    def _permute_messages(self, rule: int, permutation: Permutation) -> Int64Array:
+        """Return the image of each packed message that ``rule`` can take from an unordered link."""
+        system = self.exploration.system
+        name = system.rules[rule].network
+        assert name is not None
+        carried, declared = system.model.networks[name].carries, system.model.declared_variables[name]
+        if not carried.is_numbered:
+            raise NeedsFullGraph
+        renaming = Renaming(Terms(), self.search.prover.node, permutation)
+        images = np.arange(1 << carried.bits)
+        for k in range(carried.size):
+            image = renaming.image_index(declared.carries, carried, k)  # type: ignore[attr-defined]
+            images[carried.pack(carried.at(k))] = carried.pack(carried.at(image))
+        return images
+
+
+@dataclass
+class _QuotientChecker(TemporalChecker):
+    """A checker that finds the fair SCCs of the quotient graph by thread analysis."""
+
+    runs: QuotientGraph | None = None
+    action: GroupAction | None = None
+    avoided: BoolArray | None = None
+    """The labels that are assumed to be taken only finitely often. None of them is fair."""
+    threads: ThreadAnalysis | None = None
+
+    def holds(self, formula: Formula) -> bool:
+        assert self.runs is not None
+        self.runs.formulas.register(formula)
+        if not self.runs.formulas.is_invariant(formula):
+            raise NeedsFullGraph
+        return super().holds(formula)
+
+    def is_refuted_by_sample(self, formula: Formula) -> bool:
+        return False  # a loop of representatives does not show whether the concrete run is fair
+
+    def counterexample(self, formula: Formula) -> Lasso | None:
+        assert self.runs is not None
+        finite_steps, formula = split_finiteness_premise(formula)
+        if finite_steps is not None:
+            self.avoided = self.valuation.steps[finite_steps.name]
+            if (
+                not self.runs.formulas.is_invariant(finite_steps)
+                or (self.fairness.group_of_label[self.avoided] >= 0).any()
+            ):
+                raise NeedsFullGraph
+        for part in conjuncts(formula):
+            shape = shape_of(part)
+            if shape is None or (finite_steps is not None and shape.trigger is not None):
+                raise NeedsFullGraph
+            self.action = self._group_action(shape, self.runs)
+            violation = self.find_violating_sccs(shape)
+            if violation is not None:
+                _, fair, stages = violation
+                assert isinstance(fair, AnnotatedFairSccs) and self.threads is not None
+                try:
+                    return lift_lasso(self.runs.search, self.runs.ltl_graph, self.threads, fair, stages)
+                except TooLargeToUnfold:
+                    raise NeedsFullGraph from None
+        return None
+
+    def fair_sccs(self, arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
+        assert self.runs is not None and self.action is not None
+        runs, tree, permutations = self.runs, None, self.runs.permutations
+        if self.avoided is not None:  # the prefix may still take these steps
+            tree = breadth_first(arena.offsets, arena.targets, region, roots)
+            roots = np.flatnonzero(tree.depth >= 0)
+            is_kept = ~self.avoided[arena.labels]
+            kept = np.flatnonzero(is_kept)
+            offsets = np.concatenate([[0], np.cumsum(is_kept)])[arena.offsets]
+            arena = replace(arena, offsets=offsets, targets=arena.targets[kept], labels=arena.labels[kept])
+            permutations = lambda transitions: runs.permutations(kept[transitions])  # noqa: E731
+        self.threads = ThreadAnalysis(arena, runs.search.symmetry.group.nodes, permutations, self.action)
+        return replace(self.threads.fair_sccs(region, roots), tree=tree)
+
+    def _group_action(self, shape: FormulaShape, runs: QuotientGraph) -> GroupAction:
+        """Return the action of the symmetries on the fairness groups and acceptance sets."""
+        invariants = (shape.hold, shape.first, *([] if shape.trigger is None else [shape.trigger]))
+        recur = runs.formulas.images_of(shape.recur)
+        if recur is None or not all(map(runs.formulas.is_invariant, invariants)):
+            raise NeedsFullGraph
+        images = {}
+        for permutation, recur_image in zip(runs.search.prover.proved, recur, strict=True):
+            groups = runs.permute_groups(permutation)
+            images[permutation] = np.concatenate([groups, groups.size + np.array(recur_image, np.int64)])
+        return GroupAction(runs.search.symmetry.group, images)
+
+
+def split_finiteness_premise(formula: Formula) -> tuple[StepAtom | None, Formula]:
+    """Split ``FG !step -> rest`` into the step atom and ``rest``. Without such a premise, the atom is None."""
+    match formula:
+        case Implies(Eventually(Always(Not(StepAtom() as steps))), rest):
+            return steps, rest
+        case Or(left, Eventually() as right):
+            finite_steps, rest = split_finiteness_premise(left)
+            return finite_steps, Or(rest, right)
+    return None, formula

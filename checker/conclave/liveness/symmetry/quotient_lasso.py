@@ -1,0 +1,203 @@
+"""Lifts a fair SCC of the quotient graph to a concrete fair lasso.
+
+The SCC is unfolded into pairs of a representative and a permutation. A fair loop in the unfolding returns with the same
+permutation, so it is a loop of the model itself.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import numpy as np
+from numpy.typing import NDArray
+
+from conclave.liveness.graph.csr import STUTTER, Graph, Int64Array
+from conclave.liveness.graph.fairness import FairnessGroups
+from conclave.liveness.graph.lasso import Lasso, Steps
+from conclave.liveness.graph.stuttering import StutteringGraph
+from conclave.liveness.ltl.emptiness import Arena, find_fair_sccs
+from conclave.liveness.ltl.short_lassos import PathStages, loops_in
+from conclave.liveness.symmetry.symmetric_fairness import (
+    AnnotatedFairSccs,
+    AnnotatedScc,
+    ThreadAnalysis,
+    invert_rows,
+    unique_rows,
+)
+from conclave.search.symmetry.group import Permutation, compose, generated_group, inverse
+from conclave.search.symmetry.native_symmetry import unpack_names
+from conclave.search.symmetry.quotient_search import QuotientSearch
+
+MAX_UNFOLDED_VERTICES = 2_000_000
+
+MAX_LOOPS_TRIED = 6
+"""SCCs are unfolded, smallest first, until this many loops are found."""
+
+
+class TooLargeToUnfold(Exception):
+    """Every fair SCC exceeds ``MAX_UNFOLDED_VERTICES`` when unfolded."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class QuotientLasso(Lasso):
+    """A lasso of concrete states. If no step follows the prefix, the run stutters."""
+
+    concrete_states: NDArray[np.uint64]
+    concrete_labels: NDArray[np.uint32]
+    prefix_length: int
+
+
+@dataclass(frozen=True)
+class UnfoldedScc:
+    """The product of an SCC with its permutation group.
+
+    With m members, vertex k is member ``k % m`` under ``permutations[k // m]``. The last vertex stands for all states
+    outside the SCC.
+    """
+
+    scc: AnnotatedScc
+    permutations: Sequence[Permutation]
+    arena: Arena
+
+    def decode(self, vertex: int) -> tuple[int, Permutation]:
+        """Return the representative of ``vertex`` and the permutation accumulated on the way to it."""
+        index, member = divmod(vertex, self.scc.members.size)
+        frame: Permutation = tuple(self.scc.frames[member].tolist())
+        return int(self.scc.members[member]), compose(self.permutations[index], frame)
+
+
+@dataclass(frozen=True)
+class _Candidate:
+    """A candidate counterexample: the entry state of its loop, and the loop, which is empty if the run ends."""
+
+    entry: int
+    unfolded: UnfoldedScc | None = None
+    start: int = 0
+    loop: Steps = ()
+
+
+def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
+    """Unfold an SCC, or return None if the result would be too large."""
+    arena, members = threads.arena, scc.members.astype(np.int64)
+    perms = list(generated_group(scc.generators, threads.nodes))
+    size = members.size
+    if len(perms) * size > MAX_UNFOLDED_VERTICES:
+        return None
+    member_index = np.full(arena.vertices, -1, np.int64)
+    member_index[members] = np.arange(size)
+    counts = arena.offsets[members + 1] - arena.offsets[members]
+    sources = np.repeat(np.arange(size), counts)
+    edges = np.arange(sources.size) + np.repeat(arena.offsets[members] - (np.cumsum(counts) - counts), counts)
+    targets = member_index[arena.targets[edges]]
+    inner = np.flatnonzero(targets >= 0)
+    cycle_perms = threads.cycle_permutations(edges[inner], scc.frames[sources[inner]], scc.frames[targets[inner]])
+    generators, generator_of = unique_rows(cycle_perms)
+    index_of = {perm: k for k, perm in enumerate(perms)}
+    # Number the fairness groups and acceptance sets as the root does.
+    groups = arena.fairness.groups
+    group = arena.fairness.group_of_label[arena.labels[edges]]
+    frames, frame_of = unique_rows(scc.frames)
+    to_root = np.array([threads.action(tuple(row)) for row in invert_rows(frames).tolist()])[frame_of]
+    root_group = np.where(group >= 0, to_root[sources, group], -1) if groups else group
+    bits = to_root.shape[1] - groups
+    accepted = [arena.vertex_acceptance[members] >> bit & 1 for bit in range(bits)]
+    all_targets, all_labels, acceptance = [], [], np.zeros(len(perms) * size + 1, np.int32)
+    # Copy the SCC once per permutation. An edge's label is its fairness group plus one, or 0 for none.
+    for k, perm in enumerate(perms):
+        composed = np.array([index_of[compose(perm, tuple(generator))] for generator in generators.tolist()], np.int64)
+        edge_targets = np.full(edges.size, len(perms) * size)
+        edge_targets[inner] = composed[generator_of] * size + targets[inner]
+        action = threads.action(inverse(perm))
+        all_targets.append(edge_targets)
+        all_labels.append(np.where(root_group >= 0, np.append(action, 0)[root_group] + 1, 0))
+        for bit, is_accepting in enumerate(accepted):
+            acceptance[k * size : (k + 1) * size] |= is_accepting << (action[to_root[:, groups + bit]] - groups)
+    offsets = np.concatenate([[0], np.cumsum(np.tile(counts, len(perms))), [len(perms) * edges.size]])
+    initial = np.zeros(1, np.int64)
+    graph = Graph.from_arrays(offsets, np.concatenate(all_targets), np.concatenate(all_labels), initial)
+    fairness = FairnessGroups.from_array(np.arange(groups + 1) - 1, arena.fairness.kinds)
+    return UnfoldedScc(scc, perms, Arena.from_graph(graph, fairness, acceptance, required=arena.required))
+
+
+def lift_lasso(
+    search: QuotientSearch,
+    linear: StutteringGraph,
+    threads: ThreadAnalysis,
+    fair: AnnotatedFairSccs,
+    stages: PathStages,
+) -> QuotientLasso:
+    """Return a short concrete lasso into one of the fair SCCs, or raise ``TooLargeToUnfold``.
+
+    linear: the quotient graph with stuttering edges.
+    """
+    depth = stages.depth(np.arange(threads.arena.vertices, dtype=np.int32)).astype(np.int64)
+    candidates: list[tuple[int, _Candidate]] = []
+    sizes = np.diff(fair.bounds)
+    for index in np.argsort(sizes, kind="stable").tolist():
+        members, scc = fair.members(index), fair.annotations[index]
+        if depth[members].max() < 0:
+            continue
+        if scc is None:
+            is_copy = int(members[0]) >= linear.first  # the edge to a stuttering copy is not a step
+            candidates.append((int(depth[members[0]]) - is_copy, _Candidate(int(members[0]))))
+            continue
+        if len([candidate for _, candidate in candidates if candidate.loop]) >= MAX_LOOPS_TRIED:
+            break
+        unfolded = unfold(threads, scc)
+        if unfolded is not None:
+            candidates += _find_candidates(unfolded, depth)
+    if not candidates:
+        raise TooLargeToUnfold
+    return _concretize(search, linear, threads, stages, min(candidates, key=lambda pair: pair[0])[1])
+
+
+def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> list[tuple[int, _Candidate]]:
+    """Return fair loops of the unfolding, each with the total length of its lasso."""
+    arena = unfolded.arena
+    region = np.zeros(arena.vertices, np.int32)
+    region[-1] = -1
+    fair = find_fair_sccs(arena, region, np.arange(arena.vertices - 1))
+    members = fair.members(0)  # the other SCCs are symmetric to this one
+    distance = depth[unfolded.scc.members[members % unfolded.scc.members.size]]
+    candidates = []
+    for start, loop in loops_in(arena, members, distance):
+        entry, _ = unfolded.decode(int(members[start]))
+        candidates.append((int(distance[start]) + len(loop), _Candidate(entry, unfolded, int(members[start]), loop)))
+    return candidates
+
+
+def _concretize(
+    search: QuotientSearch, linear: StutteringGraph, threads: ThreadAnalysis, stages: PathStages, choice: _Candidate
+) -> QuotientLasso:
+    """Replay a run of representatives as a run of the model."""
+    numbers = [linear.original(vertex) for vertex in stages.path(choice.entry)]
+    if choice.unfolded is None and len(numbers) > 1 and numbers[-1] == numbers[-2]:
+        numbers.pop()  # stuttering is not a step
+    representatives = np.stack([search.quotient.state(number) for number in numbers])
+    prefix, steps = search.runs.lift(representatives)
+    states, labels = list(prefix), steps.tolist()
+    before = len(labels)
+    if choice.unfolded is not None:
+        # Find the permutation from the unfolding to the concrete run, then match each edge with a concrete step.
+        _, start_perm = choice.unfolded.decode(choice.start)
+        _, packed = search.symmetry.canonicalize(np.stack(states[-1:]))
+        first = compose(inverse(tuple(unpack_names(packed, threads.nodes)[0].tolist())), inverse(start_perm))
+        groups = threads.action(inverse(first))
+        for label, vertex in choice.loop:
+            number, frame = choice.unfolded.decode(vertex)
+            target = search.symmetry.permute(search.quotient.state(number), inverse(compose(first, frame)))
+            group = -1 if label == 0 else int(groups[label - 1])
+            successors, options = search.runs.successors(states[-1])
+            fits = (successors == target).all(axis=1) & (threads.arena.fairness.group_of_label[options] == group)
+            index = int(np.flatnonzero(fits)[0])
+            states.append(successors[index].copy())
+            labels.append(int(options[index]))
+    return QuotientLasso(
+        initial=0,
+        prefix=(),
+        loop=((STUTTER, 0),),
+        concrete_states=np.stack(states),
+        concrete_labels=np.array(labels, np.uint32),
+        prefix_length=before,
+    )

@@ -1,0 +1,114 @@
+"""Converts runs over normalized states to runs with the absolute counter values that the nodes really hold."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from conclave.language.counters import (
+    ABSOLUTE_SPREAD,
+    counter_minima,
+    dead_indices,
+    map_counters,
+    normal_form,
+    reset_dead_counters,
+)
+from conclave.language.model import Model
+from conclave.language.steps import Step
+from conclave.language.types import CounterType
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.replay import ReplayError, trace_step
+from conclave.runs.trace import Change, Trace, TraceStep
+
+_ABSOLUTE_MODEL = "__with_real_numbers__"
+"""Attribute in which a model caches its copy with absolute counters."""
+
+
+def with_absolute_counters(trace: Trace) -> Trace:
+    """Replay a run with absolute counters; raise ``ReplayError`` unless its states have the same normal forms."""
+    model = trace.model
+    if not model.counting:
+        return trace
+    absolute = vars(model).get(_ABSOLUTE_MODEL) or vars(model).setdefault(_ABSOLUTE_MODEL, absolute_model(model))
+    interpreter, rules = Interpreter(absolute), {rule.name: rule for rule in absolute.rules}
+    state, steps = trace.initial, list[TraceStep]()
+    for step in trace:
+        model.load(state)
+        minima = counter_minima(model)
+        outcome = interpreter.perform(state, shift_step(step.step, minima))
+        if outcome is None or (outcome.state is None) != (step.state is None):
+            raise ReplayError(f"step {step.number} of the run, {step.step}, is another one with real numbers")
+        if outcome.state is not None:
+            model.load(outcome.state)
+            if normal_form(model) != step.state:
+                raise ReplayError(f"step {step.number} of the run, {step.step}, leads elsewhere with real numbers")
+            outcome = replace(outcome, state=reset_dead_counters(model))
+        replayed = trace_step(absolute, rules[step.step.rule], step.number, state, outcome)
+        steps.append(replace(replayed, changes=tuple(c for c in replayed.changes if not _is_dead_counter(model, c))))
+        state = state if outcome.state is None else outcome.state
+    result = replace(trace, model=absolute, steps=tuple(steps))
+    grown = " and ".join(f"{name} grows by {amount}" for name, amount in _absolute_growth(model, result).items())
+    return replace(result, remark=f"Each time round, {grown}. {trace.remark}".strip()) if grown else result
+
+
+def normalized_step_names(model: Model, trace: Trace) -> list[str]:
+    """Return the step names that a run with absolute counters has in the normalizing ``model``."""
+    if not model.counting:
+        return trace.names
+    interpreter, state, names = Interpreter(model), trace.initial, list[str]()
+    for step in trace:
+        model.load(step.before)
+        minima = counter_minima(model)
+        normalized = next(
+            candidate for candidate in interpreter.steps(state) if shift_step(candidate, minima) == step.step
+        )
+        names.append(str(normalized))
+        outcome = interpreter.perform(state, normalized)
+        state = state if outcome is None or outcome.state is None else outcome.state
+    return names
+
+
+def loop_growth(trace: Trace) -> dict[str, int]:
+    """Return how much the minimum of each growing counter type increases in one iteration of a lasso's loop."""
+    return (
+        _absolute_growth(trace.model, with_absolute_counters(trace))
+        if trace.model.counting and trace.loop_start is not None
+        else {}
+    )
+
+
+def _absolute_growth(model: Model, absolute: Trace) -> dict[str, int]:
+    """Like ``loop_growth``, for a run with absolute counters. ``model`` is the normalizing one."""
+    if absolute.loop_start is None:
+        return {}
+    minima = []
+    for state in (absolute.states[absolute.loop_start], absolute.states[-1]):
+        model.load(state)
+        minima.append(counter_minima(model))
+    before, after = minima
+    return {typ.name: number - before[typ] for typ, number in after.items() if number > before.get(typ, number)}
+
+
+def absolute_model(model: Model, limit: int = ABSOLUTE_SPREAD) -> Model:
+    """Return a copy of the model that stores absolute counter values up to ``limit``."""
+    cls = type(model)
+    body = {"__counts_on__": limit, "__module__": cls.__module__, "__doc__": cls.__doc__}
+    absolute: Model = type(cls.__name__, (cls,), body)(**model.parameters)
+    return absolute
+
+
+def _is_dead_counter(model: Model, change: Change) -> bool:
+    """Return whether the changed value is a counter of a permanently crashed node."""
+    return any(
+        var.name == change.variable and var.type.keys.index(change.keys[0]) in dead_indices(model, var)
+        for var in model.counting
+        if var.ignores_dead
+    )
+
+
+def shift_step(step: Step, offsets: dict[CounterType, int]) -> Step:
+    """Add ``offsets`` to the counters in a step's arguments."""
+    arguments = (
+        replace(arg, value=map_counters(arg.type, arg.value, lambda counter, number: number + offsets.get(counter, 0)))
+        for arg in step.arguments
+    )
+    return replace(step, arguments=tuple(arguments))

@@ -1,0 +1,80 @@
+"""The standard election properties, and which of them a model claims."""
+
+from __future__ import annotations
+
+import inspect
+import re
+from typing import Any
+
+from conclave.base.errors import ModelMistake, Position
+from conclave.language.election import AllBut, Election
+from conclave.language.model import Model, did_you_mean
+from conclave.language.properties import Property, TemporalProperty, properties_in, temporal_in
+
+
+def election_properties(cls: type[Model]) -> tuple[list[Property], list[TemporalProperty]]:
+    """Return the standard state and temporal properties; none if the model is not an election."""
+    if not issubclass(cls, Election):
+        return [], []
+    from conclave.specs import election
+
+    return properties_in(election), temporal_in(election)
+
+
+def election_property_names(cls: type[Model]) -> list[str]:
+    states, temporal = election_properties(cls)
+    return [*(prop.name for prop in states), *(prop.name for prop in temporal)]
+
+
+def inapplicable_properties(cls: type[Model]) -> dict[str, str]:
+    """Return the properties that need ``leader_of``, each with that reason, if the election does not define it."""
+    if not issubclass(cls, Election) or cls.leader_of is not Election.leader_of:
+        return {}
+    from conclave.specs.election import ABOUT_FOLLOWERS
+
+    return dict.fromkeys(ABOUT_FOLLOWERS, "the model has no leader_of(i), which says whom a node follows")
+
+
+def unclaimed_properties(cls: type[Model]) -> list[str]:
+    """Return the standard properties that ``cls`` does not claim; raise ``ModelMistake`` for invalid ``claims``."""
+    if not issubclass(cls, Election):
+        return []
+    standard = election_property_names(cls)
+    names: Any = cls.claims.names if isinstance(cls.claims, AllBut) else cls.claims
+    if not isinstance(names, tuple | list) or not all(isinstance(name, str) for name in names):
+        remedy = 'write claims = ("uniqueness", "agreement") or all_but("termination"); give anything else another name'
+        raise ModelMistake("claims is a tuple of the claims that the model makes", remedy, _claims_position(cls))
+    listed = [normalize_property_name(name) for name in names]
+    for name in listed:
+        if name not in standard:
+            raise ModelMistake(
+                f"there is no claim {name or repr(name)}{did_you_mean(name, standard)}",
+                f"claimed of elections is: {', '.join(standard)}; properties of the model itself are asked anyway",
+                _claims_position(cls),
+            )
+    inapplicable = inapplicable_properties(cls)
+    return [name for name in standard if (name in listed) is isinstance(cls.claims, AllBut) or name in inapplicable]
+
+
+def normalize_property_name(name: str) -> str:
+    return name.replace("_", " ").replace("-", " ")
+
+
+def _claims_position(cls: type[Model]) -> Position | None:
+    """Return the position of the assignment to ``claims``, if the source is available."""
+    owner = next(base for base in cls.__mro__ if "claims" in vars(base))
+    try:
+        lines, first = inspect.getsourcelines(owner)
+        file = inspect.getsourcefile(owner)
+    except (OSError, TypeError):
+        return None
+    matches = [
+        (line.index("claims"), number) for number, line in enumerate(lines, first) if _CLAIMS_ASSIGNMENT.match(line)
+    ]
+    if not file or not matches:
+        return None
+    margin = min(matches)[0]  # Deeper matches are locals of methods.
+    return Position(file, max(number for column, number in matches if column == margin), margin + 1)
+
+
+_CLAIMS_ASSIGNMENT = re.compile(r"\s+claims\s*(:[^=]+)?=")

@@ -1,0 +1,116 @@
+"""Selects the properties to check, among the standard election properties and the model's own."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import TypeVar
+
+from conclave.base.errors import UsageError
+from conclave.language.formula import Formula
+from conclave.language.model import Model
+from conclave.language.properties import (
+    NO_MODEL_ERROR,
+    LeftOut,
+    Property,
+    TemporalProperty,
+    invariants_of,
+    lemmas_of,
+    temporal_of,
+)
+from conclave.language.witnesses import witnesses_of
+from conclave.runs.election_properties import (
+    election_properties,
+    inapplicable_properties,
+    normalize_property_name,
+    unclaimed_properties,
+)
+from conclave.runs.step_properties import step_properties_of
+
+P = TypeVar("P", Property, TemporalProperty)
+
+
+@dataclass(frozen=True)
+class PropertySelection:
+    """The properties that a model is checked for.
+
+    states: the state properties, without "no model error".
+    temporal: the temporal properties, with their formulas.
+    errors: whether "no model error" is requested, rather than only checked along the way.
+    left_out: the reason for each property that is not checked with these parameters.
+    """
+
+    states: tuple[Property, ...]
+    temporal: tuple[tuple[TemporalProperty, Formula], ...]
+    errors: bool
+    left_out: Mapping[str, str]
+
+
+def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelection:
+    """Select the named properties, or by default all that the model claims. Lemmas are selected only by name.
+
+    Raise ``UsageError`` for an unknown name, and ``ModelMistake`` for an invalid formula or an unknown name in
+    ``claims``.
+    """
+    states, temporal = state_properties(model), temporal_properties(model)
+    states += step_and_reachability_properties(model)
+    if names:
+        states += _disambiguate(model, lemmas_of(model))
+    valid = [NO_MODEL_ERROR.name, *(prop.name for prop in states), *(prop.name for prop in temporal)]
+    unclaimed = unclaimed_properties(type(model))
+    left_out = {} if names else dict.fromkeys(unclaimed, "not claimed by the model")
+    selected = [_resolve_name(model, valid, name) for name in names] or [name for name in valid if name not in left_out]
+    skipped = {
+        name: reason for name, reason in inapplicable_properties(type(model)).items() if name in (*selected, *left_out)
+    }
+    selected, left_out = [name for name in selected if name not in skipped], left_out | skipped
+    formulas = []
+    for prop in temporal:
+        if prop.name in selected:
+            formula = prop.formula(model)
+            if isinstance(formula, LeftOut):
+                left_out[prop.name] = formula.reason
+            else:
+                formulas.append((prop, formula))
+    return PropertySelection(
+        tuple(p for p in states if p.name in selected), tuple(formulas), NO_MODEL_ERROR.name in selected, left_out
+    )
+
+
+def state_properties(model: Model) -> list[Property]:
+    return [*election_properties(type(model))[0], *_disambiguate(model, invariants_of(model))]
+
+
+def step_and_reachability_properties(model: Model) -> list[Property]:
+    """Return the properties that engines search for like invariants, although no single state violates them."""
+    return _disambiguate(model, [*step_properties_of(model), *witnesses_of(model)])
+
+
+def temporal_properties(model: Model) -> list[TemporalProperty]:
+    return [*election_properties(type(model))[1], *_disambiguate(model, temporal_of(model))]
+
+
+def _disambiguate(model: Model, properties: Sequence[P]) -> list[P]:
+    """Rename a model's properties that clash with standard ones, as in ``own uniqueness``."""
+    states, temporal = election_properties(type(model))
+    taken = {NO_MODEL_ERROR.name} | {prop.name for prop in states} | {prop.name for prop in temporal}
+    unique = {prop.name for prop in properties} - taken
+    renamed = []
+    for prop in properties:
+        name = prop.name
+        while name in taken or (name != prop.name and name in unique):
+            name = f"own {name}"
+        renamed.append(replace(prop, name=name))
+    return renamed
+
+
+def _resolve_name(model: Model, names: Sequence[str], name: str) -> str:
+    if not isinstance(name, str):
+        raise UsageError(f"{name!r} is not the name of a property, such as {names[-1]!r}")
+    key = normalize_property_name(name)
+    if key not in names:
+        close = difflib.get_close_matches(key, names, n=1)
+        hint = f"; did you mean {close[0]}?" if close else "."
+        raise UsageError(f"{type(model).__name__} has no property {key or repr(key)}{hint} It has: {', '.join(names)}")
+    return key

@@ -1,0 +1,110 @@
+"""Describes the scope of a verdict: the number of nodes, and which faults can occur how often."""
+
+from __future__ import annotations
+
+from conclave.language.additions import is_leftover_parameter, is_shadowed
+from conclave.language.fault_bounds import budget_parameter
+from conclave.language.model import Model, Rule
+from conclave.language.network import Order
+from conclave.language.overriding import suppressed_steps
+from conclave.language.params import UNLIMITED
+from conclave.language.partitions import Topology
+from conclave.language.party import party_argument
+from conclave.language.rules import RuleKind
+
+_FAULTS = {
+    "crashes": ("crash", "crashes"),
+    "restarts": ("restart", "restarts"),
+    "partitions": ("partition", "partitions"),
+    "broken_links": ("broken link", "broken links"),
+    "cut_links": ("cut link", "cut links"),
+    "wrong_suspicions": ("wrong suspicion", "wrong suspicions"),
+    "pauses": ("pause", "pauses"),
+    "hangs": ("hang", "hangs"),
+    "drift": ("tick of drift", "ticks of drift"),
+    "losses": ("lost message", "lost messages"),
+    "cuts": ("lost connection", "lost connections"),
+    "duplicates": ("duplicated message", "duplicated messages"),
+}
+
+NO_FAULTS = "no faults"
+
+
+def describe_faults(model: Model) -> str:
+    """Return text such as "at most 1 crash, any number of lost messages, reordering links", or "no faults"."""
+    phrases = [_describe_budget(model.parameters[name], name) for name in _effective_faults(model)]
+    for party in model.declared_parties.values():
+        for name in ("crashes", "restarts"):
+            phrase = _describe_budget(party_argument(party, name, model), name)
+            phrases.append(phrase and f"{phrase} of {party.title}")
+    phrases = [phrase for phrase in phrases if phrase]
+    if model.parameters.get("order") is Order.ANY:
+        phrases.append("reordering links")
+    if model.parameters.get("links") is Topology.ANY:
+        phrases.append("any links permanently broken")
+    custom = [
+        rule.name
+        for rule in model.rules
+        if rule.kind is RuleKind.FAULT and not belongs_to_environment(rule) and _has_budget(model, rule)
+    ]
+    if custom:
+        phrases.append(f"the model's own faults ({', '.join(custom)})")
+    lost = [override.name for override in suppressed_steps(type(model)) if not override.is_intentional]
+    return ", ".join(phrases or [NO_FAULTS]) + (f", without the environment's {' and '.join(lost)}" if lost else "")
+
+
+def _effective_faults(model: Model) -> list[str]:
+    """Return the parameters in ``_FAULTS`` that have their usual meaning: their fault exists and obeys them."""
+    cls, rules = type(model), {rule.name: rule for rule in model.rules if rule.function is not None}
+    lost = {override.name: override for override in suppressed_steps(cls)}
+    names = []
+    for name in filter(model.parameters.__contains__, _FAULTS):
+        steps = [step for step in {*rules, *lost} if budget_parameter(step, model.declared_parameters) == name]
+        steps = [step for step in steps if step in lost or rules[step].kind is RuleKind.FAULT]
+        obeys = [
+            step in rules and rules[step].bound == name and (step not in lost or lost[step].is_intentional)
+            for step in steps
+        ]
+        if any(obeys) or not (steps or is_shadowed(cls, name) or is_leftover_parameter(cls, name)):
+            names.append(name)
+    return names
+
+
+def absent_faults(model: Model) -> list[str]:
+    """Return the plural names of the model's faults that these parameters turn off."""
+    faults = _effective_faults(model)
+    return [plural for name, (_, plural) in _FAULTS.items() if name in faults and model.parameters[name] == 0]
+
+
+def _describe_budget(budget: int, name: str) -> str:
+    singular, plural = _FAULTS[name]
+    if budget == UNLIMITED:
+        return f"any number of {plural}"
+    return f"at most {budget} {singular if budget == 1 else plural}" if budget else ""
+
+
+def _has_budget(model: Model, rule: Rule) -> bool:
+    return rule.bound is None or model.parameters[rule.bound] != 0
+
+
+def belongs_to_environment(rule: Rule) -> bool:
+    """Return whether the rule comes from a mix-in or a link, rather than from the algorithm."""
+    shared = ("conclave.language.", "conclave.actors.") if rule.kind is RuleKind.FAULT else "conclave.language."
+    return rule.function is None or rule.function.__module__.startswith(shared)
+
+
+def describe_scope(model: Model) -> str:
+    """Return text such as "all interleavings, n=4, at most 1 crash"."""
+    parts = ["all interleavings"]
+    suppressed = {
+        budget_parameter(override.name, model.declared_parameters) for override in suppressed_steps(type(model))
+    }
+    covered = {*_effective_faults(model), *(suppressed - {rule.bound for rule in model.rules}), "order", "links"}
+    for name, parameter in model.declared_parameters.items():
+        value = model.parameters[name]
+        if name not in covered and (name == "n" or parameter.show(value) != parameter.show(parameter.default)):
+            parts.append(f"{name}={parameter.show(value)}")
+    faults = describe_faults(model)
+    if faults != NO_FAULTS or any(name in model.declared_parameters for name in _FAULTS):
+        parts.append(faults)
+    return ", ".join(parts)

@@ -1,0 +1,214 @@
+"""Formats nodes, messages, steps and values, in the same way for all reports."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from enum import Enum
+from pathlib import Path
+
+from conclave.base.errors import Position
+from conclave.language.data_types import ClassType, UnionType
+from conclave.language.model import InitialKind, Model, RuleAction, State
+from conclave.language.party import PartyType
+from conclave.language.rules import RuleKind
+from conclave.language.types import EnumType, MapType, OptionalType, Plain, RecordType, Type
+from conclave.runs.interpreter import Interpreter, Message
+from conclave.runs.needed_values import needed_values
+from conclave.runs.parties import is_party_of, party_types
+from conclave.runs.trace import Trace, TraceStep
+
+
+def printable(text: str) -> str:
+    """Escape control characters, so that names in a model cannot inject terminal commands."""
+    if text.isprintable():
+        return text
+    return "".join(c if c.isprintable() or c in _ALLOWED_SPACES else c.encode("unicode_escape").decode() for c in text)
+
+
+_ALLOWED_SPACES = "\n\u00a0\u202f"
+"""The newline and two no-break spaces, which are harmless although ``str.isprintable`` rejects them."""
+
+
+def doc_summary(doc: str) -> str:
+    """Return the first paragraph of a docstring as one line, without backquotes."""
+    return printable(" ".join(doc.split("\n\n")[0].split()).replace("``", ""))
+
+
+def format_position(position: Position) -> str:
+    """Format as ``models/bully.py:31``, or with the bare file name outside the working directory."""
+    path = Path(position.file)
+    try:
+        return f"{path.resolve().relative_to(Path.cwd())}:{position.line}"
+    except ValueError:
+        return f"{path.name}:{position.line}"
+
+
+def node_name(model: Model, node: Plain) -> str:
+    """Return a party's display name: ``node 2``, ``server 0``, or its own name if it has one."""
+    types = party_types(model)
+    if isinstance(node, Enum) or any(isinstance(typ, PartyType) and is_party_of(typ, node) for _, typ in types):
+        return short_node_name(model, node)
+    nouns = [noun for noun, typ in types if is_party_of(typ, node)]
+    kind = "node" if "node" in nouns or not nouns else " / ".join(dict.fromkeys(nouns))
+    return printable(f"{kind} {short_node_name(model, node)}")
+
+
+def short_node_name(model: Model, node: Plain) -> str:
+    """Return a party's shortest unambiguous name: ``2``, or its own name."""
+    types = party_types(model)
+    noun, typ = next(((noun, typ) for noun, typ in types if is_party_of(typ, node)), ("", None))
+    if typ is None:
+        return printable(str(node))
+    namesakes = [
+        enum
+        for _, enum in types
+        if isinstance(enum, EnumType) and enum != typ and typ.show(node) in enum.element_type.__members__
+    ]
+    return printable(f"{noun} {typ.show(node)}" if namesakes else typ.show(node))
+
+
+def format_content(model: Model, message: Message) -> str:
+    """Format a message's content, such as ``ELECTION, who=2`` for a record."""
+    return printable(format_value(model.networks[message.network].carries, message.content))
+
+
+def format_value(typ: Type, value: Plain) -> str:
+    """Format a value. A record has no brackets, no names for enum fields, and no fields that are None or constant."""
+    if not isinstance(typ, RecordType) or isinstance(typ, ClassType | UnionType):
+        return typ.show(value)
+    parts = []
+    for (name, part), field_value in zip(typ.fields, value, strict=True):
+        if (field_value is None and isinstance(part, OptionalType)) or part.size == 1:
+            continue
+        inner = part.element_type if isinstance(part, OptionalType) else part
+        parts.append(part.show(field_value) if isinstance(inner, EnumType) else f"{name}={part.show(field_value)}")
+    return ", ".join(parts) or "(nothing)"
+
+
+def format_step(model: Model, step: TraceStep) -> str:
+    """Format a step as a call, followed by the message that it receives: ``on_vote(i=0) takes 3 from 2``."""
+    arguments = [a for a in step.step.arguments if a.is_shown]
+    if step.received is None:
+        return printable(f"{step.step.rule}({', '.join(str(a) for a in arguments)})")
+    source = short_node_name(model, step.received.source)
+    target = short_node_name(model, step.received.target)
+    content = format_content(model, step.received)
+    if step.rule.action is not RuleAction.METHOD:
+        return printable(f"{step.step.rule}: {content} from {source} to {target}")
+    shown = [str(arguments[0]), *(str(a) for a in arguments[3:])]
+    return printable(f"{step.step.rule}({', '.join(shown)})") + f" takes {content} from {source}"
+
+
+def budget_names(model: Model) -> frozenset[str]:
+    """Return the variables that only count the remaining faults, which reports omit."""
+    faults = (
+        "crashes",
+        "restarts",
+        "wrong_suspicions",
+        "partitions",
+        "broken_links",
+        "cut_links",
+        "hangs",
+        "pauses",
+        "drift",
+        "party_crashes",
+        "party_restarts",
+    )
+    shared = {f"{fault}_left" for fault in faults}
+    per_link = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
+    return frozenset((shared | per_link) & model.variables.keys())
+
+
+def format_step_kind(step: TraceStep) -> str:
+    return "fault" if step.rule.kind is RuleKind.FAULT else ""
+
+
+def format_send(model: Model, message: Message) -> str:
+    """Format as ``sends 3 to 2``, with a note if the target is down or unreachable."""
+    text = f"sends {format_content(model, message)} to {short_node_name(model, message.target)}"
+    return f"{text} (lost: the receiver is down or unreachable)" if message.vanished else text
+
+
+def format_variable(typ: Type, value: Plain) -> str:
+    """Format a variable's value, abbreviating a map whose elements are all equal."""
+    if isinstance(typ, MapType) and len(value) > 1:
+        parts = [format_variable(typ.element_type, part) for part in value]
+        if len(set(parts)) == 1:
+            return f"all {parts[0]}" if not parts[0].startswith("all ") else parts[0]
+        parts = [f"({part})" if ": " in part else part for part in parts]
+        return ", ".join(f"{typ.domain.show(key)}: {part}" for key, part in zip(typ.keys, parts, strict=True))
+    if isinstance(typ, MapType) and value:
+        return format_variable(typ.element_type, value[0])
+    return typ.show(value)
+
+
+def environment_names(model: Model) -> set[str]:
+    """Return the variables that a model inherits from the environment, such as ``paused``."""
+    return {
+        name
+        for base in type(model).__mro__
+        if base.__module__.startswith("conclave.language.")
+        for name in vars(base)
+        if name in model.variables
+    }
+
+
+def initial_lines(trace: Trace) -> list[tuple[str, str]]:
+    """Return the names and formatted values of the variables that matter in the initial state.
+
+    Fault counters are omitted. So is a variable that always starts at its default value, if no step changes it or
+    depends on it, unless the run has no steps.
+    """
+    model = trace.model
+    hidden = budget_names(model) | model.networks.keys()
+    relevant = {change.variable for step in trace for change in step.changes}
+    if not trace.steps:
+        relevant = set(model.variables)
+    unchanged = model.variables.keys() - hidden - relevant - environment_names(model)
+    relevant |= needed_values(trace, unchanged)
+    lines = []
+    for (name, typ), value in zip(model.variables.items(), trace.initial, strict=True):
+        initial = model.initial_values[name]
+        is_default = initial.kind is InitialKind.LISTED and initial.listed == (typ.first,)
+        if name not in hidden and (name in relevant or not is_default):
+            lines.append((printable(name), printable(format_variable(typ, value))))
+    return lines
+
+
+def links_in_use(model: Model, state: State) -> list[tuple[str, str, str]]:
+    """Return each non-empty link as its network, ``0 → 1``, and its messages in delivery order."""
+    rows = []
+    values = dict(zip(model.variables, state, strict=True))
+    for name, links in model.networks.items():
+        for source, row in zip(links.node, values[name], strict=True):
+            for target, queue in zip(links.node, row, strict=True):
+                if queue:
+                    link = f"{links.node.show(source)} → {links.node.show(target)}"
+                    content = "; ".join(format_value(links.carries, message) for message in queue)
+                    rows.append((printable(name), printable(link), printable(content)))
+    return rows
+
+
+def join_with_and(names: Iterable[object]) -> str:
+    """Format as ``promised, phase and vote``."""
+    items = [str(name) for name in names]
+    return " and ".join(filter(None, [", ".join(items[:-1]), *items[-1:]]))
+
+
+def describe_irrelevant_steps(trace: Trace) -> str:
+    is_single = len(trace.aside) == 1
+    steps = f"step{'' if is_single else 's'} {join_with_and(sorted(trace.aside))}"
+    return f"{steps} {'has' if is_single else 'have'} no part in this"
+
+
+def describe_loop(trace: Trace) -> str:
+    """Describe how a lasso ends; empty for a finite run."""
+    if trace.loop_start is None:
+        return ""
+    if trace.loop_start == len(trace):
+        if not Interpreter(trace.model).enabled_steps(trace.states[-1]):
+            return "the run ends here: no step is enabled"
+        return "the run may end here: all enabled steps are optional"
+    first, last = trace.loop_start + 1, len(trace)
+    steps = f"step {first} repeats" if first == last else f"steps {first} to {last} repeat"
+    return f"end of the loop: {steps} forever"

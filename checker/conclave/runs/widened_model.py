@@ -1,0 +1,131 @@
+"""A copy of a model with wider bounds, in which the interpreter can continue from states on the horizon."""
+
+from __future__ import annotations
+
+import dis
+from collections.abc import Callable, Hashable, Iterator, Sequence
+from random import Random
+from types import FunctionType
+
+from conclave.base.deadline import check_deadlines
+from conclave.base.errors import ConclaveError
+from conclave.language import types
+from conclave.language.bytecode import functions_of
+from conclave.language.model import Model, Rule, State
+from conclave.language.referenced_names import reachable_names
+from conclave.language.rules import within
+from conclave.language.steps import Step
+from conclave.language.types import Plain, Type
+from conclave.runs.absolute_counters import absolute_model
+from conclave.runs.interpreter import Interpreter
+
+BOUND_INCREMENTS = (4, 2, 1)
+"""Amounts by which to raise the bounding parameters. The first that the model accepts is used."""
+
+
+class WidenedModel:
+    """A model with absolute counters, and larger values for the parameters that ``within`` reads.
+
+    ``is_wider`` is whether every bound was widened, which is impossible for a constant one.
+    """
+
+    def __init__(self, model: Model) -> None:
+        self._narrow = model
+        bounds = list(_parameters_of_bounds(model))
+        wide = _with_raised_parameters(model, set().union(*bounds))
+        self.is_wider = all(bounds) and (wide is not model or not bounds)
+        self.model = absolute_model(wide) if model.counting else wide
+        self.interpreter = Interpreter(self.model)
+        self._initial = next(self.model.initial_states())
+        self._successors: dict[State, dict[tuple[str, tuple[Plain, ...]], State | None]] = {}
+        """Cache of successors by state and step, since walks to different goals often share a prefix."""
+        self._values: dict[State, dict[Hashable, bool]] = {}
+
+    def embed(self, narrow: State) -> State:
+        """Convert a state of the original model to one of the widened model."""
+        values = dict(zip(self._narrow.variables, narrow, strict=True))
+        return tuple(
+            _embed_value(values[name], self._narrow.variables[name], typ, initial) if name in values else initial
+            for (name, typ), initial in zip(self.model.variables.items(), self._initial, strict=True)
+        )
+
+    def walks_to(
+        self, state: State, rules: Sequence[Rule], is_goal: Callable[[Step, State], bool], steps: int, random: Random
+    ) -> bool:
+        """Return whether a random walk over ``rules`` reaches a goal from ``state`` in at most ``steps`` steps."""
+        for _ in range(steps):
+            check_deadlines()
+            candidates = list(self.interpreter.steps(state, rules))
+            random.shuffle(candidates)
+            taken = self._first_change(state, candidates)
+            if taken is None:
+                return False
+            step, state = taken
+            if is_goal(step, state):
+                return True
+        return False
+
+    def holds(self, name: Hashable, predicate: Callable[[Model], object], state: State) -> bool:
+        """Evaluate a predicate in a state, cached under the unique ``name``. May raise ``ModelFault``."""
+        cache = self._values.setdefault(state, {})
+        if name not in cache:
+            cache[name] = bool(self.interpreter.evaluate(predicate, state))
+        return cache[name]
+
+    def _first_change(self, state: State, steps: Sequence[Step]) -> tuple[Step, State] | None:
+        """Return the first of ``steps`` that changes the state, with its successor."""
+        cache = self._successors.setdefault(state, {})
+        for step in steps:
+            key = step.rule, tuple([argument.value for argument in step.arguments])
+            if key not in cache:
+                outcome = self.interpreter.perform(state, step)
+                cache[key] = None if outcome is None or outcome.state == state else outcome.state
+            if (successor := cache[key]) is not None:
+                return step, successor
+        return None
+
+
+def _parameters_of_bounds(model: Model) -> Iterator[set[str]]:
+    """Yield, for each call of ``within``, the integer parameters that its condition reads."""
+    numbers = {name for name in model.declared_parameters if type(model.parameters[name]) is int} - {"n"}
+    for function in dict.fromkeys(functions_of(type(model).__mro__[:-1])):
+        for names in _arguments_of_within(function):
+            yield numbers & reachable_names(type(model), names)
+
+
+def _arguments_of_within(function: FunctionType) -> Iterator[list[str]]:
+    """Yield the names in each statement of a function that calls ``within``."""
+    aliases = {
+        name for name in function.__code__.co_names if name == "within" or function.__globals__.get(name) is within
+    }
+    names: list[str] | None = None
+    for op in dis.get_instructions(function) if aliases else ():
+        if op.opcode in dis.hasname and names is not None:
+            names.append(op.argval)
+        elif op.opcode in dis.hasname and op.argval in aliases:
+            names = []
+        elif op.opname == "POP_TOP" and names is not None:
+            yield names
+            names = None
+
+
+def _with_raised_parameters(model: Model, parameters: set[str]) -> Model:
+    for delta in BOUND_INCREMENTS if parameters else ():
+        try:
+            return type(model)(**{**model.parameters, **{name: model.parameters[name] + delta for name in parameters}})
+        except ConclaveError:
+            continue
+    return model
+
+
+def _embed_value(value: Plain, narrow: Type, wide: Type, initial: Plain) -> Plain:
+    """Convert a value to a wider type. New map keys take their values from ``initial``."""
+    if isinstance(narrow, types.MapType) and isinstance(wide, types.MapType):
+        old = dict(zip(narrow.keys, value, strict=True))
+        return tuple(
+            _embed_value(old[key], narrow.element_type, wide.element_type, new) if key in old else new
+            for key, new in zip(wide.keys, initial, strict=True)
+        )
+    if isinstance(narrow, types.RecordType) and isinstance(wide, types.RecordType):
+        return tuple(map(_embed_value, value, narrow.types, wide.types, initial))
+    return value

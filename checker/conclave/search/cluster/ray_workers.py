@@ -1,0 +1,165 @@
+"""Runs the partitions of a search as Ray actors, one per processor, which exchange states directly."""
+
+from __future__ import annotations
+
+import pickle
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+import numpy as np
+
+from conclave.base.deadline import Deadline
+from conclave.base.errors import UsageError
+from conclave.base.ray_cluster import RayCluster, describe_broken_machine, require_same_version
+from conclave.native.jit import JitModule
+from conclave.native.probes import read_records
+from conclave.search.cluster.cluster_search import WorkerLost
+from conclave.search.cluster.partition import Partition, PartitionReport, Words
+from conclave.search.memory.search_problem import SearchProblem
+from conclave.search.memory.sleep_sets import Footprint
+
+_MAX_RELAYED_FRONTIER = 20_000
+"""Up to this frontier size, states are relayed through the coordinator."""
+
+_STARTUP_SECONDS = 10.0
+"""If no further worker starts within this time, the search proceeds without the rest."""
+
+
+@dataclass(frozen=True)
+class RemoteProblem:
+    """A search problem for another machine. It carries ``assembly``, since code addresses are only valid locally."""
+
+    assembly: str
+    problem: SearchProblem
+    footprints: Sequence[Footprint]
+    conclave: str
+    """Digest of the coordinator's version of Conclave."""
+
+
+class Worker:
+    """The Ray actor that holds one partition."""
+
+    def begin(self, problem: bytes) -> None:
+        """Load the problem and compile its code."""
+        self._asked: RemoteProblem = pickle.loads(problem)
+        require_same_version(self._asked.conclave)
+        self._code = JitModule(self._asked.assembly, optimized=True)
+
+    def take_part(self, index: int, partitions: int, memory: int) -> None:
+        """Create the partition, with its initial states."""
+        problem = replace(self._asked.problem, step=self._code.address("step"), check=self._code.address("check"))
+        self._partition = Partition(problem, index, partitions, memory, self._asked.footprints)
+
+    def explore(self, is_next_level: bool, *received: Words) -> tuple[PartitionReport | Words, ...]:
+        """Call ``Partition.explore`` and flatten the result, so that Ray can route each array separately."""
+        report, rows = self._partition.explore(is_next_level, received)
+        return report, *rows
+
+    def explore_relayed(self, is_next_level: bool, *received: Words) -> tuple[PartitionReport, list[Words]]:
+        """Call ``Partition.explore`` and return everything to the coordinator."""
+        return self._partition.explore(is_next_level, received)
+
+    def do(self, name: str, *arguments: Any) -> Any:
+        """Call ``records`` or a method of the partition."""
+        return getattr(self if name == "records" else self._partition, name)(*arguments)
+
+    def records(self) -> bytes:
+        """Return the coverage records of the probes in this process."""
+        return read_records(self._code.address("recorded"))
+
+
+class RayWorkers:
+    """``Workers`` on a Ray cluster. Raises ``NoProcessor`` if none starts before the deadline.
+
+    max_workers: None uses all free processors.
+    memory: bytes that the workers may use on each machine.
+    """
+
+    def __init__(
+        self, machines: RayCluster, problem: RemoteProblem, max_workers: int | None, memory: int, deadline: Deadline
+    ) -> None:
+        self._machines, self._ray = machines, machines.ray
+        free = max(1, machines.free)
+        actor = self._ray.remote(num_cpus=1)(Worker)
+        self._workers = [actor.remote() for _ in range(min(max_workers or free, free))]
+        self._pending: list[Any] = []
+        try:
+            self._start(self._ray.put(pickle.dumps(problem)), deadline)
+            self.size, share = len(self._workers), machines.memory(memory)
+            self._results(
+                [worker.take_part.remote(index, self.size, share) for index, worker in enumerate(self._workers)]
+            )
+        except BaseException:
+            self.close()
+            raise
+        self._incoming: list[list[Any]] = [[] for _ in self._workers]
+        self._frontier = 0
+        self._is_direct = False
+
+    def _start(self, problem: Any, deadline: Deadline) -> None:
+        """Keep only the workers that start: another job may claim a processor first, or a machine may fail."""
+        calls = [worker.begin.remote(problem) for worker in self._workers]
+        self._machines.wait_for_any(calls, deadline)
+        ready: list[Any] = []
+        while len(ready) < len(calls):
+            timeout = _STARTUP_SECONDS if deadline.remaining is None else min(_STARTUP_SECONDS, deadline.remaining)
+            now_ready = self._ray.wait(calls, num_returns=len(ready) + 1, timeout=timeout)[0]
+            if len(now_ready) == len(ready):
+                break
+            ready = now_ready
+        self._machines.release([worker for worker, call in zip(self._workers, calls, strict=True) if call not in ready])
+        self._workers = [worker for worker, call in zip(self._workers, calls, strict=True) if call in ready]
+        self._results(ready)
+
+    def explore(self, is_next_level: bool) -> None:
+        """Start the next exchange. Small levels are relayed, since all-to-all transfers would dominate their time."""
+        self._is_direct = self._frontier > _MAX_RELAYED_FRONTIER
+        if not self._is_direct:
+            self._pending = [
+                worker.explore_relayed.remote(is_next_level, *incoming)
+                for worker, incoming in zip(self._workers, self._incoming, strict=True)
+            ]
+            return
+        results = [
+            worker.explore.options(num_returns=self.size + 1).remote(is_next_level, *incoming)
+            for worker, incoming in zip(self._workers, self._incoming, strict=True)
+        ]
+        self._pending = [result[0] for result in results]
+        self._incoming = [[result[index + 1] for result in results] for index in range(self.size)]
+
+    def reports(self, seconds: float) -> list[PartitionReport] | None:
+        if not self._are_ready(seconds):
+            return None
+        reports = self._results(self._pending)
+        if not self._is_direct:
+            self._incoming = [[np.concatenate(rows)] for rows in zip(*(sent for _, sent in reports), strict=True)]
+            reports = [report for report, _ in reports]
+        self._frontier = sum(report.unexpanded + report.next_level_size + report.sent for report in reports)
+        return reports
+
+    def call_all(self, name: str, *arguments: Any) -> list[Any]:
+        sent = [self._ray.put(argument) for argument in arguments]
+        return self._results([worker.do.remote(name, *sent) for worker in self._workers])
+
+    def call_one(self, partition: int, name: str, *arguments: Any) -> Any:
+        return self._results([self._workers[partition].do.remote(name, *arguments)])[0]
+
+    def close(self) -> None:
+        self._machines.release(self._workers)
+
+    def _are_ready(self, seconds: float) -> bool:
+        return len(self._ray.wait(self._pending, num_returns=self.size, timeout=seconds)[0]) == self.size
+
+    def _results(self, calls: list[Any]) -> list[Any]:
+        from ray.exceptions import RayError, RayTaskError
+
+        try:
+            return list(self._ray.get(calls))
+        except RayError as error:
+            # a RayError as the cause means lost input
+            if isinstance(error, RayTaskError) and not isinstance(error.cause, RayError):
+                raise error.cause from None
+            if "ModuleNotFoundError" in str(error):
+                raise UsageError(describe_broken_machine(str(error))) from None
+            raise WorkerLost(str(error)) from None

@@ -1,0 +1,77 @@
+"""Large arrays in lazily committed virtual memory, on huge pages if the system has them."""
+
+from __future__ import annotations
+
+import contextlib
+import ctypes
+import mmap
+import sys
+from collections.abc import Sequence
+from itertools import accumulate
+from typing import Any
+
+import numpy as np
+from numpy.typing import DTypeLike, NDArray
+
+HUGE_PAGE = 1 << 21
+
+DENSE_FROM = HUGE_PAGE // 2
+"""Size in bytes from which a dense array starts on huge pages."""
+
+_NORESERVE = 0x4000 if sys.platform == "linux" else 0
+"""``mmap.MAP_NORESERVE`` requires Python 3.13."""
+
+
+def reserve(length: int, dtype: DTypeLike, huge: bool = True, dense: bool = False) -> NDArray[Any]:
+    """Return a zeroed array whose pages are committed on first write and freed with its last view.
+
+    The first two megabytes use small pages, so that a small search stays small. A ``dense`` array will be written
+    entirely. From ``DENSE_FROM`` bytes on, it therefore starts on huge pages and is extended to fill at least one: a
+    page fault costs one or two microseconds, and more under contention. Raises ``MemoryError`` without address space.
+    """
+    width = np.dtype(dtype).itemsize
+    size = max(mmap.PAGESIZE, length * width)
+    huge_from = HUGE_PAGE
+    if dense and size >= DENSE_FROM:
+        huge_from = 0
+        size = max(size, HUGE_PAGE)
+        length = size // width
+    mapped = (
+        size if size < HUGE_PAGE else -(-size // HUGE_PAGE) * HUGE_PAGE
+    )  # whole huge pages, so that the mapping is aligned
+    flags = mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS | _NORESERVE
+    try:
+        memory = mmap.mmap(-1, mapped, flags=flags)
+    except (OSError, ValueError, OverflowError) as error:
+        raise MemoryError(f"no address space for {size} bytes") from error
+    huge_until = size // HUGE_PAGE * HUGE_PAGE
+    if huge and huge_until > huge_from and hasattr(mmap, "MADV_HUGEPAGE"):
+        with contextlib.suppress(OSError):  # a system without huge pages is slower, not wrong
+            memory.madvise(mmap.MADV_HUGEPAGE, huge_from, huge_until - huge_from)
+    return np.frombuffer(memory, dtype=dtype, count=length)
+
+
+def reserve_words(lengths: Sequence[int]) -> list[NDArray[np.uint64]]:
+    """Return page-aligned arrays of words from one mapping, since many system calls would slow a small search."""
+    page = mmap.PAGESIZE // 8
+    starts = [0, *accumulate(-(-length // page) * page for length in lengths)]
+    region = reserve(starts[-1], np.uint64, huge=False)
+    return [region[start : start + length] for start, length in zip(starts, lengths, strict=False)]
+
+
+def release(array: NDArray[Any], begin: int, end: int) -> None:
+    """Free the small pages in a range of a reserved array. They then read as zeros."""
+    memory = array.base.obj if isinstance(array.base, memoryview) else array.base
+    if not isinstance(memory, mmap.mmap) or not hasattr(mmap, "MADV_DONTNEED"):
+        return
+    first = -(-begin * array.itemsize // mmap.PAGESIZE) * mmap.PAGESIZE
+    last = end * array.itemsize // mmap.PAGESIZE * mmap.PAGESIZE
+    if last > first:
+        with contextlib.suppress(OSError):
+            memory.madvise(mmap.MADV_DONTNEED, first, last - first)
+
+
+def trim() -> None:
+    """Make the C library return freed memory to the system, if it supports that."""
+    with contextlib.suppress(AttributeError):
+        ctypes.CDLL(None).malloc_trim(0)

@@ -1,0 +1,167 @@
+"""Checks that a permutation commutes with the steps, by matching step-then-permute with permute-then-step."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+import z3
+
+from conclave.base.deadline import check_deadlines
+from conclave.compiler.expr import Expr, Sort
+from conclave.compiler.system import TransitionSystem
+from conclave.search.symmetry.normal_terms import NormalTerms
+from conclave.search.symmetry.renaming import Cells
+from conclave.smt import numbers
+from conclave.smt.limits import Limits
+from conclave.smt.numbers import Term
+from conclave.smt.solvers import check, session
+from conclave.smt.state_conditions import well_typed
+from conclave.smt.translate import Translator
+from conclave.smt.variables import state_vector
+
+RESOURCE_LIMIT = 10_000_000
+"""Z3's ``rlimit`` per query, about two seconds. Beyond it, the expressions are assumed to differ."""
+
+
+@dataclass(frozen=True)
+class StepSummary:
+    """The effect of an instance, as expressions over the unpermuted state.
+
+    observables: the guard, the error condition, the message count and possibly whether the least counter grows.
+    message: the renamed message that it receives from an unordered link.
+    after: the changed cells of the permuted successor.
+    link: equal for all instances that receive from the same link.
+    """
+
+    rule: int
+    observables: tuple[Expr, ...]
+    message: Expr | None
+    after: tuple[tuple[int, Expr], ...]
+    link: Any = field(compare=False)
+
+
+class StepMatcher:
+    """Matches the steps of one system. Z3 is consulted only for expressions that are not identical."""
+
+    def __init__(self, system: TransitionSystem, terms: NormalTerms) -> None:
+        self._system, self._terms = system, terms
+        self._equality: EquivalenceChecker | None = None
+
+    def images(self, lhs: Sequence[StepSummary], rhs: Sequence[StepSummary], renamed: Cells) -> list[int] | None:
+        """Return a bijection that maps each step in ``lhs`` to an equivalent one in ``rhs``, or None.
+
+        renamed: the permuted cells, for those that a step leaves unchanged.
+        """
+        candidates: defaultdict[StepSummary, list[int]] = defaultdict(list)
+        for k in reversed(range(len(rhs))):
+            candidates[rhs[k]].append(k)
+        matching = {k: candidates[step].pop() for k, step in enumerate(lhs) if candidates[step]}
+        unmatched = _by_link(rhs, [k for indices in candidates.values() for k in indices])
+        for group in _by_link(lhs, [k for k in range(len(lhs)) if k not in matching]):
+            steps = [lhs[k] for k in group]
+            partner = next(
+                (
+                    candidate
+                    for candidate in unmatched
+                    if self._groups_agree(steps, [rhs[k] for k in candidate], renamed)
+                ),
+                None,
+            )
+            if partner is None:
+                return None
+            unmatched.remove(partner)
+            matching.update(zip(group, partner, strict=True))
+        return [matching[k] for k in range(len(lhs))]
+
+    def _groups_agree(self, lhs: Sequence[StepSummary], rhs: Sequence[StepSummary], renamed: Cells) -> bool:
+        """Return whether two single steps, or two groups that each receive from one link, are equivalent.
+
+        A group is ordered by packed message, and renaming changes that order. So each enabled step needs a partner with
+        the same message, and all such pairs must agree.
+        """
+        terms = self._terms
+        if len(lhs) != len(rhs) or lhs[0].rule != rhs[0].rule:
+            return False
+        if lhs[0].message is None:
+            return self._agree(lhs[0], rhs[0], terms.true, renamed)
+        same_message = [[terms.eq(a.message, b.message) for b in rhs] for a in lhs]  # type: ignore[arg-type]
+        lhs_enabled, rhs_enabled = ([terms.or_(*step.observables[:2]) for step in steps] for steps in (lhs, rhs))
+        for k, enabled in enumerate(lhs_enabled):
+            partners = terms.or_(*(terms.and_(rhs_enabled[j], same_message[k][j]) for j in range(len(rhs_enabled))))
+            if not self.are_equal([(partners, terms.true)], enabled):
+                return False
+        for j, enabled in enumerate(rhs_enabled):
+            partners = terms.or_(*(terms.and_(lhs_enabled[k], same_message[k][j]) for k in range(len(lhs_enabled))))
+            if not self.are_equal([(partners, terms.true)], enabled):
+                return False
+        return all(
+            self._agree(a, b, terms.and_(lhs_enabled[k], rhs_enabled[j], same_message[k][j]), renamed)
+            for k, a in enumerate(lhs)
+            for j, b in enumerate(rhs)
+        )
+
+    def _agree(self, a: StepSummary, b: StepSummary, condition: Expr, renamed: Cells) -> bool:
+        """Return whether two steps are equivalent whenever ``condition`` holds."""
+        (guard, error, *rest), (b_guard, b_error, *b_rest) = a.observables, b.observables
+        no_error = self._terms.not_(error)
+        a_cells, b_cells = dict(a.after), dict(b.after)
+        after = [
+            (a_cells.get(cell, renamed[cell]), b_cells.get(cell, renamed[cell])) for cell in {**a_cells, **b_cells}
+        ]
+        return (
+            self.are_equal([(error, b_error)], condition)
+            and self.are_equal([(guard, b_guard)], condition, no_error)
+            and self.are_equal([*zip(rest, b_rest, strict=True), *after], condition, no_error, guard)
+        )
+
+    def are_equal(self, pairs: Sequence[tuple[Expr, Expr]], *conditions: Expr) -> bool:
+        """Return whether the expressions of each pair are equal whenever all ``conditions`` hold."""
+        pairs = [(a, b) for a, b in pairs if a is not b]
+        if not pairs or self._terms.false in conditions:
+            return True
+        with session():
+            if self._equality is None:
+                self._equality = EquivalenceChecker(self._system)
+            return self._equality.holds(pairs, conditions)
+
+
+def _by_link(steps: Sequence[StepSummary], indices: Sequence[int]) -> list[list[int]]:
+    """Group the indices of steps that receive from the same link. Every other step forms its own group."""
+    groups: defaultdict[Any, list[int]] = defaultdict(list)
+    for k in indices:
+        groups[k if steps[k].message is None else steps[k].link].append(k)
+    return list(groups.values())
+
+
+class EquivalenceChecker:
+    """Decides with Z3 whether expressions are equal in all well-typed states."""
+
+    def __init__(self, system: TransitionSystem) -> None:
+        state = state_vector(system)
+        self._translator = Translator(state.values)
+        self._solver = Limits().solver()
+        self._solver.add(well_typed(state))
+        self._solver.set("rlimit", RESOURCE_LIMIT)
+
+    def holds(self, pairs: Sequence[tuple[Expr, Expr]], conditions: Sequence[Expr]) -> bool:
+        """Return whether each pair is provably equal under ``conditions``."""
+        check_deadlines()
+        same = z3.And([self._equal(a, b) for a, b in pairs])
+        self._solver.push()
+        try:
+            self._solver.add(*(self._translator.truth(condition) for condition in conditions), z3.Not(same))
+            return bool(check(self._solver) == z3.unsat)
+        finally:
+            self._solver.pop()
+
+    def _equal(self, a: Expr, b: Expr) -> Term:
+        lhs, rhs = self._translator.value(a), self._translator.value(b)
+        if a.kind is Sort.INT:
+            return numbers.equal(lhs, rhs)
+        if a.kind is Sort.FIFO:
+            pairs = zip((*lhs.used, *lhs.items), (*rhs.used, *rhs.items), strict=True)
+            return z3.And([x == y for x, y in pairs])
+        return lhs == rhs

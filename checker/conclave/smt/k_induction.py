@@ -1,0 +1,127 @@
+"""k-induction: a property is invariant if it holds in the first k states of every run, and after any k good states.
+
+See M. Sheeran, S. Singh, G. Stålmarck, *Checking Safety Properties Using Induction and a SAT-Solver* (FMCAD 2000). The
+states of the inductive step are distinct, like those of a shortest counterexample. The hypothesis is strengthened by
+the largest inductive subset of the model's lemmas (C. Flanagan, K. R. M. Leino, *Houdini, an Annotation Assistant for
+ESC/Java*, FME 2001).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import combinations
+
+import z3
+
+from conclave.base.numerals import plural
+from conclave.compiler.system import Predicate
+from conclave.language.properties import Scope
+from conclave.runs.verdict import Outcome
+from conclave.smt.goal import SafetyGoal
+from conclave.smt.limits import ConflictLimitReached, Limits
+from conclave.smt.numbers import Term
+from conclave.smt.result import SymbolicResult, failure_result
+from conclave.smt.shortening import shrink_run
+from conclave.smt.unrolling import Unrolling
+
+
+class KInduction:
+    """Incremental k-induction for one property. ``candidates`` are unproved lemmas that may strengthen it."""
+
+    def __init__(self, goal: SafetyGoal, limits: Limits, candidates: Sequence[Predicate] = ()) -> None:
+        self._goal, self._limits = goal, limits
+        self._unrolling = Unrolling(goal.encoding, limits)
+        self._initial = self._unrolling.assumption(goal.encoding.initial, "initial", 0)
+        self._candidates = [self._term(lemma) for lemma in candidates]
+        self._lemmas: list[Term] = []
+        self._k = 1
+
+    def _term(self, predicate: Predicate) -> Term:
+        encoding = self._goal.encoding
+        return z3.Not(z3.Or(encoding.violated(predicate, Scope.ALWAYS), encoding.undefined(predicate, Scope.ALWAYS)))
+
+    def prove(self, max_k: int, conflicts: int) -> SymbolicResult | None:
+        """Continue up to ``max_k``. Return None if undecided or a query exceeds ``conflicts``. May raise ``GaveUp``."""
+        self._unrolling.solver.set("max_conflicts", conflicts)
+        try:
+            while self._k <= max_k:
+                result = self._base_case() or self._step_case()
+                if result is not None:
+                    return result
+                self._k += 1
+        except ConflictLimitReached:
+            pass
+        return None
+
+    def _base_case(self) -> SymbolicResult | None:
+        """Look for a violation after k - 1 steps. If there is none, assume so and unroll one more step."""
+        unrolling, goal, last = self._unrolling, self._goal, self._k - 1
+        if unrolling.length > last:
+            return None
+        for condition, name in ((goal.violated, "violated"), (goal.bad, "bad")):  # in order of priority
+            if self._limits.is_sat(unrolling.solver, self._initial, unrolling.assumption(condition, name, last)):
+                failure = shrink_run(goal, *unrolling.instances(unrolling.solver.model()))
+                assert failure is not None, "nothing is wrong at the end of a run that was to show it"
+                result = failure_result(goal.encoding, failure, last - 1, is_shortest=True)
+                return result.with_method("the base case of k-induction")
+        unrolling.assert_at(z3.Not(goal.bad), last)
+        unrolling.extend()
+        for lemma in self._lemmas:
+            unrolling.assert_at(lemma, self._k)
+        return None
+
+    def _step_case(self) -> SymbolicResult | None:
+        if self._has_cti():
+            if not self._candidates:
+                return None
+            self._prove_lemmas()
+            if self._has_cti():
+                return None
+        k, count = self._k, len(self._lemmas)
+        with_lemmas = f" and {plural(count, 'lemma')} of the model" if count else ""
+        reason = "every step preserves the property" if k == 1 else f"any {k} good states are followed by a good one"
+        result = SymbolicResult(Outcome.HOLDS, reason, k - 1, invariant=tuple(self._lemmas) if k == 1 else None)
+        return result.with_method(f"k-induction with k={k}{with_lemmas}")
+
+    def _has_cti(self) -> bool:
+        """Return whether k distinct good states can lead to a bad one. Distinctness constraints are added lazily."""
+        unrolling = self._unrolling
+        bad = unrolling.assumption(self._goal.bad, "bad", self._k)
+        while self._limits.is_sat(unrolling.solver, bad):
+            if self._k == 1:
+                return True
+            model = unrolling.solver.model()
+            states = [(frame, frame.read(model)) for frame in unrolling.frames[:-1]]
+            duplicates = [(a, b) for (a, x), (b, y) in combinations(states, 2) if x == y]
+            if not duplicates:
+                return True
+            for a, b in duplicates:
+                unrolling.solver.add(z3.Or([x != y for x, y in zip(a.terms, b.terms, strict=True)]))
+        return False
+
+    def _prove_lemmas(self) -> None:
+        """Run Houdini on the one-step unrolling: keep the candidates that are inductive relative to the goal.
+
+        They hold along every shortest counterexample, so they are asserted in all frames.
+        """
+        unrolling = self._unrolling
+        kept = dict(enumerate(self._candidates))
+        before = {k: unrolling.assumption(lemma, f"lemma {k}", 0) for k, lemma in kept.items()}
+        initial_solver = self._limits.solver()  # the unrolling excludes terminal initial states
+        initial_solver.add(self._goal.encoding.initial, self._goal.encoding.well_typed)
+        for k, lemma in [*kept.items()]:
+            initial_solver.add(z3.Bool(f"broken {k}") == z3.Not(lemma))
+            if self._limits.is_sat(initial_solver, z3.Bool(f"broken {k}")):
+                del kept[k]
+        after = {k: unrolling.assumption(z3.Not(lemma), f"broken {k}", 1) for k, lemma in kept.items()}
+        is_stable = False
+        while not is_stable:
+            is_stable = True
+            for k in [*kept]:
+                if self._limits.is_sat(unrolling.solver, after[k], *(before[j] for j in kept)):
+                    del kept[k]
+                    is_stable = False
+        self._candidates, self._lemmas = [], [*kept.values()]
+        for lemma in self._lemmas:
+            unrolling.assert_at(lemma, 0)
+            unrolling.assert_at(lemma, 1)

@@ -1,0 +1,80 @@
+"""A model paired with the factory of the system that should conform to it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import cache, lru_cache
+from typing import Any
+
+from conclave.language.counters import counter_minima
+from conclave.language.model import Model, State
+from conclave.language.steps import Step
+from conclave.language.types import MapType, Plain, Type
+from conclave.language.values import show
+from conclave.runs.absolute_counters import absolute_model, shift_step
+from conclave.runs.interpreter import Interpreter, StepOutcome
+from conclave.runs.parties import parties
+from conclave.systems.conformance.lazy_graph import LazyStateGraph
+
+CACHE_SIZE = 100_000
+
+
+@dataclass(frozen=True)
+class VariableSlot:
+    """The position in a state of a variable, or of one party's entry in it."""
+
+    name: str
+    type: Type
+    variable: int
+    key: int | None = None
+
+    def read(self, state: State) -> Plain:
+        return state[self.variable] if self.key is None else state[self.variable][self.key]
+
+
+class ConformanceSetup:
+    """Data shared by all runs. ``size_warning`` explains why the model's inferred open sizes may be too small."""
+
+    def __init__(self, model: Model, start: Callable[..., Any], size_warning: str = "") -> None:
+        self.start, self.graph = start, LazyStateGraph(model, size_warning)
+        self.model = self.graph.model
+        self.concrete = absolute_model(model) if model.counting else model
+        """The model with absolute counter values; states of ``model`` are normalized."""
+        self.visible: Model = type(self.concrete)(**model.parameters)
+        """The model that the system may inspect. It holds the state before the current step."""
+        self.rules = {rule.name: rule for rule in self.concrete.rules}
+        self.parties = parties(self.concrete)
+        self._interpreter = Interpreter(self.concrete)
+        self.outcome = lru_cache(CACHE_SIZE)(self._outcome)
+        self.live_parties = lru_cache(CACHE_SIZE)(self._live_parties)
+        self.slot = cache(self._slot)
+        self.steps = 0
+        """Total number of steps that systems have taken."""
+        self.compared: set[str] = set()
+        """Names of the variables that have been compared."""
+
+    def denormalize(self, state: State, step: Step) -> Step:
+        """Return ``step`` with its counter arguments shifted to their absolute values in ``state``."""
+        if not self.model.counting:
+            return step
+        self.model.load(state)
+        return shift_step(step, counter_minima(self.model))
+
+    def _outcome(self, state: State, step: Step) -> StepOutcome:
+        outcome = self._interpreter.perform(state, self.denormalize(state, step))
+        assert outcome is not None, f"{step} is possible for engines alone"
+        return outcome
+
+    def _live_parties(self, state: State) -> tuple[Plain, ...]:
+        self.visible.load(state)
+        return tuple(party for party in self.parties if self.visible.is_up(party))
+
+    def _slot(self, party: Plain, name: str) -> VariableSlot | None:
+        value_type = self.concrete.variables.get(name)
+        if value_type is None or name in self.concrete.networks:
+            return None
+        index = list(self.concrete.variables).index(name)
+        if isinstance(value_type, MapType) and party in value_type.domain:
+            return VariableSlot(f"{name}[{show(party)}]", value_type.element_type, index, value_type.keys.index(party))
+        return VariableSlot(name, value_type, index)

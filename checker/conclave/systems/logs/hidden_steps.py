@@ -1,0 +1,217 @@
+"""Hidden steps, which leave no line: steps of the environment, and steps that only send messages.
+
+They change no variable of the algorithm. A node whose log has ended may also have crashed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import partial
+from itertools import chain
+
+from conclave.language.bound_rules import RuleAction
+from conclave.language.model import State
+from conclave.language.rules import RuleKind, Timing
+from conclave.language.steps import Step
+from conclave.language.types import CounterType, RecordType
+from conclave.runs.interpreter import Message, StepOutcome
+from conclave.systems.logs.event import Event, Logs
+from conclave.systems.logs.step_matcher import StepMatcher
+
+MAX_HIDDEN_SENDS = 2
+"""Maximum number of hidden sending steps before an event. For faults, one is enough."""
+
+
+@dataclass(frozen=True)
+class MatchedStep:
+    """A step of the run being built. ``event`` is None if the step is not logged."""
+
+    before: State
+    outcome: StepOutcome
+    event: Event | None
+    is_missing: bool = False
+    """Whether the step should have left a line."""
+
+
+HiddenPath = tuple[list[MatchedStep], State]
+"""Hidden steps, and the state that they lead to."""
+
+
+class HiddenSteps:
+    def __init__(self, matcher: StepMatcher, logs: Logs) -> None:
+        self.matcher, self.logs = matcher, list(logs.nodes.values())
+        model = matcher.model
+        shared = matcher.environment | {timer.variable for timer in model._timers}
+        shared |= {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
+        self.environment = frozenset(k for k, name in enumerate(model.variables) if name in shared)
+        self.links = frozenset(k for k, name in enumerate(model.variables) if name in model.networks)
+        self.faults = {rule.name for rule in model.rules if rule.name in shared or rule.timing is Timing.TICK}
+        self.faults -= {"crash", "restart"}
+        named = {event.step for log in self.logs for event in log}
+        self.silent_rules = {rule.name for rule in model.rules if rule.network is None} - named - shared
+        """The rules that may leave no line if they only send messages."""
+        self.duplications = [rule for rule in model.rules if rule.action is RuleAction.DUPLICATE]
+        self.losses = [rule for rule in model.rules if rule.action is RuleAction.LOSE]
+        self._last_use: dict[Message, int] = {}
+        """For each message, the index of the last event that may receive it."""
+        carried = [links.carries for links in model.networks.values()]
+        self._counters = {
+            name
+            for value_type in carried
+            if isinstance(value_type, RecordType)
+            for name, part in value_type.fields
+            if isinstance(part, CounterType)
+        }
+        self._event_indexes = [self._index(log) for log in self.logs]
+
+    def _index(self, log: Sequence[Event]) -> dict[object, dict[str, int]]:
+        """Index the last event of each shape by a counter in its message, such as the term, or else by None."""
+        index: dict[object, dict[str, int]] = {}
+        for position, event in enumerate(log):
+            logged = event.message.items() if isinstance(event.message, dict) else ()
+            key = next(
+                ((name, value) for name, value in logged if name in self._counters and isinstance(value, int)), None
+            )
+            index.setdefault(key, {})[repr((event.step, event.sender, event.message))] = position
+        return index
+
+    def paths(self, start: HiddenPath, event: Event, positions: Sequence[int], faults: bool) -> Iterator[HiddenPath]:
+        """Yield hidden paths that may precede ``event``, shortest first, beginning with ``start`` itself.
+
+        If ``faults``, they consist of steps of the environment, otherwise of steps that send messages.
+        """
+        yield start
+        visited, level = {start[1]}, [start]
+        for _ in range(1 if faults else MAX_HIDDEN_SENDS):
+            next_level: list[HiddenPath] = []
+            for moves, before in level:
+                for step in self._relevant_steps(before, event, positions, faults):
+                    for extra, after in self._take(before, step, self.environment | self.links):
+                        if after not in visited:
+                            visited.add(after)
+                            next_level.append(([*moves, *extra], after))
+                            yield next_level[-1]
+            level = next_level
+
+    def _relevant_steps(self, state: State, event: Event, progress: Sequence[int], faults: bool) -> Iterator[Step]:
+        """Yield the steps that may affect ``event``: global ones, and those of its node or its sender."""
+        names = self.matcher.names.nodes
+        ended = {names[log[-1].node] for log, done in zip(self.logs, progress, strict=True) if log and done == len(log)}
+        node = names[event.node]
+        involved = {node, node if event.sender is None else names[event.sender]}
+        for step in self.matcher.local_steps:
+            actor = self.matcher.actor(step)
+            if step.rule == "crash":
+                is_relevant = faults and actor in ended
+            elif step.rule in self.faults:
+                is_relevant = faults and (actor == node or (actor is None and not isinstance(event.message, dict)))
+            else:
+                is_relevant = not faults and step.rule in self.silent_rules and self.matcher.may_receive(event)
+                is_relevant = is_relevant and (event.sender is None or actor in involved)
+            if is_relevant:
+                yield step
+
+    def missing(self, state: State, event: Event) -> Iterator[HiddenPath]:
+        """Yield steps whose lines may be missing, of the event's node or of its sender."""
+        names = self.matcher.names.nodes
+        receipts = [rule for rule in self.matcher.model.rules if rule.kind is RuleKind.RECEIVE]
+        for step in chain(self.matcher.local_steps, self.matcher.interpreter.steps(state, receipts)):
+            actor = self.matcher.actor(step)
+            is_relevant = event.sender is None or actor in (names[event.node], names[event.sender])
+            if actor is None or not is_relevant or step.rule in self.faults or step.rule in ("crash", "restart"):
+                continue
+            outcome = self.matcher.perform(state, step)
+            if outcome is not None and outcome.state is not None and outcome.state != state:
+                yield [MatchedStep(state, outcome, None, is_missing=True)], outcome.state
+
+    def send_ahead(self, state: State, event: Event, positions: Sequence[int]) -> HiddenPath:
+        """Take the hidden sending steps of the event's node whose messages other nodes log later."""
+        moves: list[MatchedStep] = []
+        for step in self.matcher.local_steps:
+            if step.rule in self.silent_rules and self.matcher.actor(step) == self.matcher.names.nodes[event.node]:
+                for extra, after in self._take(state, step, self.links):
+                    if any(self._must_be_sent(message, state, positions) for message in extra[0].outcome.sent):
+                        moves, state = [*moves, *extra], after
+        return moves, state
+
+    def _must_be_sent(self, message: Message, state: State, positions: Sequence[int]) -> bool:
+        """Return whether a later event may receive ``message``, and it is not already in transit."""
+        links = self.matcher.model.networks[message.network]
+        table = dict(zip(self.matcher.model.variables, state, strict=True))[message.network]
+        in_transit = message.content in table[links.node.index(message.source)][links.node.index(message.target)]
+        return not in_transit and self.is_needed(message, positions)
+
+    def duplicate(self, state: State, event: Event, positions: Sequence[int]) -> HiddenPath:
+        """Duplicate the message of ``event`` if the network allows it and a later event may receive it again."""
+        moves: list[MatchedStep] = []
+        for step in list(self.matcher.interpreter.steps(state, self.duplications)) if self.duplications else ():
+            message = self._message(step)
+            carries = self.matcher.model.networks[message.network].carries
+            matches = message.target == self.matcher.names.nodes[event.node]
+            matches = matches and self.matcher.is_message(event, message.source, carries, message.content)
+            if matches and self._is_single(message, state) and self.is_needed(message, positions):
+                for extra, after in self._take(state, step, self.environment | self.links):
+                    moves, state = [*moves, *extra], after
+        return moves, state
+
+    def _is_single(self, message: Message, state: State) -> bool:
+        links = self.matcher.model.networks[message.network]
+        table = dict(zip(self.matcher.model.variables, state, strict=True))[message.network]
+        link = table[links.node.index(message.source)][links.node.index(message.target)]
+        return bool(link.count(message.content) == 1)
+
+    def _message(self, step: Step) -> Message:
+        network = self.matcher.rules[step.rule].network
+        assert network is not None
+        target, source, content = (argument.value for argument in step.arguments)
+        return Message(network, source, target, content)
+
+    def repair(self, state: State) -> HiddenPath:
+        """Let the environment recover: heal links and withdraw wrong suspicions."""
+        taken = []
+        for step in self.matcher.local_steps:
+            rule = self.matcher.rules[step.rule]
+            if rule.name in self.faults and rule.kind is RuleKind.RULE and rule.timing is not Timing.TICK:
+                for moves, after in self._take(state, step, self.environment):
+                    taken += moves
+                    state = after
+        return taken, state
+
+    def _take(self, state: State, step: Step, allowed: frozenset[int]) -> Iterator[HiddenPath]:
+        """Yield the step if it is enabled, changes the state, and changes only ``allowed`` variables."""
+        outcome = self.matcher.perform(state, step)
+        if outcome is None or outcome.state is None or outcome.state == state:
+            return
+        changed = {k for k, (old, new) in enumerate(zip(state, outcome.state, strict=True)) if old != new}
+        if changed <= allowed or step.rule == "crash":
+            yield [MatchedStep(state, outcome, None)], outcome.state
+
+    def lose_unneeded(self, state: State, positions: Sequence[int]) -> HiddenPath:
+        """Lose the messages that no later event can receive."""
+        taken: list[MatchedStep] = []
+        while True:
+            for step in self.matcher.interpreter.steps(state, self.losses):
+                if not self.is_needed(self._message(step), positions):
+                    paths = list(self._take(state, step, self.environment | self.links))
+                    if paths:
+                        taken += paths[0][0]
+                        state = paths[0][1]
+                        break
+            else:
+                return taken, state
+
+    def is_needed(self, message: Message, positions: Sequence[int]) -> bool:
+        """Return whether a later event may receive ``message``."""
+        names = self.matcher.names.nodes
+        k = next((k for k, log in enumerate(self.logs) if log and names[log[0].node] == message.target), None)
+        if k is None or message.vanished:
+            return False
+        if message not in self._last_use:
+            carries = self.matcher.model.networks[message.network].carries
+            fields = zip(carries.names, message.content, strict=True) if isinstance(carries, RecordType) else ()
+            keys = [None, *(item for item in fields if item[0] in self._counters)]
+            indexes = [position for key in keys for position in self._event_indexes[k].get(key, {}).values()]
+            receives = partial(self.matcher.is_message, source=message.source, carries=carries, content=message.content)
+            self._last_use[message] = max((i for i in indexes if receives(self.logs[k][i])), default=-1)
+        return self._last_use[message] >= positions[k]

@@ -1,0 +1,128 @@
+"""The set of sent messages, for networks with unbounded loss, duplication and reordering.
+
+Such a message may arrive at any later time. No step takes a message away from another node, so the search never has to
+backtrack over the interleaving. Messages are indexed by the fields that events mention.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Iterator, Mapping
+from itertools import islice
+from typing import Any
+
+from conclave.language.model import State
+from conclave.language.network import Order
+from conclave.language.types import Plain, RecordType
+from conclave.runs.interpreter import Message
+from conclave.systems.logs.event import Event
+from conclave.systems.logs.step_matcher import StepMatcher
+
+MAX_MESSAGES = 100_000
+"""Older messages count as lost."""
+
+MAX_CANDIDATES = 100
+
+Key = tuple[Any, ...]
+
+
+class SentMessages:
+    """All sent messages in order, with indexes by field values."""
+
+    def __init__(self, matcher: StepMatcher) -> None:
+        self.matcher = matcher
+        model = matcher.model
+        self.networks = {
+            name: links for name, links in model.networks.items() if links.order is Order.ANY and not links.is_monotonic
+        }
+        self.variable_indexes = {name: list(model.variables).index(name) for name in self.networks}
+        self._order: deque[Message] = deque()
+        self._present: dict[Message, None] = {}
+        self._index: dict[tuple[str, ...], dict[Key, dict[Message, None]]] = {}
+        self._forgotten = 0
+
+    def __len__(self) -> int:
+        return self._forgotten + len(self._order)
+
+    def add(self, message: Message) -> None:
+        """Record a message, unless it was lost at once or has been sent before."""
+        if message.vanished or message.network not in self.networks or message in self._present:
+            return
+        self._present[message] = None
+        self._order.append(message)
+        for fields, index in self._index.items():
+            index.setdefault(self._key(message, fields), {})[message] = None
+
+    def truncate(self, count: int) -> None:
+        """Backtrack to the point at which ``count`` messages had been sent."""
+        while len(self) > count:
+            self._drop(self._order.pop())
+
+    def drop_oldest(self) -> None:
+        while len(self._order) > MAX_MESSAGES:
+            self._drop(self._order.popleft())
+            self._forgotten += 1
+
+    def _drop(self, message: Message) -> None:
+        del self._present[message]
+        for fields, index in self._index.items():
+            del index[self._key(message, fields)][message]
+
+    def recent_to(self, node: Plain) -> list[Message]:
+        return [message for message in islice(reversed(self._order), MAX_CANDIDATES) if message.target == node][::-1]
+
+    def matching(self, event: Event) -> Iterator[Message]:
+        """Yield the messages that ``event`` may have received, latest first."""
+        if not self.matcher.may_receive(event):
+            return
+        logged = event.message if isinstance(event.message, Mapping) else {}
+        fields = tuple(name for name, value in logged.items() if not isinstance(value, Mapping | list))
+        if fields not in self._index:
+            index: dict[Key, dict[Message, None]] = {}
+            for message in self._order:
+                index.setdefault(self._key(message, fields), {})[message] = None
+            self._index[fields] = index
+        key = (self.matcher.names.nodes[event.node], *(self._index_value(name, logged[name]) for name in fields))
+        for message in list(islice(reversed(self._index[fields].get(key, {})), MAX_CANDIDATES)):
+            if self.matcher.is_message(event, message.source, self.networks[message.network].carries, message.content):
+                yield message
+
+    def _index_value(self, name: str, value: Any) -> str:
+        """Convert a logged field value to its form in the index, which has nodes by number."""
+        names = self.matcher.names
+        carried: list[Any] = [links.carries for links in self.networks.values() if _is_record(links.carries)]
+        types = (dict(t.fields).get(name) for t in carried)
+        is_member = any(t == names.type or getattr(t, "element_type", None) == names.type for t in types)
+        return _text(names.nodes.get(value, value) if is_member else value)
+
+    def _key(self, message: Message, fields: tuple[str, ...]) -> Key:
+        value_type: Any = self.networks[message.network].carries
+        parts = dict(zip(value_type.names, message.content, strict=True)) if _is_record(value_type) else {}
+        return (message.target, *(_text(parts.get(name)) for name in fields))
+
+    def with_only(self, state: State, message: Message) -> State:
+        """Return ``state`` with ``message`` as the only one in transit."""
+        links = self.networks[message.network].node
+        table = tuple(
+            tuple(
+                (message.content,) if (source, target) == (message.source, message.target) else () for target in links
+            )
+            for source in links
+        )
+        position = self.variable_indexes[message.network]
+        return (*state[:position], table, *state[position + 1 :])
+
+    def with_empty_links(self, state: State) -> State:
+        for name, position in self.variable_indexes.items():
+            size = len(list(self.networks[name].node))
+            state = (*state[:position], (((),) * size,) * size, *state[position + 1 :])
+        return state
+
+
+def _is_record(value_type: Any) -> bool:
+    return isinstance(value_type, RecordType)
+
+
+def _text(value: Plain) -> str:
+    """Return a value's form in the index. Logs refer to enum members by name."""
+    return str(getattr(value, "name", value))

@@ -1,0 +1,44 @@
+"""What the output says of initial states, and of how a model was read."""
+
+import pytest
+
+from conclave import Model, check
+from conclave.checking.hints.reading_notes import reading_notes
+from conclave.command.show import show_run
+from conclave.reports.run_page import run_report
+from tests.language.own_names import derive
+
+WAIT = "\n    @rule\n    def wait(self):\n        self.level[0] = 1"
+
+
+@pytest.mark.parametrize(
+    ("declaration", "initial", "is_noted"),
+    [
+        ("Map(Range(3), Range(3), initial=Among([1, 2]))", 2, True),
+        ("Map(Range(3), Range(3), initial=lambda m: Among([1, 2]))", 2, True),
+        ("Map(Range(3), Var(Range(3), initial=Among([1, 2])))", 2**3, False),
+        ("Map(Range(2), Range(3), initial=Among([[1, 1], [2, 2]]))", 2, False),
+        ("Map(Range(3), Range(3), initial=1)", 1, False),
+    ],
+)
+def test_initial_states_are_counted_and_among_is_explained(declaration, initial, is_noted, capsys):
+    run = check(derive(Model, f"    vote = {declaration}{WAIT}"), engine="explorer")
+    show_run(run)
+    for text in (capsys.readouterr().out, run_report(run)):
+        assert (f"{initial} initial states" in text) == (initial > 1)
+        assert ("all keys of vote start with the same value" in text) == is_noted
+
+
+@pytest.mark.parametrize(("guard", "is_noted"), [("self.level[0] < self.slips", True), ("self.slips != 0", False)])
+def test_a_parameter_that_bounds_a_fault_besides_is_noted(guard, is_noted):
+    body = f"""
+    slips = Param(1)
+    @fault
+    def slip(self):
+        self.level[0] = 0
+    @rule
+    def climb(self):
+        when({guard})
+        self.level[0] = 1
+"""
+    assert bool(reading_notes(derive(Model, body)())) == is_noted

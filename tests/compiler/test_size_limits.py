@@ -1,0 +1,75 @@
+"""Models that are too large say so at once, and which size would do."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from conclave import Model, Range, Var, check
+from conclave.base.deadline import Deadline
+from conclave.base.errors import UsageError
+from conclave.compiler import size_limits as module
+from conclave.compiler.compile import compile_model
+from conclave.compiler.size_limits import compile_limits
+from conclave.models.bully import Bully
+from conclave.models.chang_roberts import ChangRoberts
+from conclave.models.raft import Raft
+from tests.random_cases import large
+
+WIDE = """
+from conclave import Model, Param, Range, Var, rule
+
+
+class Wide(Model):
+    size = Param(1000)
+    x = Var(Range(size))
+
+    @rule(a=Range(size), b=Range(size))
+    def jump(self, a: int, b: int) -> None:
+        self.x = b
+"""
+
+
+@pytest.mark.parametrize("n", [50, 300])
+def test_too_many_initial_states(n: int) -> None:
+    """10! are fewer than ten million, and 11! are more."""
+    with pytest.raises(UsageError, match="the largest n that would do is n=10"):
+        check(ChangRoberts, n=n, engine="explorer")
+
+
+def test_a_rule_with_a_million_choices(tmp_path: Path) -> None:
+    (tmp_path / "wide.py").write_text(WIDE)
+    with pytest.raises(UsageError, match=r"jump has 1 000 000 choices .* is size=500"):
+        check(str(tmp_path / "wide.py"))
+
+
+@pytest.mark.parametrize(
+    "first", [module._ESTIMATES[0], large((1, 0.4, 0.0))], ids=["at once", "at the second estimate"]
+)
+def test_a_model_that_takes_minutes_to_compile(monkeypatch: pytest.MonkeyPatch, first: tuple) -> None:
+    monkeypatch.setattr(module, "_ESTIMATES", (first, *module._ESTIMATES[1:]))
+    monkeypatch.setattr(module, "_ESTIMATE_AFTER_SECONDS", 0.3)
+    with pytest.raises(UsageError, match=r"n=50 is too large: .* try n=\d+, or wait for it with --seconds"):
+        check(Raft, n=50)
+
+
+@pytest.mark.parametrize(("n", "seconds"), [(50, None), (50, 0.3), (300, None)])
+def test_links_with_a_capacity_of_billions(n: int, seconds: float | None) -> None:
+    """The room doubles with each node: nobody has the memory to list it, whatever time there is."""
+    with pytest.raises(UsageError, match=r"room for more than 1 000 000 numbers.* the largest n that would do is n=13"):
+        check(Bully, n=n, seconds=seconds)
+
+
+def test_a_time_limit_disables_the_estimate() -> None:
+    model = Bully(n=3)
+    with compile_limits(model, [], Deadline(1000.0)):
+        compile_model(model, [])
+
+
+def test_a_model_without_rules() -> None:
+    class Still(Model):
+        x = Var(Range(3))
+
+    run = check(Still)
+    assert run.figures is not None and run.figures.states == 1

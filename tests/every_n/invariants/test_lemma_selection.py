@@ -1,0 +1,33 @@
+"""Questions about every number of nodes are answered with few lemmas, and given up where few nodes are enough."""
+
+from __future__ import annotations
+
+import pytest
+
+from conclave.every_n.invariants import lemma_selection
+from conclave.every_n.invariants.goals import translate_goal, translate_lemmas
+from conclave.every_n.invariants.lemma_selection import LemmaSelector
+from conclave.every_n.invariants.proof import ProofGap
+from conclave.every_n.prover import InvariantProver
+from conclave.every_n.translation.transitions import translate_rules
+from conclave.models.ring import Ring
+from conclave.specs.election import uniqueness
+
+
+def test_few_lemmas_are_found_with_few_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(lemma_selection, "FIRST_RLIMIT", 1)  # no attempt with all of them succeeds
+    rules = translate_rules(Ring())
+    stated = [one for name in Ring().lemma_names for one in translate_lemmas(rules.vocabulary, getattr(Ring, name))]
+    goal = translate_goal(rules.vocabulary, uniqueness)
+    step = next(one for one in rules.steps if one.name == "notice")
+    found = LemmaSelector(rules).refute([step.guard, *goal.violation_after(step)], [goal, *stated])
+    assert found is not None
+    assert len(found) == 1
+
+
+def test_a_state_with_few_nodes_ends_the_search(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(lemma_selection, "SEEDS", (0,))  # the others are not needed
+    prover = InvariantProver(Ring(restarts=1, crashes=1))
+    found = prover.prove(uniqueness)
+    assert isinstance(found, ProofGap)
+    assert "leader[1] is 1" in prover.describe_cti(uniqueness, found)  # also where messages carry sets

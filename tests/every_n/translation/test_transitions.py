@@ -1,0 +1,116 @@
+"""The formulas of rules say what the interpreter does: a proof over them would say nothing otherwise."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from itertools import islice
+from random import Random
+from typing import Any
+
+import pytest
+import z3
+
+from conclave.base.errors import ModelMistake
+from conclave.every_n.translation.declarations import variable_of
+from conclave.every_n.translation.transitions import (
+    GuardedTransition,
+    initial_transition,
+    translate_rule,
+    translate_rules,
+)
+from conclave.every_n.translation.translator import RuleTranslator
+from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.language.model import Model, RuleAction, State
+from conclave.language.network import ANY
+from conclave.language.params import UNLIMITED
+from conclave.models.bully import Bully
+from conclave.models.chang_roberts import ChangRoberts
+from conclave.models.raft import Raft
+from conclave.runs.absolute_counters import absolute_model
+from conclave.runs.interpreter import Interpreter
+from tests.every_n.against_interpreter import Instance, compare
+from tests.every_n.made_sets import MadeSets
+from tests.every_n.small_models import MaybeNone, SaidTwice, Stuffed
+from tests.random_cases import cases, large
+from tests.random_models import model_of
+
+EVERYTHING = {"crashes": 1, "restarts": 1, "losses": 1, "duplicates": 1, "wrong_suspicions": 1}
+
+
+def walked(model: Model, most: int, seed: int = 0) -> list[State]:
+    """States that a few random runs come by."""
+    random, interpreter = Random(seed), Interpreter(model)
+    found: dict[State, None] = {}
+    for _ in range(3):
+        state = random.choice(list(zip(range(50), interpreter.initial_states(), strict=False)))[1]
+        for _ in range(most):
+            found[state] = None
+            after = [outcome.state for outcome in interpreter.outcomes(state) if outcome.state is not None]
+            if not after:
+                break
+            state = random.choice(after)
+    return random.sample(list(found), min(most, len(found)))
+
+
+@pytest.mark.parametrize(
+    ("of", "n", "parameters"),
+    [
+        (ChangRoberts, 1, {}),
+        (SaidTwice, 1, {}),  # one of two equal messages is left
+        (MaybeNone, 1, {}),
+        (Stuffed, 2, {}),  # the same ballot twice is more than half of two nodes
+        (MadeSets, 3, {}),
+        (ChangRoberts, 4, {}),
+        (ChangRoberts, 2, {"announcement": True, **EVERYTHING}),
+        (Bully, 3, {"crashes": 1}),
+        (Bully, 2, {"crashes": UNLIMITED, "restarts": 1, "duplicates": 1}),
+        (Bully, 2, {"asks_suspects": False, **EVERYTHING}),
+        large(*(Raft, 2, {"prevote": True, "check_quorum": True, "early_timeouts": 1, "crashes": 1})),
+    ],
+)
+def test_formulas_allow_what_the_interpreter_does_and_nothing_else(
+    of: type[Model], n: int, parameters: dict[str, Any]
+) -> None:
+    if of in (ChangRoberts, Bully, Raft):  # the others' networks are told of no order
+        parameters = {**parameters, "order": ANY}
+    rules = translate_rules(of(**parameters))
+    model = absolute_model(of(**parameters, n=n))
+    steps = {step.name: step for step in rules.steps}
+    instance = Instance(model, rules.vocabulary, rules.leaves)
+    assert all(instance.begins(rules.initially, state) for state in islice(model.initial_states(), 5))
+    states = walked(model, 5)
+    facts = GuardedTransition("facts", z3.And(rules.facts), {}, rules.leaves)
+    assert all(instance.begins(facts, state) for state in states)  # what proofs take for granted is true
+    count, missing, extra = compare(instance, steps, states)
+    assert count >= 2 * n
+    assert missing == []
+    assert extra == [] or UNLIMITED in parameters.values()  # there, how many messages are on their way is not told
+
+
+def test_formulas_of_random_rules_allow_what_the_interpreter_does() -> None:
+    compared = 0
+    for seed in range(cases(60)):
+        model = model_of(seed, 1).model()
+        vocabulary = Vocabulary(type(model), model.parameters)
+        for name, declared in model.declared_variables.items():
+            try:
+                vocabulary.variables[name] = variable_of(RuleTranslator(vocabulary), name, declared)
+            except ModelMistake as mistake:
+                vocabulary.variables[name] = mistake
+        leaves = vocabulary.leaves
+        steps = {}
+        for rule in model.rules:
+            with suppress(ModelMistake):
+                if rule.action is not RuleAction.DUPLICATE:
+                    steps[rule.name] = translate_rule(vocabulary, rule, leaves)
+        instance, beginning = Instance(model, vocabulary, leaves), initial_transition(vocabulary, leaves)
+        assert all(instance.begins(beginning, state) for state in islice(model.initial_states(), 5)), f"model {seed}"
+        count, missing, _ = compare(instance, steps, walked(model, 3, seed), only_known=True)
+        assert missing == [], f"model {seed}"
+        compared += count
+    assert compared > cases(100)
+
+
+def test_an_untranslatable_built_in_fault_is_named_without_a_line() -> None:
+    with pytest.raises(ModelMistake, match=r"^the step partition cannot be translated for every n"):
+        translate_rules(Raft(partitions=1))

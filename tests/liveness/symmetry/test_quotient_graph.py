@@ -1,0 +1,153 @@
+"""What is decided of runs on representatives is what is decided on all states."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from conclave import (
+    Anything,
+    Bool,
+    Counter,
+    Formula,
+    Map,
+    Model,
+    Range,
+    Var,
+    atom,
+    eventually,
+    rule,
+    temporal,
+    when,
+)
+from conclave.checking.run_engine import run_engine
+from conclave.models.randomized import Randomized
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Run
+from conclave.search.symmetry import symmetry_reduction
+from tests.random_cases import cases
+from tests.search.symmetry.alike_models import alike_model
+from tests.search.symmetry.raft_election import RaftElection
+
+MEMORY = 24 << 20
+MOST = 10_000
+"""States of models that are looked at one by one, too."""
+
+ONE_BY_ONE = "all states were searched one by one"
+
+
+def verdicts(run: Run) -> dict[str, tuple[Outcome, bool]]:
+    return {verdict.property: (verdict.outcome, bool(verdict.vacuous)) for verdict in run.verdicts}
+
+
+@pytest.fixture(autouse=True)
+def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
+    monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 100.0)
+
+
+@pytest.mark.parametrize("part", range(2))
+def test_random_models(part: int) -> None:
+    """Fair or not, with loops that nodes go round under other names; every counterexample is replayed."""
+    decided = 0
+    for seed in range(part, cases(32), 2):
+        made, source, _ = alike_model(seed, seed % 3 == 0)
+        request = Request(made(), "model", (), MEMORY, threads=1)
+        some = run_engine(request)
+        figures = some.figures
+        if figures is None or figures.representatives is None or figures.states > MOST or not figures.complete:
+            continue
+        whole = run_engine(replace(request, options={"no_symmetry": True}))
+        assert verdicts(some) == verdicts(whole), f"seed {seed}\n{source}"
+        decided += not any(ONE_BY_ONE in note for note in some.notes)
+    assert decided
+
+
+@pytest.mark.parametrize("model", [Randomized(n=3), RaftElection(n=3)], ids=["randomized", "raft"])
+def test_elections_need_no_more_than_representatives(model: Randomized | RaftElection) -> None:
+    request = Request(model, "model", (), MEMORY, threads=1)
+    some, whole = run_engine(request), run_engine(replace(request, options={"no_symmetry": True}))
+    assert some.figures is not None and some.figures.representatives is not None
+    assert verdicts(some) == verdicts(whole)
+    assert not any(ONE_BY_ONE in note for note in some.notes)
+    lengths = [[len(verdict.trace) for verdict in run.verdicts if verdict.trace is not None] for run in (some, whole)]
+    assert lengths[0] == lengths[1] != []
+
+
+class HotPotato(Model):
+    """Whoever has it may eat it, or pass it on."""
+
+    Node = Range(3)
+    at = Var(Node, initial=Anything)
+    eaten = Var(Bool)
+
+    @rule(fair=None, i=Node, j=Node)
+    def pass_on(self, i: int, j: int) -> None:
+        when(self.at == i != j and not self.eaten)
+        self.at = j
+
+    @rule(i=Node)
+    def eat(self, i: int) -> None:
+        when(self.at == i and not self.eaten)
+        self.eaten = True
+
+    @temporal
+    def it_is_eaten(self) -> Formula:
+        return eventually(atom(HotPotato.is_eaten))
+
+    def is_eaten(self) -> bool:
+        return self.eaten
+
+
+class ColdPotato(HotPotato):
+    """Whoever gets it again and again will eat it."""
+
+    @rule(fair="strong", i=HotPotato.Node)
+    def eat(self, i: int) -> None:
+        super().eat(i)
+
+
+@pytest.mark.parametrize(("model", "outcome"), [(HotPotato(), Outcome.VIOLATED), (ColdPotato(), Outcome.HOLDS)])
+def test_nodes_take_turns(model: HotPotato, outcome: Outcome) -> None:
+    """There is a single representative with the potato, in which somebody can eat: but it is never the same one."""
+    run = run_engine(Request(model, "model", (), MEMORY, threads=1))
+    assert run.figures is not None and (run.figures.states, run.figures.representatives) == (6, 2)
+    told = run.verdicts[-1]
+    assert told.outcome is outcome and not any(ONE_BY_ONE in note for note in run.notes)
+    if told.trace is not None:
+        assert (len(told.trace), told.trace.loop_start) == (2, 0)
+
+
+class Tickets(Model):
+    """Everybody may draw a higher ticket, for ever."""
+
+    Node = Range(3)
+    Ticket = Counter(spread=2)
+    ticket = Map(Node, Ticket)
+    served = Var(Bool)
+
+    @rule(i=Node, fair=None)
+    def draw(self, i: int) -> None:
+        when(not self.served)
+        self.ticket[i] = max(self.ticket[j] for j in self.Node) + 1
+
+    @rule(i=Node)
+    def serve(self, i: int) -> None:
+        when(all(self.ticket[i] > self.ticket[j] for j in self.Node if j != i) and not self.served)
+        self.served = True
+
+    @temporal
+    def somebody_is_served(self) -> Formula:
+        return eventually(atom(Tickets.is_served))
+
+    def is_served(self) -> bool:
+        return self.served
+
+
+def test_unbounded_counters_need_the_full_graph() -> None:
+    request = Request(Tickets(), "model", (), MEMORY, threads=1)
+    some = run_engine(request)
+    assert some.figures is not None and some.figures.representatives is not None
+    assert verdicts(some) == verdicts(run_engine(replace(request, options={"no_symmetry": True})))
+    assert some.notes == (f"{ONE_BY_ONE} for somebody is served",)

@@ -1,0 +1,43 @@
+"""Models as decision processes: what all fair runs reach is certain, and without luck nothing else is."""
+
+from __future__ import annotations
+
+from random import Random
+
+import pytest
+
+from conclave import check
+from conclave.checking.verdicts.temporal import decide
+from conclave.language.formula import Atom, eventually
+from conclave.liveness.run_graph import RunGraph
+from conclave.probability.mdp import build_mdp
+from conclave.probability.queries import ReachabilityQuery
+from conclave.runs.probabilistic_results import Value
+from conclave.runs.request import Request
+from conclave.search.exploration import explore
+from tests.checking.fair_models import MODELS, with_random_fairness
+from tests.liveness.ltl.test_growing_counters import InOrder
+from tests.random_cases import cases
+
+
+@pytest.mark.parametrize("name", MODELS)
+def test_a_goal_of_all_fair_runs_has_probability_one(name: str) -> None:
+    make, predicates, _ = MODELS[name]
+    for seed in range(cases(8)):
+        model = with_random_fairness(make(), Random(f"{name} {seed}"))
+        runs = RunGraph(explore(Request(model, threads=1)))
+        for predicate in predicates:
+            goal = Atom("goal", predicate)
+            runs.evaluate([goal])
+            holds = runs.values(goal).holds
+            prospect = ReachabilityQuery(build_mdp(runs), runs.fairness, runs.graph.initial, holds)
+            always = decide(runs, eventually(goal)).holds
+            assert (prospect.probability()[0] == Value.exactly(1)) == always or (
+                prospect.steps.is_probabilistic and not always
+            )
+
+
+def test_messages_whose_numbers_grow_may_always_come_in_order() -> None:
+    found = check(InOrder, properties="no model error", options={"chances": True, "until": "is_overtaken"}).chances
+    assert found is not None
+    assert (found.least, found.most) == (Value.exactly(0), Value.exactly(1))

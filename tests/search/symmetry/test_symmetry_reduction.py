@@ -1,0 +1,121 @@
+"""Nodes are looked at only where a search gets long, and never for longer than it has taken."""
+
+from __future__ import annotations
+
+import pytest
+
+from conclave import Map, Model, Optional, Param, Range, Var, check, rule, when
+from conclave.base.deadline import check_deadlines
+from conclave.models.chang_roberts import ChangRoberts
+from conclave.runs.property_selection import select_properties
+from conclave.runs.request import Request
+from conclave.search.exploration import explore
+from conclave.search.memory import memory_search
+from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.search import Search, SearchStatus
+from conclave.search.symmetry import quotient_search, symmetry_reduction
+from conclave.search.symmetry.proof import SymmetryProver
+from conclave.search.symmetry.quotient_search import QuotientSearch
+from tests.search.symmetry.raft_election import RaftElection
+
+
+def search_of(model: RaftElection | ChangRoberts, may_reduce: bool = True) -> Search:
+    request = Request(model, "model", ("uniqueness",), 256 << 20)
+    found = explore(request, list(select_properties(model, ("uniqueness",)).states), may_reduce=may_reduce).search
+    assert found.status is SearchStatus.DONE
+    return found
+
+
+def test_a_small_search_is_left_alone(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delattr(SymmetryProver, "is_symmetry")
+    assert isinstance(search_of(ChangRoberts(n=5)), MemorySearch)
+
+
+def test_a_long_search_restarts_on_the_quotient(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 100.0)
+    monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 10_000)
+    found, whole = search_of(RaftElection(n=4)), search_of(RaftElection(n=4), may_reduce=False)
+    assert isinstance(found, QuotientSearch) and isinstance(whole, MemorySearch)
+    assert found.representatives < found.states == whole.states
+    assert whole.transitions > 10_000, "the first search had begun"
+
+
+def test_slow_detection_is_retried_later(monkeypatch: pytest.MonkeyPatch) -> None:
+    asked = []
+
+    def is_symmetry(self: SymmetryProver, to: tuple[int, ...]) -> bool:
+        asked.append(to)
+        while True:
+            check_deadlines()
+
+    monkeypatch.setattr(SymmetryProver, "is_symmetry", is_symmetry)
+    monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 1000)
+    monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 0.0)
+    assert isinstance(search_of(ChangRoberts(n=6)), MemorySearch)
+    assert len(asked) > 1
+
+
+class Broadcast(Model):
+    """One of two values is announced, and each node picks it up: 1 + 2 * 2^n states."""
+
+    n = Param(10)
+    Node = Range(n)
+    said = Var(Optional(Range(2)))
+    got = Map(Node, Optional(Range(2)))
+
+    @rule(v=Range(2))
+    def announce(self, v):
+        when(self.said is None)
+        self.said = v
+
+    @rule(i=Node)
+    def pick_up(self, i):
+        when(self.said is not None and self.got[i] is None)
+        self.got[i] = self.said
+
+
+class Pairs(Model):
+    """Nodes choose partners; those that have one look alike, but are not exchangeable. 764 matchings of 8 nodes."""
+
+    n = Param(8)
+    Node = Range(n)
+    partner = Map(Node, Optional(Node))
+
+    @rule(i=Node, j=Node)
+    def pair(self, i, j):
+        when(i != j and self.partner[i] is None and self.partner[j] is None)
+        self.partner[i] = j
+        self.partner[j] = i
+
+
+@pytest.fixture
+def at_once(monkeypatch):
+    monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 100.0)
+    monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
+
+
+@pytest.mark.usefixtures("at_once")
+def test_none_and_the_first_value_are_distinguished():
+    found = explore(Request(Broadcast(), memory=256 << 20), may_reduce=True).search
+    assert (found.states, found.symmetry.fields.tried) == (1 + 2 * 2**10, 0)
+
+
+@pytest.mark.usefixtures("at_once")
+@pytest.mark.parametrize(("free", "kind"), [(10**12, QuotientSearch), (0, MemorySearch)])
+def test_symmetry_that_costs_more_than_it_saves_is_given_up(free, kind, monkeypatch):
+    monkeypatch.setattr(quotient_search, "FREE_PERMUTATIONS", free)
+    monkeypatch.setattr("conclave.search.exploration._SLICE", 1e-3)
+    monkeypatch.setattr(memory_search, "_MAX_SLICE", 1e-3)
+    found = explore(Request(Pairs(), memory=256 << 20), may_reduce=True).search
+    assert isinstance(found, kind) and found.states == 764
+
+
+@pytest.mark.parametrize("threads", [1, 2])
+def test_paused_rounds_give_the_same_result(threads, monkeypatch):
+    def found():
+        run = check("bully", n=3, crashes=1, restarts=1, properties="uniqueness", engine="explorer", threads=threads)
+        return run.figures.states, run.figures.transitions, repr(run.verdict("uniqueness").trace)
+
+    whole = found()
+    monkeypatch.setattr(memory_search, "_MAX_SLICE", 1e-4)
+    assert found() == whole
