@@ -117,6 +117,7 @@ def random_block(random, depth, indent):
     return [*lines, *([f"{indent}return"] if len(indent) > 8 and random.random() < 0.2 else [])]
 
 
+@pytest.mark.filterwarnings("ignore:the model has only one state")
 @pytest.mark.parametrize("seed", range(25))
 def test_the_lines_are_those_that_python_never_runs(tmp_path, seed):
     head = "class Random(Model):\n    x = Var(Range(4))\n    y = Var(Range(4))\n"

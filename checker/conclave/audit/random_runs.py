@@ -13,7 +13,7 @@ from random import Random
 
 from conclave.audit.comparison import StateComparison, instance_arguments, time_budget, value_of
 from conclave.audit.discrepancy import AuditError, error_discrepancy, property_discrepancy
-from conclave.base.errors import ModelFault
+from conclave.base.errors import ModelFault, ModelMistake
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.system import CellState, Instance, TransitionSystem
 from conclave.language.model import Model, Rule, State
@@ -143,6 +143,8 @@ class _RandomRuns:
                 value: bool | ModelFault = bool(self._interpreter.evaluate(prop.function, state))
             except ModelFault as error:
                 value = error
+            except ModelMistake:  # it speaks of earlier states, with ever(...)
+                continue
             if value is not True and not isinstance(value, Overflow) and self._is_in_scope(prop, state):
                 self._contradictions[prop.name] = partial(
                     property_discrepancy, self.model, state, prop.name, prop.function, value, "True in every state"

@@ -54,7 +54,7 @@ def is_predicate(evaluator: Evaluator, callee: Any) -> bool:
 def forgets_return(function: core.Function) -> bool:
     """Return whether a function has a body but never returns a value."""
     returns = (node for node in function.nodes if isinstance(node, core.Return))
-    return bool(function.body) and all(getattr(node.at.syntax, "value", True) is None for node in returns)
+    return bool(function.body) and all(node.text == "return" for node in returns)
 
 
 def check_result(evaluator: Evaluator, function: core.Function, result: Any) -> None:
@@ -102,7 +102,7 @@ def _diagnose(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str
     if isinstance(value, Cases):
         return next(filter(None, (_diagnose(evaluator, case, node) for case, _ in value.cases)), None)
     if isinstance(value, Stream) and not value.is_view:
-        return "an iterator", FORGOT_ALL
+        return "an iterator", FORGOT_ALL.replace("list(...)", f"list({node.text})")
     if isinstance(value, Method | Closure):
         return describe(value), "call it"
     if (
