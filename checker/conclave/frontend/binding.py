@@ -32,9 +32,8 @@ def bind(
     signature = f"{function.name}({', '.join(names)})"
     for name, value in keywords.items():
         if name in bound or name not in names[function.unnamed :]:
-            raise ModelMistake(
-                f"{signature} has no parameter {name}{did_you_mean(name, names)} left to give", remedy, position
-            )
+            problem = f"{signature} has no parameter {name}{did_you_mean(name, names)} left to give"
+            raise ModelMistake(problem, remedy, position)
         bound[name] = value
     extra = arguments[function.positional :]
     if (extra and function.rest is None) or any(name not in bound and name not in function.optional for name in names):
@@ -48,7 +47,6 @@ def bind(
 def default_of(function: Function, name: str) -> Any:
     """Return the default value of a parameter. The function must not be an inner function."""
     python = function.source.function
-    positional = zip(
-        reversed(function.parameters[: function.positional]), reversed(python.__defaults__ or ()), strict=False
-    )
+    names = function.parameters[: function.positional]
+    positional = zip(reversed(names), reversed(python.__defaults__ or ()), strict=False)
     return (dict(positional) | (python.__kwdefaults__ or {}))[name]

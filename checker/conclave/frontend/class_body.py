@@ -38,11 +38,8 @@ def never_called(model: type[Model]) -> Iterator[ModelMistake]:
     """Yield a mistake for each unused method that returns nothing, and so probably lacks a rule decorator."""
     for node, file in _unused_methods(model):
         if not any(isinstance(inner, ast.Return) and inner.value for inner in ast.walk(node)):
-            yield ModelMistake(
-                f"{node.name} is no rule, and nothing calls it",
-                "write @rule(...) or @receive(...) above it, or remove it",
-                node_position(node, file),
-            )
+            remedy = "write @rule(...) or @receive(...) above it, or remove it"
+            yield ModelMistake(f"{node.name} is no rule, and nothing calls it", remedy, node_position(node, file))
 
 
 def unchecked_predicates(model: type[Model]) -> dict[str, str]:

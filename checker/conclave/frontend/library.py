@@ -116,10 +116,8 @@ class _CallBuilder:
         """Return a lambda with ``count`` parameters, whose body is built by ``result``."""
         names = tuple(f"%{k}" for k in range(count))
         body = (core.Return(self.at, result(*(Local(self.at, name) for name in names))),)
-        source = self.scope.source
-        function = core.Function(
-            self.at, "<lambda>", names, count, 0, None, frozenset(), frozenset(names), body, source
-        )
+        source, local = self.scope.source, frozenset(names)
+        function = core.Function(self.at, "<lambda>", names, count, 0, None, frozenset(), local, body, source)
         return core.Lambda(self.at, function, ())
 
     def key(self, key: Expression | None) -> Expression | None:
@@ -204,9 +202,8 @@ class _CallBuilder:
         return self.builtin("fold", function, over, self.tuple_of(*([initial] if initial else [])))
 
     def prod(self, over: Expression, /, *, start: Expression | None = None) -> Expression:
-        return self.fold(
-            self.function(lambda a, b: core.Binary(self.at, "*", a, b), 2), over, start or Constant(self.at, 1)
-        )
+        multiply = self.function(lambda a, b: core.Binary(self.at, "*", a, b), 2)
+        return self.fold(multiply, over, start or Constant(self.at, 1))
 
     def divmod(self, a: Expression, b: Expression, /) -> Expression:
         quotient_and_remainder = self.function(
@@ -245,9 +242,8 @@ def _guard(name: str) -> Callable[..., Expression]:
             return builder.builtin(name, as_condition(condition))
         if isinstance(extra[-1], Constant) and isinstance(extra[-1].value, str):
             extra = extra[:-1]  # a message, as for assert
-        parts = [
-            f"({arg.text})" if " or " in arg.text or " if " in arg.text else arg.text for arg in (condition, *extra)
-        ]
+        texts = [argument.text for argument in (condition, *extra)]
+        parts = [f"({text})" if " or " in text or " if " in text else text for text in texts]
         return builder.refuse(f"{name} takes one condition", f"write {name}({' and '.join(parts)})")
 
     return lowering

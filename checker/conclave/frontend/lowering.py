@@ -138,10 +138,8 @@ class _Lowering:
         if args.kwarg:
             refused = self.refuse(tree, f"**{args.kwarg.arg}", "name each parameter, with a default if it is optional")
             function.body = (core.Evaluate(function.at, refused), *function.body)
-        if not is_inner and any(
-            isinstance(statement, core.Fail) and "NotImplementedError" in statement.text
-            for statement in function.body[:1]
-        ):
+        first = function.body[0] if function.body else None
+        if not is_inner and isinstance(first, core.Fail) and "NotImplementedError" in first.text:
             function.body = self.abstract_body(function)
         return function
 
@@ -173,9 +171,8 @@ class _Lowering:
     def _Nonlocal(self, node: ast.Nonlocal) -> Block:
         if all(any(name in names for names in self.scopes) for name in node.names):
             return ()
-        return self.statement_of(
-            self.refuse(node, "nonlocal for a name outside of the method", "keep state in variables of the model")
-        )
+        construct = "nonlocal for a name outside of the method"
+        return self.statement_of(self.refuse(node, construct, "keep state in variables of the model"))
 
     def _Expr(self, node: ast.Expr) -> Block:
         if isinstance(node.value, ast.Constant):
@@ -197,9 +194,8 @@ class _Lowering:
         if len(node.targets) == 1:
             return (core.Assign(at, value, self.target(node.targets[0])),)
         temporary = self.temporary(node.value)
-        return core.Assign(at, value, temporary), *(
-            core.Assign(at, temporary, self.target(target)) for target in node.targets
-        )
+        copies = (core.Assign(at, temporary, self.target(target)) for target in node.targets)
+        return core.Assign(at, value, temporary), *copies
 
     def _AnnAssign(self, node: ast.AnnAssign) -> Block:
         if node.value is None:
@@ -231,17 +227,14 @@ class _Lowering:
         return (core.While(self.at(node), self.condition(node.test), self.block(node.body), self.block(node.orelse)),)
 
     def _Match(self, node: ast.Match) -> Block:
-        subject, patterns = (
-            self.temporary(node.subject),
-            PatternLowering(self.at, self.expression, self.resolve, self.refuse),
-        )
+        subject = self.temporary(node.subject)
+        patterns = PatternLowering(self.at, self.expression, self.resolve, self.refuse)
         rest: Block = ()
         for case in reversed(node.cases):
             guards = [self.condition(case.guard)] if case.guard else []
             matches, body = patterns.condition(case.pattern, subject, *guards), self.block(case.body)
-            rest = (
-                body if isinstance(matches, Constant) and matches.value else (core.If(matches.at, matches, body, rest),)
-            )
+            always_matches = isinstance(matches, Constant) and matches.value
+            rest = body if always_matches else (core.If(matches.at, matches, body, rest),)
         return core.Assign(self.at(node), self.expression(node.subject), subject), *rest
 
     def _Break(self, node: ast.Break) -> Block:
@@ -264,9 +257,7 @@ class _Lowering:
             remedy = "run Python without -O, and without PYTHONOPTIMIZE"
             return self.statement_of(self.refuse(node, "assert under python -O, which skips it,", remedy))
         message_nodes = core.walk(self.expression(node.msg)) if node.msg else ()
-        if any(
-            isinstance(child, core.Call) and not is_tabulated(self.resolve(child.callee)) for child in message_nodes
-        ):
+        if any(isinstance(part, core.Call) and not is_tabulated(self.resolve(part.callee)) for part in message_nodes):
             remedy = 'name values only: assert self.x < 3, f"x is {self.x}"'
             return self.statement_of(self.refuse(node, "a call of a method in the words of an assertion", remedy))
         if isinstance(node.test, ast.Constant) and not node.test.value:
@@ -276,9 +267,7 @@ class _Lowering:
     def target(self, node: ast.expr) -> Target:
         if isinstance(node, ast.Tuple | ast.List):
             star = next((k for k, element in enumerate(node.elts) if isinstance(element, ast.Starred)), None)
-            parts = (
-                self.target(element.value if isinstance(element, ast.Starred) else element) for element in node.elts
-            )
+            parts = (self.target(part.value if isinstance(part, ast.Starred) else part) for part in node.elts)
             return core.Unpack(self.at(node), tuple(parts), star)
         target = self.expression(node)
         if isinstance(target, core.Outer):  # declared nonlocal, which is rejected
@@ -356,9 +345,7 @@ class _Lowering:
 
         fields = [field(part) for part in node.values if isinstance(part, ast.FormattedValue)]
         formats = "".join(part for part in fields if not part.endswith(":}"))
-        return core.Builtin(
-            at, "text", (core.CollectionLiteral(at, "tuple", tuple(values)), core.Constant(at, formats))
-        )
+        return core.Builtin(at, "text", (core.CollectionLiteral(at, "tuple", tuple(values)), Constant(at, formats)))
 
     def _UnaryOp(self, node: ast.UnaryOp) -> Expression:
         if isinstance(node.op, ast.Not):
@@ -378,10 +365,8 @@ class _Lowering:
         return self.refuse(node, "the operator @", "write the sum of the products: sum(a * b for a, b in zip(x, y))")
 
     def _BoolOp(self, node: ast.BoolOp) -> Expression:
-        operands = tuple(map(self.expression, node.values))
-        return core.Junction(
-            self.at(node), isinstance(node.op, ast.And), operands, all(map(core.is_condition, operands))
-        )
+        operands, is_and = tuple(map(self.expression, node.values)), isinstance(node.op, ast.And)
+        return core.Junction(self.at(node), is_and, operands, all(map(core.is_condition, operands)))
 
     def _IfExp(self, node: ast.IfExp) -> Expression:
         then, otherwise = self.expression(node.body), self.expression(node.orelse)
@@ -411,9 +396,8 @@ class _Lowering:
         with self.binding(frozenset(_bound_names([loop.target for loop in loops]))):
             for loop in loops:
                 over = first if loop is loops[0] else self.expression(loop.iter)
-                clauses.append(
-                    core.Clause(self.at(loop), self.target(loop.target), over, tuple(map(self.condition, loop.ifs)))
-                )
+                target, conditions = self.target(loop.target), tuple(map(self.condition, loop.ifs))
+                clauses.append(core.Clause(self.at(loop), target, over, conditions))
             return core.Generator(self.at(node), tuple(clauses), element())
 
     def _GeneratorExp(self, node: ast.GeneratorExp | ast.ListComp | ast.SetComp) -> Expression:
@@ -454,11 +438,8 @@ class _Lowering:
 def _defaults(args: ast.arguments) -> dict[str, ast.expr]:
     """Return the default expressions by parameter, in Python's evaluation order."""
     positional = [*args.posonlyargs, *args.args]
-    pairs = zip(
-        [*positional[len(positional) - len(args.defaults) :], *args.kwonlyargs],
-        [*args.defaults, *args.kw_defaults],
-        strict=True,
-    )
+    optional = [*positional[len(positional) - len(args.defaults) :], *args.kwonlyargs]
+    pairs = zip(optional, [*args.defaults, *args.kw_defaults], strict=True)
     return {parameter.arg: value for parameter, value in pairs if value is not None}
 
 

@@ -40,11 +40,8 @@ def name_mistakes(function: Function, model: Model, is_method: bool) -> Iterator
             yield foreign_call(callee, node.callee.text, node)
         elif isinstance(node, core.Assign) and isinstance(node.target, Local) and node.target.name in model.variables:
             name = node.target.name
-            targets = {other_node.target for other_node in function.nodes if isinstance(other_node, core.Assign)}
-            if not any(
-                isinstance(other_node, Local) and other_node.name == name and other_node not in targets
-                for other_node in function.nodes
-            ):
+            targets = {assign.target for assign in function.nodes if isinstance(assign, core.Assign)}
+            if not any(isinstance(use, Local) and use.name == name and use not in targets for use in function.nodes):
                 problem = f"{name} is a local name here, and nothing reads it"
                 yield ModelMistake(problem, f"the variable is self.{name}", node.position)
 

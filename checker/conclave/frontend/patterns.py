@@ -45,9 +45,8 @@ class PatternLowering:
             case ast.MatchStar(name):
                 return [], _capture(at, name, core.Reduce(at, "list", subject))
             case ast.MatchOr(choices):
-                return [
-                    core.Junction(at, False, tuple(self.condition(choice, subject) for choice in choices), True)
-                ], []
+                conditions = tuple(self.condition(choice, subject) for choice in choices)
+                return [core.Junction(at, False, conditions, True)], []
             case ast.MatchSequence(items):
                 return self._sequence(at, items, subject)
             case ast.MatchClass():
@@ -56,9 +55,8 @@ class PatternLowering:
 
     def _all(self, first: list[Expression], parts: list[tuple[ast.pattern, Expression]]) -> _Parts:
         lowered = [self._parts(pattern, subject) for pattern, subject in parts]
-        return first + [test for tests, _ in lowered for test in tests], [
-            test for _, names in lowered for test in names
-        ]
+        captures = [capture for _, captures in lowered for capture in captures]
+        return first + [test for tests, _ in lowered for test in tests], captures
 
     def _sequence(self, at: Origin, items: list[ast.pattern], subject: Expression) -> _Parts:
         count = len(items)
@@ -79,9 +77,8 @@ class PatternLowering:
         is_instance = core.Truth(at, Builtin(at, "isinstance", (subject, cls)))
         if self.resolve(cls) in (bool, int, str) and len(pattern.patterns) == 1:
             return self._all([is_instance], [(pattern.patterns[0], subject)])
-        fields: list[Expression] = [
-            Builtin(at, "match_argument", (subject, cls, Constant(at, k))) for k in range(len(pattern.patterns))
-        ]
+        indices = (Constant(at, k) for k in range(len(pattern.patterns)))
+        fields: list[Expression] = [Builtin(at, "match_argument", (subject, cls, index)) for index in indices]
         fields += [core.Attribute(at, subject, name) for name in pattern.kwd_attrs]
         return self._all([is_instance], list(zip([*pattern.patterns, *pattern.kwd_patterns], fields, strict=True)))
 

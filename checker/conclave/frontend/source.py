@@ -22,23 +22,9 @@ from conclave.language.source_positions import LIBRARY_DIRS, SHIPPED_DIRS, is_ch
 CODE_LOCK = threading.RLock()
 """Held while the interpreter swaps the code of functions, which all threads would see."""
 
-_MUTATING_METHODS = frozenset(
-    {
-        "add",
-        "discard",
-        "remove",
-        "pop",
-        "popleft",
-        "clear",
-        "append",
-        "appendleft",
-        "extend",
-        "insert",
-        "sort",
-        "reverse",
-    }
-    | {f"{name}update" for name in ("", "intersection_", "difference_", "symmetric_difference_")}
-)
+_SET_UPDATES = ("update", "intersection_update", "difference_update", "symmetric_difference_update")
+_LIST_UPDATES = ("append", "appendleft", "extend", "insert", "popleft", "sort", "reverse")
+_MUTATING_METHODS = frozenset(("add", "discard", "remove", "pop", "clear", *_SET_UPDATES, *_LIST_UPDATES))
 
 _BLOCKS = frozenset({"body", "orelse", "finalbody", "handlers", "cases"})
 _SKIPPED_FIELDS = ("annotation", "ctx", "op")
@@ -122,12 +108,9 @@ class FunctionSource:
         """The names through which the function mutates an object: ``me`` in ``me.term += 1`` or ``me.votes.add(j)``."""
         names = set()
         for node in self.nodes:
-            if (
-                isinstance(node, ast.Call)
-                and isinstance(node.func, ast.Attribute)
-                and node.func.attr in _MUTATING_METHODS
-            ):
-                node = node.func
+            callee = node.func if isinstance(node, ast.Call) else None
+            if isinstance(callee, ast.Attribute) and callee.attr in _MUTATING_METHODS:
+                node = callee
             elif not isinstance(node, ast.Attribute | ast.Subscript) or isinstance(node.ctx, ast.Load):
                 continue
             while isinstance(node, ast.Attribute | ast.Subscript):
@@ -155,6 +138,10 @@ class FunctionSource:
         return scope[name] if name in scope else vars(builtins)[name]
 
 
+def covers_line(node: ast.stmt | ast.expr, line: int) -> bool:
+    return node.lineno <= line <= (node.end_lineno or line)
+
+
 def node_position(node: ast.AST, file: str) -> Position:
     node = node.target if isinstance(node, ast.comprehension) else node  # a comprehension has no position
     return Position(file, getattr(node, "lineno", 1), getattr(node, "col_offset", 0) + 1)
@@ -164,9 +151,8 @@ def node_position(node: ast.AST, file: str) -> Position:
 def source_of(function: Callable[..., Any]) -> FunctionSource:
     """Return the source of a function. Raise ``ModelMistake`` if it is missing, wrapped by a decorator, or stale."""
     if not isinstance(function, FunctionType):
-        raise ModelMistake(
-            f"{function!r} is not a Python function", "call methods of the model or functions of its module"
-        )
+        problem = f"{function!r} is not a Python function"
+        raise ModelMistake(problem, "call methods of the model or functions of its module")
     with CODE_LOCK:
         code = function.__code__
     file = code.co_filename
@@ -174,17 +160,15 @@ def source_of(function: Callable[..., Any]) -> FunctionSource:
     if iscoroutinefunction(function):
         raise ModelMistake(f"{function.__name__} is async", "write def: a rule is one atomic step", position)
     if hasattr(function, "__wrapped__"):
-        raise ModelMistake(
-            f"{function.__name__} has a decorator that changes it", "keep to the decorators of the language", position
-        )
+        problem = f"{function.__name__} has a decorator that changes it"
+        raise ModelMistake(problem, "keep to the decorators of the language", position)
     if hasattr(function, GUARDED_TREE):
         return FunctionSource(function, getattr(function, GUARDED_TREE), file)
     linecache.checkcache(file)
     text = "".join(linecache.getlines(file, function.__globals__))
     if not text:
-        raise ModelMistake(
-            f"the source of {function.__qualname__} cannot be read", "keep the model in a file", position
-        )
+        problem = f"the source of {function.__qualname__} cannot be read"
+        raise ModelMistake(problem, "keep the model in a file", position)
     try:
         trees = _trees(text, file, code.co_name == "<lambda>").get(code.co_firstlineno, [])
         codes = _codes(text, file).get(code.co_firstlineno, [])
@@ -193,14 +177,10 @@ def source_of(function: Callable[..., Any]) -> FunctionSource:
     matches = [tree for tree in trees if _is_tree_of(tree, code)]
     if len(matches) > 1:
         matches = [tree for tree in matches if _spans(tree, code)]
-    if len(matches) != 1 or not (
-        _is_rewritten_by_pytest(code) or any(_is_same_code(code, compiled) for compiled in codes)
-    ):
-        raise ModelMistake(
-            f"{function.__qualname__} is not what stands in its file now",
-            "the file has changed: load it again",
-            position,
-        )
+    is_current = _is_rewritten_by_pytest(code) or any(_is_same_code(code, compiled) for compiled in codes)
+    if len(matches) != 1 or not is_current:
+        problem = f"{function.__qualname__} is not what stands in its file now"
+        raise ModelMistake(problem, "the file has changed: load it again", position)
     _check_depth(matches[0], file)
     return FunctionSource(function, matches[0], file)
 
@@ -311,11 +291,7 @@ def _spans(tree: ast.FunctionDef | ast.Lambda, code: CodeType) -> bool:
     columns = [
         ((line, column), (end_line, end_column))
         for line, end_line, column, end_column in code.co_positions()
-        if line is not None
-        and column is not None
-        and end_line is not None
-        and end_column is not None
-        and end_column > 0
+        if line is not None and column is not None and end_line is not None and end_column
     ]
     return bool(columns) and all(start <= a and b <= end for a, b in columns)
 
@@ -352,7 +328,6 @@ def body_of(cls: type) -> tuple[list[ast.stmt], str]:
         except SyntaxError:
             continue
         for node in syntax:
-            has_name = isinstance(node, ast.ClassDef) and node.name == cls.__name__
-            if isinstance(node, ast.ClassDef) and has_name and node.lineno <= line <= (node.end_lineno or line):
+            if isinstance(node, ast.ClassDef) and node.name == cls.__name__ and covers_line(node, line):
                 return node.body, file
     return [], ""

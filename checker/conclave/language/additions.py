@@ -115,9 +115,8 @@ def _opts_in(cls: type, addition: Addition, clashes: Mapping[str, type]) -> bool
     declared = {name for value in values if isinstance(value, Domain) for name in declaration_dependencies(value)}
     used = {use.name for use in uses if use.on_self} | (declared & set(addition.names))
     once = {name for name in addition.names if sum(name in vars(sub) for sub in subclasses) < 2}
-    if used - clashes.keys() or any(
-        use.on_base and use.name in once and _is_method(addition, use.name) for use in uses
-    ):
+    calls_inherited = any(use.on_base and use.name in once and _is_method(addition, use.name) for use in uses)
+    if used - clashes.keys() or calls_inherited:
         return True
     if addition.keyword and any(getattr(getattr(value, RULE_MARK, None), addition.keyword, False) for value in values):
         return True
@@ -216,17 +215,11 @@ def addition_warnings(cls: type) -> Iterator[ModelWarning]:
         for name, sub in clashes.items():
             inherited = f"{addition.owner.__name__}.{name}"
             if reason := _lost_effect(cls, addition, name, clashes):
-                mark = (
-                    f"write {name} = override(Param(...))"
-                    if _is_parameter(addition, name)
-                    else "mark it with @override"
-                )
-                yield ModelWarning(
-                    OVERRIDE_WARNING,
-                    f"{name} is taken as the model's own, not as {inherited}: {reason}",
-                    f"rename it, or {mark} if it is to replace {inherited}",
-                    member_position(sub, name),
-                )
+                is_parameter = _is_parameter(addition, name)
+                mark = f"write {name} = override(Param(...))" if is_parameter else "mark it with @override"
+                problem = f"{name} is taken as the model's own, not as {inherited}: {reason}"
+                remedy = f"rename it, or {mark} if it is to replace {inherited}"
+                yield ModelWarning(OVERRIDE_WARNING, problem, remedy, member_position(sub, name))
 
 
 def _lost_effect(cls: type, addition: Addition, name: str, clashes: Mapping[str, type]) -> str:
@@ -241,20 +234,11 @@ def _lost_effect(cls: type, addition: Addition, name: str, clashes: Mapping[str,
     if not isinstance(member, FunctionType) or not isinstance(original, FunctionType):
         return ""
     if hasattr(original, RULE_MARK):
-        is_same_kind = (
-            hasattr(member, RULE_MARK) and getattr(member, RULE_MARK).kind is getattr(original, RULE_MARK).kind
-        )
-        is_bounded = (
-            is_same_kind
-            and getattr(member, RULE_MARK).kind.value == "fault"
-            and parameters
-            and parameters[0] not in clashes
-        )
+        marks = (getattr(method, RULE_MARK, None) for method in (member, original))
+        is_fault = all(mark is not None and mark.kind.value == "fault" for mark in marks)
+        is_bounded = is_fault and parameters and parameters[0] not in clashes
         return f"{parameters[0]}=0 does not switch it off" if is_bounded else ""
     older_methods = [method for method in functions_of([addition.owner]) if method.__name__ not in addition.names]
     is_called = any(name in names_in(method.__code__) for method in older_methods)
-    return (
-        "the environment does not call it"
-        if is_called and not returns_nothing(member) and _can_override(member, original)
-        else ""
-    )
+    is_bypassed = is_called and not returns_nothing(member) and _can_override(member, original)
+    return "the environment does not call it" if is_bypassed else ""

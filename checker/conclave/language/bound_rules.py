@@ -7,12 +7,13 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Seq
 from dataclasses import dataclass, replace
 from enum import Enum
 from fractions import Fraction
+from math import prod
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.counters import counters_in
 from conclave.language.domains import Domain, Uniform, as_domain, is_same_domain
-from conclave.language.marks import mark_of
+from conclave.language.marks import mark_value
 from conclave.language.network import Links, Network
 from conclave.language.params import UNLIMITED
 from conclave.language.party import Parties
@@ -56,15 +57,15 @@ class Rule:
     kind: RuleKind
     fairness: Fairness
     parameters: tuple[RuleParameter, ...]
-    action: RuleAction
-    function: Callable[..., Any] | None
-    network: str | None
-    message_names: tuple[str, str, str]
+    action: RuleAction = RuleAction.METHOD
+    function: Callable[..., Any] | None = None
+    network: str | None = None
+    message_names: tuple[str, str, str] = ("", "", "")
     """For a rule on messages, the parameter names of the target, the source and the message."""
-    actor: int | None
+    actor: int | None = None
     """Index of the argument that is the acting (or faulty) node; None if the step belongs to no node."""
-    doc: str
-    position: Position | None
+    doc: str = ""
+    position: Position | None = None
     receivers: frozenset[Plain] | None = None
     """For a rule on messages, the processes that receive by this rule; None means all."""
     is_delivery_optional: bool = False
@@ -142,21 +143,7 @@ def bound_rules(
 def tick_rule(tick: Callable[..., Any], taken: tuple[str, ...]) -> Rule:
     """Return the rule that advances time. It has no actor and is strongly fair, even against prompt steps."""
     name, doc = "tick" if "tick" not in taken else "time_passes", inspect.getdoc(tick) or ""
-    names = ("", "", "")
-    return Rule(
-        name,
-        RuleKind.RULE,
-        Fairness.STRONG,
-        (),
-        RuleAction.METHOD,
-        tick,
-        None,
-        names,
-        None,
-        doc,
-        None,
-        timing=Timing.TICK,
-    )
+    return Rule(name, RuleKind.RULE, Fairness.STRONG, (), function=tick, doc=doc, timing=Timing.TICK)
 
 
 def _method_rule(
@@ -167,9 +154,7 @@ def _method_rule(
     model: Any,
     nodes: list[Domain[Any]],
 ) -> Rule:
-    marked = mark_of(cls, name)
-    assert marked is not None
-    mark: RuleMark = marked[1]
+    mark: RuleMark = mark_value(cls, name)
     function = getattr(cls, name)
     pos = position_of(function)
     code = function.__code__
@@ -177,27 +162,19 @@ def _method_rule(
     if hasattr(function, "__wrapped__"):
         raise ModelMistake(f"{name} has a decorator that changes it", "keep to the decorators of the language", pos)
     if code.co_argcount == 0 or code.co_kwonlyargcount or code.co_flags & (inspect.CO_VARARGS | inspect.CO_VARKEYWORDS):
-        raise ModelMistake(
-            f"{name} is no method with plain parameters",
-            f"write def {name}(self{''.join(f', {p}' for p in mark.parameters)}): ...",
-            pos,
-        )
+        problem = f"{name} is no method with plain parameters"
+        raise ModelMistake(problem, f"write def {name}(self{''.join(f', {p}' for p in mark.parameters)}): ...", pos)
     network, names, receivers = None, ("", "", ""), None
     if mark.network is not None:
         network = _network_of(cls, mark.network, networks, name, pos)
         if len(arguments) < 3:
-            raise ModelMistake(
-                f"{name} takes ({', '.join(['self', *arguments])}), too little for a @receive",
-                f"take the node, the sender and the message: def {name}(self, i, sender, message)",
-                pos,
-            )
+            problem = f"{name} takes ({', '.join(['self', *arguments])}), too little for a @receive"
+            remedy = f"take the node, the sender and the message: def {name}(self, i, sender, message)"
+            raise ModelMistake(problem, remedy, pos)
         names = (arguments[0], arguments[1], arguments[2])
         if "sender" in (names[0], names[2]) or "message" in names[:2]:
-            raise ModelMistake(
-                f"{name} takes ({', '.join(['self', *names])}), but is given the receiver first, then the sender",
-                f"write def {name}(self, i, sender, message)",
-                pos,
-            )
+            problem = f"{name} takes ({', '.join(['self', *names])}), but is given the receiver first, then the sender"
+            raise ModelMistake(problem, f"write def {name}(self, i, sender, message)", pos)
         arguments = arguments[3:]
         receivers = _receivers(mark, networks[network], resolve, pos)
     if set(arguments) != set(mark.parameters):
@@ -214,9 +191,7 @@ def _method_rule(
             raise ModelMistake(f"parameter {argument} of {name} is an unbounded counter", remedy, pos)
         distribution = declaration.probabilities(typ, model) if isinstance(declaration, Weighted) else ()
         parameters.append(RuleParameter(argument, typ, isinstance(declaration, Uniform), distribution))
-    count = 1
-    for parameter in parameters:
-        count *= parameter.type.size
+    count = prod(parameter.type.size for parameter in parameters)
     if count > MAX_INSTANCES:
         has_map = any(isinstance(parameter.type, MapType) for parameter in parameters)
         raise ModelMistake(
@@ -270,11 +245,9 @@ def _fairness(
     per_node = (FairnessGroup.NODE, FairnessGroup.RULE_AND_NODE)
     stated = mark.fairness, mark.per
     if mark.per in per_node and actor is None:
-        raise ModelMistake(
-            f"{function.__name__} is fair per {mark.per.value}, but is no node's step",
-            f'name the node with by="i", or write fair="{mark.fairness.value} per rule"',
-            position_of(function),
-        )
+        problem = f"{function.__name__} is fair per {mark.per.value}, but is no node's step"
+        remedy = f'name the node with by="i", or write fair="{mark.fairness.value} per rule"'
+        raise ModelMistake(problem, remedy, position_of(function))
     if stated != (Fairness.WEAK, FairnessGroup.STEP) or function.__module__.startswith("conclave.language."):
         return stated
     fairness, per = getattr(cls, DEFAULT_FAIRNESS, stated)
@@ -325,9 +298,8 @@ def _actor(
 
 
 def _first_node(nodes: list[Domain[Any]], mark: RuleMark, names: list[str]) -> int | None:
-    return next(
-        (k for k, p in enumerate(names) if any(is_same_domain(mark.parameters[p], node) for node in nodes)), None
-    )
+    domains = (mark.parameters[name] for name in names)
+    return next((k for k, domain in enumerate(domains) if any(is_same_domain(domain, node) for node in nodes)), None)
 
 
 def _process_domains(cls: type) -> list[Domain[Any]]:
@@ -359,11 +331,8 @@ def _signature_mismatch(
     if extra:
         problems.append(f"its decorator declares {', '.join(extra)}, which it does not take")
     takes = ", ".join(["self", *message, *arguments])
-    return ModelMistake(
-        f"{name} takes ({takes}), but {' and '.join(problems)}",
-        f"declare each parameter once: @{mark.kind.value}{f'({declared})' if declared else ''}",
-        pos,
-    )
+    remedy = f"declare each parameter once: @{mark.kind.value}{f'({declared})' if declared else ''}"
+    return ModelMistake(f"{name} takes ({takes}), but {' and '.join(problems)}", remedy, pos)
 
 
 def _network_of(cls: type, declared: Network[Any, Any], networks: Mapping[str, Links], rule: str, pos: Position) -> str:
@@ -372,11 +341,8 @@ def _network_of(cls: type, declared: Network[Any, Any], networks: Mapping[str, L
         for name, value in vars(base).items():
             if value is declared and name in networks:
                 return name
-    raise ModelMistake(
-        f"{rule} receives from a network that is no variable of the model",
-        "declare net = Network(...) in the class and write @receive(net)",
-        pos,
-    )
+    problem = f"{rule} receives from a network that is no variable of the model"
+    raise ModelMistake(problem, "declare net = Network(...) in the class and write @receive(net)", pos)
 
 
 def _link_rule(title: str, action: RuleAction, network: str, *, is_bounded: bool) -> Rule:
@@ -384,6 +350,4 @@ def _link_rule(title: str, action: RuleAction, network: str, *, is_bounded: bool
     if action is RuleAction.DUPLICATE:
         doc = f"The network delivers a message of {network} once more."
     names = ("target", "source", "message")
-    return Rule(
-        title, RuleKind.FAULT, Fairness.NONE, (), action, None, network, names, 0, doc, None, is_bounded=is_bounded
-    )
+    return Rule(title, RuleKind.FAULT, Fairness.NONE, (), action, None, network, names, 0, doc, is_bounded=is_bounded)

@@ -64,9 +64,8 @@ def _uses(code: CodeType, self_name: str | None) -> tuple[AttributeUse, ...]:
             or (following[0].opname == "COMPARE_OP" and k >= 2 and _is_constant(ops[k - 2]))
         )
         on_base = is_super or (isinstance(owner, str) and owner[:1].isupper())
-        uses.append(
-            AttributeUse(op.argval, owner == self_name and not is_super, on_base, op.opname == "STORE_ATTR", is_switch)
-        )
+        on_self, is_assigned = owner == self_name and not is_super, op.opname == "STORE_ATTR"
+        uses.append(AttributeUse(op.argval, on_self, on_base, is_assigned, is_switch))
     nested = [use for const in code.co_consts if isinstance(const, CodeType) for use in _uses(const, self_name)]
     return (*uses, *nested)
 

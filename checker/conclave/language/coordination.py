@@ -65,9 +65,8 @@ class Coordination(Election):
     Place = Range(Election.n * _FILES_PER_CLIENT)
     __Each__ = Range(_FILES_PER_CLIENT)
 
-    files: Fifo[int] = _Files(
-        Election.Node, capacity=Election.n * _FILES_PER_CLIENT
-    )  # the owner of each file, oldest first
+    # The owner of each file, oldest first.
+    files: Fifo[int] = _Files(Election.Node, capacity=Election.n * _FILES_PER_CLIENT)
     noted = Map(Election.Node, Optional(Place))  # the file that a client remembers; None once it is deleted
     watches = Map(Election.Node, Bool)
     has_event = Map(Election.Node, Bool)  # in transit to the client

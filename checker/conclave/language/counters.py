@@ -156,17 +156,11 @@ def counter_variables(model: Any, variables: Mapping[str, Type]) -> tuple[Counte
     for index, (name, typ) in enumerate(variables.items()):
         declaration = model.declared_variables.get(name)
         if _has_counter_keys(typ):
-            raise ModelMistake(
-                f"{name} uses an unbounded counter as a key or element",
-                "keep the numbers as values: Map(Node, Term)",
-                declaration.position,
-            )
+            problem = f"{name} uses an unbounded counter as a key or element"
+            raise ModelMistake(problem, "keep the numbers as values: Map(Node, Term)", declaration.position)
         if counters_in(typ):
-            per_node = (
-                isinstance(declaration, Map)
-                and node is not None
-                and is_same_domain(declaration.domain, as_domain(node))
-            )
+            keys = declaration.domain if isinstance(declaration, Map) else None
+            per_node = keys is not None and node is not None and is_same_domain(keys, as_domain(node))
             counter_vars.append(CounterVariable(index, name, typ, per_node and hasattr(model, "never_returns")))
     return tuple(counter_vars)
 

@@ -99,9 +99,8 @@ def custom_behavior(cls: Any) -> str | None:
         return f"the metaclass {type(cls).__name__}"
     for name in field_names(cls):
         attr_type = type(inspect.getattr_static(cls, name, None))
-        if attr_type is not _TUPLE_FIELD and (
-            is_tuple or (hasattr(attr_type, "__set__") and attr_type is not MemberDescriptorType)
-        ):
+        has_setter = hasattr(attr_type, "__set__") and attr_type is not MemberDescriptorType
+        if attr_type is not _TUPLE_FIELD and (is_tuple or has_setter):
             return f"an attribute that hides the field {name}"
     if is_tuple:
         return None

@@ -64,9 +64,8 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
             if is_withdrawn(cls, base, name):
                 continue
             if name in reserved:
-                raise ModelMistake(
-                    f"{base.__name__}.{name}: this name belongs to Model", "choose another", declaration_position(value)
-                )
+                problem = f"{base.__name__}.{name}: this name belongs to Model"
+                raise ModelMistake(problem, "choose another", declaration_position(value))
             if name in ("__init__", "__new__", "__getattr__", "__setattr__", "__getattribute__"):
                 from conclave.language.constructors import constructor_remedy
 
@@ -79,11 +78,8 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
                     raise ModelMistake(problem, "choose another", declaration_position(value))
                 continue
             if isinstance(value, Domain) and name in parameters and f"{name}_left" in variables:
-                raise ModelMistake(
-                    f"{name} is a parameter: how often this fault may happen in a run",
-                    "choose another name for the variable",
-                    value.position,
-                )
+                problem = f"{name} is a parameter: how often this fault may happen in a run"
+                raise ModelMistake(problem, "choose another name for the variable", value.position)
             for table in tables:
                 if name in table and (value is None or table in (parameters, variables, parties)):
                     del table[name]
@@ -95,12 +91,10 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
             elif isinstance(value, Domain):
                 _declare(name, value, variables)
             elif mark is not None and value is not None:
-                marked[mark[0]][name] = None
+                marked[mark.kind][name] = None
             elif name == "is_alive" and not isinstance(value, FunctionType):
-                raise mistake_here(
-                    "is_alive is no method, but the environment asks it as one",
-                    "write def is_alive(self, i): return self.alive[i]",
-                )
+                problem = "is_alive is no method, but the environment asks it as one"
+                raise mistake_here(problem, "write def is_alive(self, i): return self.alive[i]")
     cls.declared_parameters = parameters
     cls.declared_variables = variables | budget_variables(cls, tuple(marked[RULE_MARK]), parameters)
     cls.declared_parties = parties
@@ -125,26 +119,18 @@ def _reserved_names(root: type) -> frozenset[str]:
 def _declare(name: str, value: Domain[Any], variables: dict[str, Domain[Any]]) -> None:
     """Validate the declaration of a type or variable, and add it to ``variables`` if it is a variable."""
     if name == "is_alive":
-        raise ModelMistake(
-            "is_alive is a variable, but the environment asks it as a method",
-            "name the variable alive and write def is_alive(self, i): return self.alive[i]",
-            value.position,
-        )
+        remedy = "name the variable alive and write def is_alive(self, i): return self.alive[i]"
+        raise ModelMistake("is_alive is a variable, but the environment asks it as a method", remedy, value.position)
     if value.name not in (None, name) and not name[:1].isupper():
         raise mistake_here(f"{name} is a second name for {value.name}", f"declare it anew: {name} = Var(...)")
     if name.lstrip("_")[:1].isupper():
         if isinstance(value, domains.Variable | Network):
-            raise ModelMistake(
-                f"{name} is a variable with the name of a type",
-                f"names of variables start in lower case: {name.lower()} = ...",
-                value.position,
-            )
+            problem = f"{name} is a variable with the name of a type"
+            raise ModelMistake(problem, f"names of variables start in lower case: {name.lower()} = ...", value.position)
         return
     if not isinstance(value, _VARIABLES):
         shown = repr(value) if type(value).__repr__ is not object.__repr__ else "it"
-        raise ModelMistake(
-            f"{name} is in lower case, so it should be a variable, but {shown} is only a type",
-            f"write {name} = Var(...) for a variable, or {name.capitalize()} = ... for a type",
-            value.position,
-        )
+        problem = f"{name} is in lower case, so it should be a variable, but {shown} is only a type"
+        remedy = f"write {name} = Var(...) for a variable, or {name.capitalize()} = ... for a type"
+        raise ModelMistake(problem, remedy, value.position)
     variables[name] = value

@@ -120,9 +120,8 @@ def as_domain(spec: Any) -> Domain[Any]:
     if domain is not None:
         return domain
     if isinstance(spec, Expression):
-        raise mistake_here(
-            f"{spec} is a number, not a type", f"numbers need bounds: Range({spec}) holds those below it"
-        )
+        problem = f"{spec} is a number, not a type"
+        raise mistake_here(problem, f"numbers need bounds: Range({spec}) holds those below it")
     remedy = "use Bool, int, Range(...), an Enum class, a dataclass, Optional, Record, Map, Set, Bag or Fifo"
     if spec is str:
         remedy = 'list the strings: Literal["follower", "leader"]'
@@ -158,9 +157,8 @@ def _from_annotation(annotation: Any) -> Domain[Any] | None:
 def _evaluate_bound(value: Any, known: Mapping[str, Any], model: Any, description: str) -> int:
     number = evaluate(value, known, model)
     if not isinstance(number, int) or isinstance(number, bool):
-        raise ModelMistake(
-            f"{description} is {number!r}, not a whole number", "give a number, or an expression over parameters"
-        )
+        problem = f"{description} is {number!r}, not a whole number"
+        raise ModelMistake(problem, "give a number, or an expression over parameters")
     return number
 
 
@@ -178,9 +176,8 @@ Bool: Domain[bool] = _Bool()
 
 class _Integer(Domain[int]):
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        return types.IntType(
-            -open_size(model, NEGATIVE_INT_SIZE, 0), open_size(model, INT_SIZE, INITIAL_SIZE) - 1, is_open=True
-        )
+        least = -open_size(model, NEGATIVE_INT_SIZE, 0)
+        return types.IntType(least, open_size(model, INT_SIZE, INITIAL_SIZE) - 1, is_open=True)
 
     def __repr__(self) -> str:
         return "int"
@@ -192,20 +189,16 @@ Integer: Domain[int] = _Integer()
 
 def is_unbounded(domain: Domain[Any]) -> bool:
     """Return whether a domain has infinitely many values because it contains an open size."""
-    return any(
-        part is Integer or None in (getattr(part, "capacity", 0), getattr(part, "most", 0))
-        for _, part in nested_declarations(domain)
-    )
+    parts = (part for _, part in nested_declarations(domain))
+    return any(part is Integer or None in (getattr(part, "capacity", 0), getattr(part, "most", 0)) for part in parts)
 
 
 def finite_domain(spec: Any, description: str) -> Domain[Any]:
     """Like ``as_domain``, but raise ``ModelMistake`` if the values cannot be enumerated."""
     domain = as_domain(spec)
     if is_unbounded(domain):
-        raise mistake_here(
-            f"{description} must have a list of values, but int and collections without a size have none",
-            "numbers need bounds here: Range(low, high) holds low, ..., high - 1",
-        )
+        problem = f"{description} must have a list of values, but int and collections without a size have none"
+        raise mistake_here(problem, "numbers need bounds here: Range(low, high) holds low, ..., high - 1")
     return domain
 
 
@@ -364,11 +357,8 @@ class Variants(Record):
         self._unwrapped = tuple(self.fields.values())
         for k, (name, domain) in enumerate(self.fields.items()):
             # An absent node or counter must not be mistaken for node 0 or the value 0.
-            if (
-                k
-                and not all(k in places for places in self.field_indices)
-                and not isinstance(domain, _Bool | _OptionalOf)
-            ):
+            is_shared = all(k in places for places in self.field_indices)
+            if k and not is_shared and not isinstance(domain, _Bool | _OptionalOf):
                 self.fields[name] = _OptionalOf(domain)
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
@@ -396,14 +386,11 @@ class Map(Domain["Map[K, V]"], Generic[K, V]):
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         domain = self.domain.resolve(known, model)
         if not domain.is_scalar:
-            raise ModelMistake(
-                f"the domain of a Map is {domain}, which is not a simple type",
-                "use Bool, Range, an Enum or Optional of these; nest maps for several keys",
-            )
+            problem = f"the domain of a Map is {domain}, which is not a simple type"
+            raise ModelMistake(problem, "use Bool, Range, an Enum or Optional of these; nest maps for several keys")
         if domain.size > MAX_KEYS:
-            raise ModelMistake(
-                f"a Map over {domain.size} keys; at most {MAX_KEYS} are possible", "use a smaller domain"
-            )
+            problem = f"a Map over {domain.size} keys; at most {MAX_KEYS} are possible"
+            raise ModelMistake(problem, "use a smaller domain")
         return types.MapType(domain, self.of.resolve(known, model))
 
     if TYPE_CHECKING:
@@ -439,15 +426,11 @@ class Set(Domain["Set[T]"], Generic[T]):
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         element = self.of.resolve(known, model)
         if not element.is_numbered:
-            raise ModelMistake(
-                f"a Set of {element}, which is not a simple type",
-                "use a Set of a Range, an Enum or small records, or a Bag",
-            )
+            problem = f"a Set of {element}, which is not a simple type"
+            raise ModelMistake(problem, "use a Set of a Range, an Enum or small records, or a Bag")
         if element.size > MAX_KEYS:
-            raise ModelMistake(
-                f"a Set over {element.size} possible elements; at most {MAX_KEYS} are possible",
-                "use a Bag, which has room for a few elements of a large type",
-            )
+            problem = f"a Set over {element.size} possible elements; at most {MAX_KEYS} are possible"
+            raise ModelMistake(problem, "use a Bag, which has room for a few elements of a large type")
         return data_types.WideSetType(element) if element.size > types.MAX_PACKED_BITS else types.SetType(element)
 
     if TYPE_CHECKING:

@@ -10,6 +10,9 @@ from typing import Any
 from conclave.base.errors import ModelMistake
 from conclave.language.source_positions import mistake_here
 
+_ARITHMETIC = {"add": "+", "sub": "-", "mul": "*", "floordiv": "//", "mod": "%", "pow": "**"}
+_COMPARISONS = {"lt": "<", "le": "<=", "gt": ">", "ge": ">=", "eq": "==", "ne": "!="}
+
 
 class Expression:
     """An expression over parameters, evaluated when the model is bound."""
@@ -27,10 +30,8 @@ class Expression:
 
     def _unbound_error(self, complaint: str) -> ModelMistake:
         name = re.split(r"\W+", self.text.strip("(-"))[0]
-        return mistake_here(
-            f"{self.text} {complaint}: parameters are not known yet in the body of the class",
-            f"write a function of the model in its place: lambda m: ... m.{name} ...",
-        )
+        problem = f"{self.text} {complaint}: parameters are not known yet in the body of the class"
+        return mistake_here(problem, f"write a function of the model in its place: lambda m: ... m.{name} ...")
 
     def __bool__(self) -> bool:
         raise self._unbound_error("has no truth value here")
@@ -59,36 +60,19 @@ class Expression:
 
 def _define_operator(name: str, symbol: str, function: Callable[[Any, Any], Any]) -> None:
     def forward(self: Expression, operand: object) -> Expression:
-        return Expression(
-            lambda parameters: function(self.compute(parameters), evaluate(operand, parameters)),
-            f"({self.text} {symbol} {operand})",
-        )
+        text = f"({self.text} {symbol} {operand})"
+        return Expression(lambda parameters: function(self.compute(parameters), evaluate(operand, parameters)), text)
 
     def backward(self: Expression, operand: object) -> Expression:
-        return Expression(
-            lambda parameters: function(evaluate(operand, parameters), self.compute(parameters)),
-            f"({operand} {symbol} {self.text})",
-        )
+        text = f"({operand} {symbol} {self.text})"
+        return Expression(lambda parameters: function(evaluate(operand, parameters), self.compute(parameters)), text)
 
     setattr(Expression, f"__{name}__", forward)
-    if name not in ("lt", "le", "gt", "ge", "eq", "ne"):
+    if name in _ARITHMETIC:
         setattr(Expression, f"__r{name}__", backward)
 
 
-for _name, _symbol in [
-    ("add", "+"),
-    ("sub", "-"),
-    ("mul", "*"),
-    ("floordiv", "//"),
-    ("mod", "%"),
-    ("pow", "**"),
-    ("lt", "<"),
-    ("le", "<="),
-    ("gt", ">"),
-    ("ge", ">="),
-    ("eq", "=="),
-    ("ne", "!="),
-]:
+for _name, _symbol in (_ARITHMETIC | _COMPARISONS).items():
     _define_operator(_name, _symbol, getattr(operator, _name))
 
 

@@ -19,7 +19,7 @@ from conclave.language.bytecode import (
 from conclave.language.domains import Domain, Map, Range, Variable
 from conclave.language.expressions import Expression
 from conclave.language.initial_values import InitialValues
-from conclave.language.marks import is_withdrawn, mark_of
+from conclave.language.marks import is_withdrawn, mark_value
 from conclave.language.params import UNLIMITED, Parameter
 from conclave.language.rules import RuleKind, RuleMark
 
@@ -44,14 +44,12 @@ def budget_variables(cls: Any, rules: Sequence[str], parameters: Mapping[str, Pa
     """
     bounds = []
     for name in rules:
-        _, mark = mark_of(cls, name) or ("", None)
-        bound = budget_parameter(name, parameters)
+        mark, bound = mark_value(cls, name), budget_parameter(name, parameters)
         is_fault = isinstance(mark, RuleMark) and mark.kind is RuleKind.FAULT
         if bound is not None and is_fault and not is_self_limiting(cls, name, bound):
             bounds.append(bound)
-    annotated = {
-        name for base in cls.__mro__ if not is_user_class(base) for name in getattr(base, "__annotations__", ())
-    }
+    shipped = (base for base in cls.__mro__ if not is_user_class(base))
+    annotated = {name for base in shipped for name in getattr(base, "__annotations__", ())}
     bounds += [name for name in parameters if f"{name}_left" in annotated]
     variables: dict[str, Domain[Any]] = {}
     for bound in bounds:
@@ -85,9 +83,9 @@ def is_self_limiting(cls: type, fault: str, bound: str) -> bool:
         return False  # The model reads the generated counter.
     read = {use.name for use in uses if use.on_self} - {counter}
     members = [vars(base)[name] for base in user_classes for name in read if name in vars(base)]
-    return any(use.name == bound and not use.is_switch for use in uses) or any(
-        bound in declaration_dependencies(_budget_parts(member)) for member in members if isinstance(member, Domain)
-    )
+    parts = (_budget_parts(member) for member in members if isinstance(member, Domain))
+    computes_with_bound = any(use.name == bound and not use.is_switch for use in uses)
+    return computes_with_bound or any(bound in declaration_dependencies(part) for part in parts)
 
 
 def _budget_parts(declaration: Domain[Any]) -> list[Any]:

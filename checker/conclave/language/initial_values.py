@@ -82,9 +82,8 @@ def initial_values(typ: Type, initial: Any, model: Any) -> InitialValues:
         return InitialValues(InitialKind.PERMUTATIONS, typ)
     if value is domains.Anything and has_union(typ):  # Enumerate, since not every combination of leaves is a value.
         if typ.size > MAX_LISTED_VALUES:
-            raise ModelMistake(
-                f"{typ} has more than {MAX_LISTED_VALUES} values to start with", "list some with Among([...])"
-            )
+            problem = f"{typ} has more than {MAX_LISTED_VALUES} values to start with"
+            raise ModelMistake(problem, "list some with Among([...])")
         return InitialValues(InitialKind.LISTED, typ, tuple(typ.values()))
     if value is domains.Anything:
         return InitialValues(InitialKind.ANYTHING, typ)
@@ -125,9 +124,8 @@ def declared_values(typ: Type, decl: Domain[Any], model: Any) -> InitialValues:
     if all(part.kind is InitialKind.ANYTHING for part in parts):
         return InitialValues(InitialKind.ANYTHING, typ)
     if math.prod(part.count for part in parts) > MAX_LISTED_VALUES:
-        raise ModelMistake(
-            f"the parts of {typ} start in more than {MAX_LISTED_VALUES} ways", "give initial= for the whole variable"
-        )
+        problem = f"the parts of {typ} start in more than {MAX_LISTED_VALUES} ways"
+        raise ModelMistake(problem, "give initial= for the whole variable")
     return InitialValues(InitialKind.LISTED, typ, tuple(product(*parts)))
 
 
@@ -135,10 +133,8 @@ def _to_initial_value(typ: Type, value: Any, model: Any) -> Plain:
     """Convert to a plain value. A map accepts a mapping, a sequence with one value per key, or one value for all."""
     value = evaluate(value, model.parameters)
     if isinstance(value, domains.Initial):
-        raise ModelMistake(
-            f"{value!r} inside of an initial value",
-            "give it for the whole variable; list other combinations with Among([...])",
-        )
+        problem = f"{value!r} inside of an initial value"
+        raise ModelMistake(problem, "give it for the whole variable; list other combinations with Among([...])")
     if not isinstance(typ, types.MapType):
         if isinstance(value, list | tuple) and not hasattr(value, "_fields"):
             value = [evaluate(part, model.parameters) for part in value]

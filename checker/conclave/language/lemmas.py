@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import ModelMistake
-from conclave.language.marks import LEMMA, MEASURE, mark_of, put_mark
+from conclave.language.marks import LEMMA, MEASURE, mark_value, put_mark
 from conclave.language.model import Model
 from conclave.language.source_positions import mistake_here, position_of
 
@@ -59,10 +59,7 @@ def check_lemma_targets(model: Model, properties: Collection[str]) -> None:
 
 
 def _lemma_targets(model: Model) -> Iterator[tuple[str, Sequence[str]]]:
-    for name in model.lemma_names:
-        mark = mark_of(type(model), name)
-        assert mark is not None
-        yield name, mark[1]
+    return ((name, mark_value(type(model), name)) for name in model.lemma_names)
 
 
 @overload

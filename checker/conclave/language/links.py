@@ -48,11 +48,8 @@ class UnreliableLinks(Model):
             if not depends_on_parameter(self, name, harmless):
                 owner = type(self).__name__
                 remedy = f"its network is not told: write Network(..., {name}={_mix_in_name(type(self))}.{name})"
-                raise NoEffect(
-                    name,
-                    f"{name}={parameter.show(self.parameters[name])} has no effect on {owner}: "
-                    + (remedy if self.networks else "it has no network"),
-                )
+                problem = f"{name}={parameter.show(self.parameters[name])} has no effect on {owner}"
+                raise NoEffect(name, f"{problem}: {remedy if self.networks else 'it has no network'}")
 
 
 def depends_on_parameter(model: Model, name: str, alternative: Any) -> bool:

@@ -94,11 +94,8 @@ def _loop_variables(function: FunctionType) -> Iterator[str]:
             is_running = any(_is_executing(frame, loop) for frame in owners)
             if loop in outer and _is_last_iteration(path, loop):
                 continue
-            if loop in outer and not (
-                is_running and any(_created_in_this_iteration(frame, function, definition) for frame in frames)
-            ):
-                raise _late_binding(function, f"the loop variable {name}", name)
-            if is_running and is_global:
+            is_fresh = is_running and any(_created_in_this_iteration(frame, function, definition) for frame in frames)
+            if (loop in outer and not is_fresh) or (is_running and is_global):
                 raise _late_binding(function, f"the loop variable {name}", name)
             if is_running:
                 yield name
@@ -108,11 +105,9 @@ def _late_binding(function: FunctionType, variable: str, name: str) -> ModelMist
     code = function.__code__
     parameters = ", ".join([*code.co_varnames[: code.co_argcount], f"{name}={name}"])
     header = f"lambda {parameters}" if code.co_name == "<lambda>" else f"def {code.co_name}({parameters})"
-    return ModelMistake(
-        f"this function reads {variable} when it is called, and so gets the value of the last iteration",
-        f"bind the value with a default: {header}: ...",
-        Position(code.co_filename, code.co_firstlineno, 1),
-    )
+    problem = f"this function reads {variable} when it is called, and so gets the value of the last iteration"
+    remedy = f"bind the value with a default: {header}: ..."
+    return ModelMistake(problem, remedy, Position(code.co_filename, code.co_firstlineno, 1))
 
 
 # Static analysis of the source.

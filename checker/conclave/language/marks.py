@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from itertools import takewhile
 from types import FunctionType
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from conclave.base.errors import ModelMistake
 from conclave.language.loop_variables import bind_loop_variables
@@ -49,17 +49,29 @@ def put_mark(function: F, kind: str, mark: object) -> F:
     old = _mark_kind(function)
     if old is not None:
         name = getattr(function, "__name__", "it")
-        raise mistake_here(
-            f"{name} is {_DESCRIPTIONS[old]} already", "write a method of its own, which may call this one"
-        )
+        problem = f"{name} is {_DESCRIPTIONS[old]} already"
+        raise mistake_here(problem, "write a method of its own, which may call this one")
     if kind != RULE_MARK:
         function = bind_loop_variables(function)
     setattr(function, kind, mark)
     return function
 
 
-def mark_of(cls: type, name: str) -> tuple[str, Any] | None:
-    """Return the kind and the value of a member's mark. An unmarked override inherits the mark.
+class Mark(NamedTuple):
+    """A decorator's mark: one of ``MARK_KINDS``, and the value that holds the decorator's arguments."""
+
+    kind: str
+    value: Any
+
+
+def mark_value(cls: type, name: str) -> Any:
+    """Return the value of a member's mark, or None if it has no mark."""
+    mark = mark_of(cls, name)
+    return None if mark is None else mark.value
+
+
+def mark_of(cls: type, name: str) -> Mark | None:
+    """Return a member's mark. An unmarked override inherits the mark.
 
     Raise ``ModelMistake`` if the member would silently disable an inherited rule or property.
     """
@@ -68,7 +80,7 @@ def mark_of(cls: type, name: str) -> tuple[str, Any] | None:
         _reject_wrapped(value, name)
         kind = _mark_kind(value)
         if kind is not None:
-            return kind, getattr(value, kind)
+            return Mark(kind, getattr(value, kind))
         if not isinstance(value, FunctionType):
             if hidden := chain[k + 1 :]:
                 _reject_shadowing(chain[:k], value, hidden, name)
@@ -114,11 +126,8 @@ def _reject_wrapped(value: object, name: str) -> None:
     function: Any = value.fget if isinstance(value, property) else value.__func__
     kind = _mark_kind(function)
     if kind is not None:
-        raise ModelMistake(
-            f"{name} is {_DESCRIPTIONS[kind]} and a {type(value).__name__} at once",
-            f"take @{type(value).__name__} away",
-            position_of(function),
-        )
+        problem = f"{name} is {_DESCRIPTIONS[kind]} and a {type(value).__name__} at once"
+        raise ModelMistake(problem, f"take @{type(value).__name__} away", position_of(function))
 
 
 def _reject_shadowing(methods: list[FunctionType], value: object, hidden: list[Any], name: str) -> None:
@@ -131,8 +140,6 @@ def _reject_shadowing(methods: list[FunctionType], value: object, hidden: list[A
     if value is None:
         problem = f"{name} was {description} until a class set it to None, and comes back without a decorator"
         raise ModelMistake(problem, "write the decorator again, or choose another name", position_of(methods[0]))
-    raise ModelMistake(
-        f"{name} is {description}, which something else of that name hides",
-        f"choose another name, or write {name} = None in a class between to end it",
-        position_of(shadowed),
-    )
+    problem = f"{name} is {description}, which something else of that name hides"
+    remedy = f"choose another name, or write {name} = None in a class between to end it"
+    raise ModelMistake(problem, remedy, position_of(shadowed))

@@ -79,11 +79,9 @@ class Model(Namespace):
             warn(self, warning)
         first = next(self.initial_states(), None)
         if first is None:
-            raise ModelMistake(
-                f"no initial state is left by {' and '.join(self.initial_names)}",
-                "let variables start with more values: initial=Anything, or initial=Among([...])",
-                position_of(getattr(cls, self.initial_names[0])),
-            )
+            problem = f"no initial state is left by {' and '.join(self.initial_names)}"
+            remedy = "let variables start with more values: initial=Anything, or initial=Among([...])"
+            raise ModelMistake(problem, remedy, position_of(getattr(cls, self.initial_names[0])))
         self.load(first)
 
     def check_environment(self) -> None:

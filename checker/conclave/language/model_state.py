@@ -10,6 +10,7 @@ from conclave.base.errors import UsageError
 from conclave.language.binding import BoundModel
 from conclave.language.initial_values import InitialKind, InitialValues
 from conclave.language.source_positions import as_mistake
+from conclave.language.steps import Message
 from conclave.language.types import Plain
 
 State = tuple[Plain, ...]
@@ -28,8 +29,8 @@ class ModelState(BoundModel):
     """Holds one state at a time. The interpreter loads a state, calls a rule, and dumps the successor."""
 
     _state: dict[str, Plain]
-    _sent: list[tuple[str, Plain, Plain, Plain, bool]]
-    """Log of sent messages: network, source, target, message, and whether it was dropped at once."""
+    _sent: list[Message]
+    """The messages that the current step has sent."""
 
     def is_initial(self, state: State) -> bool:
         """Return whether ``state`` is initial, without enumerating the initial states."""
@@ -39,10 +40,8 @@ class ModelState(BoundModel):
 
     def initial_states(self, by: Collection[str] | None = None) -> Iterator[State]:
         """Yield the initial states in order. Variables that are not in ``by`` (if given) take only one value."""
-        values = self.initial_values.items()
-        return filter(
-            self.may_start, _combinations([v if by is None or name in by else v.first_only for name, v in values])
-        )
+        values = [init if by is None or name in by else init.first_only for name, init in self.initial_values.items()]
+        return filter(self.may_start, _combinations(values))
 
     def may_start(self, state: State) -> bool:
         """Return whether all initial conditions hold in ``state``; raise ``ModelMistake`` if one raises."""

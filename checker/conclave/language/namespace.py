@@ -26,9 +26,8 @@ class Namespace(ModelState):
                 return state[name]
             if name in attributes["networks"]:
                 return self._read_variable(name)
-            return (MapView if type(value_type) is types.MapType else to_view)(
-                value_type, state[name], Slot(state, name)
-            )
+            make_view = MapView if type(value_type) is types.MapType else to_view
+            return make_view(value_type, state[name], Slot(state, name))
         resolved = self._resolve(declaration)
         if isinstance(declaration, OneParty):
             return resolved.first

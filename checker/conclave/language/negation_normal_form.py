@@ -6,11 +6,14 @@ constructors apply standard LTL simplifications.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TypeAlias
 
 from conclave.base.errors import UsageError
 from conclave.language.formula import (
+    FALSE,
+    TRUE,
     Always,
     And,
     Atom,
@@ -97,13 +100,9 @@ def to_nnf(formula: Formula, positive: bool = True) -> Nnf:
         case Next(operand):
             return make_next(to_nnf(operand, positive))
         case Eventually(operand):
-            return (
-                make_until(NNF_TRUE, to_nnf(operand)) if positive else make_release(NNF_FALSE, to_nnf(operand, False))
-            )
+            return to_nnf(Until(TRUE, operand), positive)
         case Always(operand):
-            return (
-                make_release(NNF_FALSE, to_nnf(operand)) if positive else make_until(NNF_TRUE, to_nnf(operand, False))
-            )
+            return to_nnf(Release(FALSE, operand), positive)
         case Until(left, right):
             operands = to_nnf(left, positive), to_nnf(right, positive)
             return make_until(*operands) if positive else make_release(*operands)
@@ -121,6 +120,14 @@ def negated(literal: Literal) -> Literal:
     return Literal(literal.atom, not literal.positive)
 
 
+def always_parts(parts: Iterable[Nnf]) -> list[NnfRelease]:
+    return [part for part in parts if isinstance(part, NnfRelease) and part.left == NNF_FALSE]
+
+
+def _eventually_parts(parts: Iterable[Nnf]) -> list[NnfUntil]:
+    return [part for part in parts if isinstance(part, NnfUntil) and part.left == NNF_TRUE]
+
+
 def conjunction(*operands: Nnf) -> Nnf:
     parts: set[Nnf] = set()
     for part in operands:
@@ -129,19 +136,12 @@ def conjunction(*operands: Nnf) -> Nnf:
     if NNF_FALSE in parts or any(isinstance(part, Literal) and negated(part) in parts for part in parts):
         return NNF_FALSE
     # G p & G q = G (p & q)
-    forever = [part for part in parts if isinstance(part, NnfRelease) and part.left == NNF_FALSE]
+    forever = always_parts(parts)
     if len(forever) > 1:
         parts.difference_update(forever)
         return conjunction(*parts, make_release(NNF_FALSE, conjunction(*(part.right for part in forever))))
     # F G p & F G q = F (G p & G q)
-    persistent = [
-        part
-        for part in parts
-        if isinstance(part, NnfUntil)
-        and part.left == NNF_TRUE
-        and isinstance(part.right, NnfRelease)
-        and part.right.left == NNF_FALSE
-    ]
+    persistent = [part for part in _eventually_parts(parts) if always_parts([part.right])]
     if len(persistent) > 1:
         parts.difference_update(persistent)
         return conjunction(*parts, make_until(NNF_TRUE, conjunction(*(part.right for part in persistent))))
@@ -159,19 +159,12 @@ def disjunction(*operands: Nnf) -> Nnf:
     if NNF_TRUE in parts or any(isinstance(part, Literal) and negated(part) in parts for part in parts):
         return NNF_TRUE
     # F p | F q = F (p | q)
-    eventual = [part for part in parts if isinstance(part, NnfUntil) and part.left == NNF_TRUE]
+    eventual = _eventually_parts(parts)
     if len(eventual) > 1:
         parts.difference_update(eventual)
         return disjunction(*parts, make_until(NNF_TRUE, disjunction(*(part.right for part in eventual))))
     # G F p | G F q = G (F p | F q)
-    recurring = [
-        part
-        for part in parts
-        if isinstance(part, NnfRelease)
-        and part.left == NNF_FALSE
-        and isinstance(part.right, NnfUntil)
-        and part.right.left == NNF_TRUE
-    ]
+    recurring = [part for part in always_parts(parts) if _eventually_parts([part.right])]
     if len(recurring) > 1:
         parts.difference_update(recurring)
         return disjunction(*parts, make_release(NNF_FALSE, disjunction(*(part.right for part in recurring))))

@@ -171,16 +171,14 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
                 number = self._fault(name, known, model)
             minimum = 1 if name == "capacity" else UNLIMITED
             if not isinstance(number, int) or isinstance(number, bool) or number < minimum:
-                raise ModelMistake(
-                    f"{name}={number!r} of a Network", f"give a whole number of at least {max(minimum, 0)}"
-                )
+                problem = f"{name}={number!r} of a Network"
+                raise ModelMistake(problem, f"give a whole number of at least {max(minimum, 0)}")
             numbers.append(number)
         capacity, losses, duplicates = numbers
         links = Links(node, carries, order, capacity, losses, duplicates, ends if len(ends) > 1 else ())
         if not links.is_monotonic:
-            size, current_capacity = capacity_of(
-                model, self, "capacity", None if self.capacity is None else links.capacity, int(_OPEN_CAPACITY)
-            )
+            given = None if self.capacity is None else links.capacity
+            size, current_capacity = capacity_of(model, self, "capacity", given, int(_OPEN_CAPACITY))
             links = replace(links, capacity=current_capacity, bound=size)
         if links.is_monotonic and carries.size > MAX_MONOTONIC_MESSAGES:
             raise ModelMistake(

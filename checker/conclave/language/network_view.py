@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.network import Order
 from conclave.language.sizes import Overflow
+from conclave.language.steps import Message
 from conclave.language.values import CollectionView, Slot, to_plain, to_view
 
 if TYPE_CHECKING:
@@ -43,18 +44,15 @@ class NetworkView:
         if not self._links.has_link(source, target):
             raise ModelFault(self._links.missing_link_message(self._name))
         arrives = self._model.gets_through(source, target)
-        self._model._sent.append((self._name, source, target, plain, not arrives))
+        self._model._sent.append(Message(self._name, source, target, plain, vanished=not arrives))
         if arrives and self._links.is_monotonic:
             queue.place().write(queue.type.with_message(queue.plain, plain))
         elif arrives:
             if len(queue) >= self._links.capacity:
                 assert self._links.bound is not None
-                raise Overflow(
-                    f"the link from {self._links.node.show(source)} to {self._links.node.show(target)} is full: "
-                    f"{self._name} has capacity {self._links.capacity}",
-                    self._links.bound,
-                    len(queue) + 1,
-                )
+                link = f"the link from {self._links.node.show(source)} to {self._links.node.show(target)}"
+                problem = f"{link} is full: {self._name} has capacity {self._links.capacity}"
+                raise Overflow(problem, self._links.bound, len(queue) + 1)
             put = queue.append if self._links.order is Order.FIFO else queue.add
             put(to_view(self._links.carries, plain))
 

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from types import FunctionType
-from typing import Any, TypeVar, cast
+from typing import Any, NamedTuple, TypeVar, cast
 
 from conclave.base.errors import Position
 from conclave.language.bytecode import calls_base, functions_of, is_environment_class, is_user_class, returns_nothing
@@ -75,9 +75,7 @@ class Replacement:
 
 def suppressed_steps(cls: type) -> list[Replacement]:
     """Return the environment steps that a model replaces or removes without calling them."""
-    return [
-        replacement for replacement in _suppressed_methods(cls) if _is_step(replacement.environment, replacement.name)
-    ]
+    return [method for method in _suppressed_methods(cls) if _is_step(method.environment, method.name)]
 
 
 def overriding_warnings(cls: type) -> Iterator[ModelWarning]:
@@ -90,13 +88,8 @@ def overriding_warnings(cls: type) -> Iterator[ModelWarning]:
     for name, owners, environment in _overridden_methods(cls):
         description = describe_mark(vars(owners[0])[name])
         replacement = Replacement(name, owners[0], environment)
-        if (
-            description
-            and name not in warned
-            and not replacement.is_intentional
-            and not _is_step(environment, name)
-            and _is_called(cls, name)
-        ):
+        is_suspect = description and name not in warned and not replacement.is_intentional
+        if is_suspect and not _is_step(environment, name) and _is_called(cls, name):
             yield ModelWarning(
                 OVERRIDE_WARNING,
                 f"{name} is {description} here, but the environment also calls it as {environment.__name__}.{name}",
@@ -119,8 +112,15 @@ def _suppression_warning(replacement: Replacement) -> ModelWarning:
     return ModelWarning(OVERRIDE_WARNING, problem, remedy, replacement.position)
 
 
-def _overridden_methods(cls: type) -> Iterator[tuple[str, list[type], type]]:
-    """Yield the name, the overriding classes and the defining class of each overridden environment method."""
+class _OverriddenMethod(NamedTuple):
+    """A method of the class ``environment`` that the model classes ``owners`` define again."""
+
+    name: str
+    owners: list[type]
+    environment: type
+
+
+def _overridden_methods(cls: type) -> Iterator[_OverriddenMethod]:
     model_classes = [base for base in cls.__mro__[:-1] if not is_environment_class(base)]
     defined = {name for base in model_classes for name in vars(base) if not name.startswith("__")}
     for environment in reversed(cls.__mro__):
@@ -129,7 +129,7 @@ def _overridden_methods(cls: type) -> Iterator[tuple[str, list[type], type]]:
                 defined.remove(name)
                 owners = [base for base in cls.__mro__[: cls.__mro__.index(environment)] if base in model_classes]
                 if owners := [base for base in owners if name in vars(base)]:
-                    yield name, owners, environment
+                    yield _OverriddenMethod(name, owners, environment)
 
 
 def _suppressed_methods(cls: type) -> Iterator[Replacement]:
@@ -150,7 +150,7 @@ def _suppressed_methods(cls: type) -> Iterator[Replacement]:
 
 def _is_step(environment: type, name: str) -> bool:
     mark = mark_of(environment, name)
-    return mark is not None and mark[0] == RULE_MARK
+    return mark is not None and mark.kind == RULE_MARK
 
 
 def _is_called(cls: type, name: str) -> bool:

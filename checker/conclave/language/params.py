@@ -46,11 +46,8 @@ class Parameter(Expression):
 
     def _lookup(self, values: Mapping[str, Any]) -> Any:
         if self.name not in values:
-            raise ModelMistake(
-                f"the parameter {self.name or 'that Param(...) makes here'} does not belong to this model",
-                "declare it in the body of the model: n = Param(3)",
-                self.position,
-            )
+            problem = f"the parameter {self.name or 'that Param(...) makes here'} does not belong to this model"
+            raise ModelMistake(problem, "declare it in the body of the model: n = Param(3)", self.position)
         return values[self.name]
 
     def __set_name__(self, owner: type, name: str) -> None:
@@ -192,18 +189,12 @@ class PerNodeParameter(Parameter):
 
     def parse(self, text: str) -> Any:
         parts = text.split(",")
-        return (
-            super().parse(text)
-            if len(parts) == 1
-            else tuple(super(PerNodeParameter, self).parse(part) for part in parts)
-        )
+        return super().parse(text) if len(parts) == 1 else tuple(map(super().parse, parts))
 
     def show(self, value: Any) -> str:
         if not isinstance(value, tuple):
             return super().show(value)
-        return ",".join(
-            super(PerNodeParameter, self).show(item) for item in (value if len(set(value)) > 1 else value[:1])
-        )
+        return ",".join(map(super().show, value if len(set(value)) > 1 else value[:1]))
 
     def expand(self, model: Any) -> Any:
         """Return one value per element of the resolved domain; raise ``UsageError`` if their number is wrong."""
@@ -249,10 +240,8 @@ def Param(
     """
     is_ratio = isinstance(default, float | Fraction) and exact_number(default) is not None
     if not is_ratio and not isinstance(default, bool | int | str | tuple | Enum):
-        raise mistake_here(
-            f"Param({default!r}): a parameter is a number, a truth value, a word, an enum member or a tuple",
-            "give a default of one of these types",
-        )
+        problem = f"Param({default!r}): a parameter is a number, a truth value, a word, an enum member or a tuple"
+        raise mistake_here(problem, "give a default of one of these types")
     if is_ratio:
         if per is not None or unlimited:
             raise mistake_here(f"Param({default!r}) is no whole number", "leave per= and unlimited= out")
@@ -266,7 +255,6 @@ def Param(
     try:
         parameter.accept(default)
     except UsageError:
-        raise mistake_here(
-            f"the default {default} is not {parameter.describe_values()}", "give a default within least= and most="
-        ) from None
+        problem = f"the default {default} is not {parameter.describe_values()}"
+        raise mistake_here(problem, "give a default within least= and most=") from None
     return parameter

@@ -52,11 +52,9 @@ class Parties(Domain[int]):
         is_single = isinstance(self, OneParty)
         if name[:1].isupper() == is_single:
             suggestion = name.lower() if is_single else name.capitalize()
-            raise ModelMistake(
-                f"{name} is {'one party' if is_single else 'a type'}, but its name says otherwise",
-                f"names of types alone start with a capital letter: {suggestion} = Party(...)",
-                self.position,
-            )
+            problem = f"{name} is {'one party' if is_single else 'a type'}, but its name says otherwise"
+            remedy = f"names of types alone start with a capital letter: {suggestion} = Party(...)"
+            raise ModelMistake(problem, remedy, self.position)
 
 
 class OneParty(Parties):
@@ -104,11 +102,8 @@ def party_argument(party: Parties, name: str, model: Any) -> int:
     number = evaluate(getattr(party, name), model.parameters, model)
     minimum = 1 if name == "count" else UNLIMITED
     if not isinstance(number, int) or isinstance(number, bool) or number < minimum:
-        raise ModelMistake(
-            f"{name}={number!r} of the party {party.title}",
-            f"give a whole number of at least {max(minimum, 0)}",
-            party.position,
-        )
+        problem = f"{name}={number!r} of the party {party.title}"
+        raise ModelMistake(problem, f"give a whole number of at least {max(minimum, 0)}", party.position)
     return number
 
 
@@ -124,10 +119,9 @@ def merge_endpoint_types(ends: Sequence[Type]) -> PartyType:
         if not isinstance(end, IntType):
             raise ModelMistake(f"a Network between {end} and others", "use numbers for its nodes: Node = Range(3)")
         if any(number in names for number in end):
-            raise ModelMistake(
-                f"a Network between types that share {end.show(next(k for k in end if k in names))}",
-                'name each type once; declare who is no node as a party: Client = Party("client", count=3)',
-            )
+            problem = f"a Network between types that share {end.show(next(k for k in end if k in names))}"
+            remedy = 'name each type once; declare who is no node as a party: Client = Party("client", count=3)'
+            raise ModelMistake(problem, remedy)
         names.update((number, end.show(number)) for number in end)
     low, high = min(names), max(names)
     return PartyType(low, high, tuple(names.get(k, str(k)) for k in range(low, high + 1)))

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from functools import cache
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.language.bound_rules import Rule, RuleAction, RuleParameter
+from conclave.language.bound_rules import Rule, RuleParameter
 from conclave.language.params import UNLIMITED
 from conclave.language.party import Parties, party_argument
 from conclave.language.rules import Fairness, RuleKind, when
@@ -45,20 +46,10 @@ def crash_rules(model: Any) -> Iterator[Rule]:
             taken.add(name)
             function = make_method(k, budget != UNLIMITED)
             parameter = RuleParameter("party", party.resolve(model.parameters, model), is_random=False)
-            yield Rule(
-                name,
-                RuleKind.FAULT,
-                Fairness.NONE,
-                (parameter,),
-                RuleAction.METHOD,
-                function,
-                None,
-                ("", "", ""),
-                0,
-                function.__doc__ or "",
-                party.position,
-                is_bounded=budget != UNLIMITED,
+            rule = Rule(
+                name, RuleKind.FAULT, Fairness.NONE, (parameter,), function=function, doc=function.__doc__ or ""
             )
+            yield replace(rule, actor=0, position=party.position, is_bounded=budget != UNLIMITED)
 
 
 @cache

@@ -19,8 +19,8 @@ from conclave.language.negation_normal_form import (
     NnfAnd,
     NnfConstant,
     NnfOr,
-    NnfRelease,
     NnfUntil,
+    always_parts,
     sorted_operands,
 )
 
@@ -81,9 +81,7 @@ def _pattern(conjuncts: list[Nnf]) -> Pattern:
 
 def _with_always(pattern: Pattern, conjuncts: list[Nnf], from_trigger: bool) -> Pattern:
     """Add the conjuncts of the form "always p", which apply from the trigger on, or else from some state on."""
-    bodies = [
-        conjunct.right for conjunct in conjuncts if isinstance(conjunct, NnfRelease) and conjunct.left == NNF_FALSE
-    ]
+    bodies = [conjunct.right for conjunct in always_parts(conjuncts)]
     for part in (part for body in bodies for part in _conjuncts(body)):
         if _is_state_formula(part) and from_trigger:
             pattern = replace(pattern, invariant=(*pattern.invariant, part))

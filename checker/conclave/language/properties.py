@@ -18,7 +18,7 @@ from typing import Any, TypeVar, overload
 from conclave.base.errors import ConclaveError, ModelMistake
 from conclave.language.formula import Formula, MethodAtom, as_formula, is_ctl
 from conclave.language.formula_depth import check_depth
-from conclave.language.marks import TEMPORAL, mark_of, put_mark
+from conclave.language.marks import TEMPORAL, mark_value, put_mark
 from conclave.language.model import Model, Rule, position_of
 from conclave.language.rules import RuleKind
 
@@ -42,9 +42,8 @@ def is_checked_if_enabled(rule: Rule, scope: Scope) -> bool:
 
     Optional deliveries on monotonic networks do not count as enabled steps.
     """
-    return (
-        scope is Scope.ALWAYS or rule.is_delivery_optional or (scope is Scope.QUIESCENT and rule.kind is RuleKind.FAULT)
-    )
+    is_fault = rule.kind is RuleKind.FAULT
+    return scope is Scope.ALWAYS or rule.is_delivery_optional or (scope is Scope.QUIESCENT and is_fault)
 
 
 def in_every_state(function: F) -> F:
@@ -242,11 +241,9 @@ class TemporalProperty:
         except ConclaveError as error:
             raise ModelMistake(f"the property {self.name}: {error}", "", position) from None
         except Exception as error:
-            raise ModelMistake(
-                f"the property {self.name} raised {type(error).__name__}: {error}",
-                "return a formula, such as eventually(self.somebody_leads), with predicates that are not called",
-                position,
-            ) from None
+            problem = f"the property {self.name} raised {type(error).__name__}: {error}"
+            remedy = "return a formula, such as eventually(self.somebody_leads), with predicates that are not called"
+            raise ModelMistake(problem, remedy, position) from None
 
 
 @contextmanager
@@ -294,9 +291,5 @@ def temporal_in(module: Any) -> list[TemporalProperty]:
 
 def temporal_of(model: Model) -> list[TemporalProperty]:
     """Return the model's ``@temporal`` methods as properties, those of base classes first."""
-    properties = []
-    for name in model.temporal_names:
-        mark = mark_of(type(model), name)
-        assert mark is not None
-        properties.append(TemporalProperty(name.replace("_", " "), getattr(type(model), name), mark[1]))
-    return properties
+    cls, names = type(model), model.temporal_names
+    return [TemporalProperty(name.replace("_", " "), getattr(cls, name), mark_value(cls, name)) for name in names]

@@ -33,10 +33,6 @@ def reachable_names(cls: type, methods: Iterable[str]) -> set[str]:
 
 def is_mentioned(cls: type, name: str) -> bool:
     """Return whether ``name`` occurs in a method of the model, excluding the environment's methods."""
-    return any(
-        name in names_in(value.__code__)
-        for base in cls.__mro__
-        if not base.__module__.startswith("conclave.language.")
-        for value in vars(base).values()
-        if isinstance(value, FunctionType)
-    )
+    bases = (base for base in cls.__mro__ if not base.__module__.startswith("conclave.language."))
+    members = (member for base in bases for member in vars(base).values())
+    return any(name in names_in(member.__code__) for member in members if isinstance(member, FunctionType))

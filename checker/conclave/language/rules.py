@@ -131,19 +131,10 @@ def rule(
         raise mistake_here(f"by={by!r} names no parameter of the rule", f"write {choices or 'nothing'}, or by=None")
 
     def decorate(function: F) -> F:
-        return put_mark(
-            function,
-            RULE_MARK,
-            RuleMark(
-                RuleKind.RULE,
-                parse_fairness(fair, function.__name__)[0],
-                _parameter_domains(parameters),
-                per=parse_fairness(fair, function.__name__)[1],
-                by=by,
-                timing=_timing(prompt, fair, function.__name__),
-                may_hang=may_hang,
-            ),
-        )
+        fairness, per = parse_fairness(fair, function.__name__)
+        domains, timing = _parameter_domains(parameters), _timing(prompt, fair, function.__name__)
+        mark = RuleMark(RuleKind.RULE, fairness, domains, per=per, by=by, timing=timing, may_hang=may_hang)
+        return put_mark(function, RULE_MARK, mark)
 
     return decorate(bare[0]) if bare else decorate
 
@@ -158,11 +149,7 @@ def fault(*bare: Any, **parameters: Any) -> Any:
         raise mistake_here("@fault takes its parameters by name", "write @fault(i=Node)")
 
     def decorate(function: F) -> F:
-        return put_mark(
-            function,
-            RULE_MARK,
-            RuleMark(RuleKind.FAULT, Fairness.NONE, _parameter_domains(parameters)),
-        )
+        return put_mark(function, RULE_MARK, RuleMark(RuleKind.FAULT, Fairness.NONE, _parameter_domains(parameters)))
 
     return decorate(bare[0]) if bare else decorate
 
@@ -195,20 +182,13 @@ def receive(
         raise mistake_here(f"@receive is given {description}, not a network", "write @receive(net), net = Network(...)")
 
     def decorate(function: F) -> F:
-        return put_mark(
-            function,
-            RULE_MARK,
-            RuleMark(
-                RuleKind.RECEIVE,
-                parse_fairness(fair, function.__name__)[0],
-                _parameter_domains(parameters),
-                network,
-                per=parse_fairness(fair, function.__name__)[1],
-                at=None if at is None else as_domain(at),
-                timing=_timing(prompt, fair, function.__name__),
-                may_hang=may_hang,
-            ),
+        fairness, per = parse_fairness(fair, function.__name__)
+        domains, receivers = _parameter_domains(parameters), None if at is None else as_domain(at)
+        timing = _timing(prompt, fair, function.__name__)
+        mark = RuleMark(
+            RuleKind.RECEIVE, fairness, domains, network, per=per, at=receivers, timing=timing, may_hang=may_hang
         )
+        return put_mark(function, RULE_MARK, mark)
 
     return decorate
 

@@ -103,11 +103,8 @@ def with_large_sizes(model: M) -> M:
     sizes = open_sizes(model)
     for bits in (20, 14, 10, 8, 6, 4) if sizes else ():  # Several numbers may have to fit into one message.
         larger = {size.name: max(value, INTERPRETER_CAPACITY) for size, value in sizes.items() if size.keyword}
-        larger |= {
-            size.name: max(value, 1 << bits)
-            for size, value in sizes.items()
-            if size.name in (INT_SIZE, NEGATIVE_INT_SIZE)
-        }
+        int_sizes = (INT_SIZE, NEGATIVE_INT_SIZE)
+        larger |= {size.name: max(value, 1 << bits) for size, value in sizes.items() if size.name in int_sizes}
         with suppress(ModelMistake):
             return resized(model, larger)
     return model

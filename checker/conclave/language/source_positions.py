@@ -123,8 +123,6 @@ def as_mistake(error: Exception, subject: str, fallback: Position | None) -> Con
         return ModelMistake(f"{subject}: {error.problem}", "", exception_position(error) or fallback)
     if isinstance(error, ConclaveError):
         return error
-    return ModelMistake(
-        f"{subject} raised {type(error).__name__}: {error}",
-        "this is computed once the parameters are known: see that it can be",
-        exception_position(error) or fallback,
-    )
+    problem = f"{subject} raised {type(error).__name__}: {error}"
+    remedy = "this is computed once the parameters are known: see that it can be"
+    return ModelMistake(problem, remedy, exception_position(error) or fallback)

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
-from conclave.language.marks import REFINES, STEP_PROPERTY, mark_of, marked_names, put_mark
+from conclave.language.marks import REFINES, STEP_PROPERTY, mark_value, marked_names, put_mark
 from conclave.language.model import Model
 from conclave.language.source_positions import mistake_here
 
@@ -46,4 +46,4 @@ def refines(abstract: type[Model], /, **parameters: Any) -> Callable[[F], F]:
 
 def abstractions_of(model: type[Model]) -> dict[str, Abstraction]:
     """Return the models that ``model`` refines, by the name of the mapping method."""
-    return {name: mark[1] for name in marked_names(model, REFINES) if (mark := mark_of(model, name))}
+    return {name: mark_value(model, name) for name in marked_names(model, REFINES)}

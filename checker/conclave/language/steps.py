@@ -39,3 +39,14 @@ class Step:
             if argument.name == name:
                 return argument.value
         raise KeyError(name)
+
+
+@dataclass(frozen=True)
+class Message:
+    """A sent message. ``vanished`` means that it was dropped at once because the target was down."""
+
+    network: str
+    source: Plain
+    target: Plain
+    content: Plain
+    vanished: bool = False

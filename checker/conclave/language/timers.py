@@ -46,9 +46,8 @@ def Timer(*of: Any, most: Any = None, initial: Any = None) -> Any:
     all others follow real time.
     """
     if len(of) > 1 or most is None:
-        raise mistake_here(
-            "a Timer needs the ticks that it may run, by name", "write Timer(most=3), or Timer(Node, most=3)"
-        )
+        problem = "a Timer needs the ticks that it may run, by name"
+        raise mistake_here(problem, "write Timer(most=3), or Timer(Node, most=3)")
     return Map(of[0], Ticks(most), initial) if of else Var(cast(Any, Ticks(most)), initial)
 
 
@@ -74,9 +73,8 @@ def timers_of(cls: type, declarations: Mapping[str, Domain[Any]], variables: Map
         except ValueError as error:
             raise ModelMistake(f"{name}: {error}", "use a Range there", declaration.position) from None
         clocks = [None]
-        if isinstance(typ, MapType) and any(
-            is_same_domain(getattr(declaration, "domain", None), node) for node in nodes
-        ):
+        keys = getattr(declaration, "domain", None)
+        if isinstance(typ, MapType) and any(is_same_domain(keys, node) for node in nodes):
             clocks = list(typ.keys)
         width = len(leaves) // len(clocks)
         timers += [TimerLeaf(name, k, clocks[k // width]) for k, is_timer in enumerate(leaves) if is_timer]

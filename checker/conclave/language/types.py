@@ -431,11 +431,8 @@ class RecordType(Type):
         return tuple(typ.first for typ in self.types)
 
     def contains(self, value: Plain) -> bool:
-        return (
-            isinstance(value, tuple)
-            and len(value) == len(self.types)
-            and all(typ.contains(part) for typ, part in zip(self.types, value, strict=True))
-        )
+        has_shape = isinstance(value, tuple) and len(value) == len(self.types)
+        return has_shape and all(typ.contains(part) for typ, part in zip(self.types, value, strict=True))
 
     def values(self) -> Iterator[Plain]:
         return _combinations(self.types)
@@ -504,11 +501,7 @@ class MapType(Type):
         return (self.element_type.first,) * len(self.keys)
 
     def contains(self, value: Plain) -> bool:
-        return (
-            isinstance(value, tuple)
-            and len(value) == len(self.keys)
-            and all(self.element_type.contains(part) for part in value)
-        )
+        return isinstance(value, tuple) and len(value) == len(self.keys) and all(map(self.element_type.contains, value))
 
     def values(self) -> Iterator[Plain]:
         return _combinations((self.element_type,) * len(self.keys))
@@ -607,12 +600,8 @@ class BagType(Type):
         return tuple(sorted(elements, key=self.element_type.pack, reverse=True))
 
     def contains(self, value: Plain) -> bool:
-        return (
-            isinstance(value, tuple)
-            and len(value) <= self.most
-            and all(self.element_type.contains(element) for element in value)
-            and self.canonical(value) == value
-        )
+        fits = isinstance(value, tuple) and len(value) <= self.most
+        return fits and all(map(self.element_type.contains, value)) and self.canonical(value) == value
 
     def values(self) -> Iterator[Plain]:
         elements = sorted(self.element_type.values(), key=self.element_type.pack, reverse=True)
@@ -668,11 +657,7 @@ class FifoType(Type):
         return ()
 
     def contains(self, value: Plain) -> bool:
-        return (
-            isinstance(value, tuple)
-            and len(value) <= self.capacity
-            and all(self.element_type.contains(element) for element in value)
-        )
+        return isinstance(value, tuple) and len(value) <= self.capacity and all(map(self.element_type.contains, value))
 
     def values(self) -> Iterator[Plain]:
         for length in range(self.capacity + 1):

@@ -381,9 +381,8 @@ class MapView(CollectionView):
     def __getitem__(self, key: Any) -> Any:
         map_type = self._type
         k = map_type.int_key_indices.get(key) if type(key) is int else None
-        if (
-            k is not None and self._held is not _LIVE and isinstance(map_type.element_type, types.ScalarType)
-        ):  # fast path
+        # Fast path.
+        if k is not None and self._held is not _LIVE and isinstance(map_type.element_type, types.ScalarType):
             return self._held[k]
         return self._part(self._place(key) if k is None else k, map_type.element_type)
 
@@ -467,9 +466,8 @@ class SetView(CollectionView):
         return frozenset(self)
 
     def __iter__(self) -> Iterator[Any]:
-        return (
-            to_view(self._type.element_type, plain) for plain in sorted(self._plain, key=self._type.element_type.index)
-        )
+        element_type = self._type.element_type
+        return (to_view(element_type, plain) for plain in sorted(self._plain, key=element_type.index))
 
     def __or__(self, other: Any) -> Any:
         return local_view(self._type, self._plain | to_plain(self._type, other))

@@ -34,9 +34,8 @@ class Weighted(Uniform[T]):
             raise mistake_here("Weighted takes a dict of values and their probabilities", _EXAMPLE)
         kind, *other_types = {type(value) for value in weights}
         if other_types or not (kind in (bool, int) or issubclass(kind, Enum)):
-            raise mistake_here(
-                "the values of Weighted are truth values, whole numbers or members of one enum", _EXAMPLE
-            )
+            problem = "the values of Weighted are truth values, whole numbers or members of one enum"
+            raise mistake_here(problem, _EXAMPLE)
         numbers: Any = weights
         super().__init__(Range(min(numbers), max(numbers) + 1) if kind is int else kind)  # type: ignore[arg-type]
         self.weights = tuple(weights.items())

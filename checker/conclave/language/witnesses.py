@@ -22,11 +22,8 @@ def reachable(function: F) -> F:
 
 def witnesses_of(model: Model) -> list[Property]:
     """Return, for each ``@reachable`` method, the invariant whose counterexample is a witness."""
-    cls = type(model)
-    return [
-        Property(name.replace("_", " "), Scope.ALWAYS, _negate(getattr(cls, name)), is_witness=True)
-        for name in marked_names(cls, REACHABLE)
-    ]
+    goals = {name.replace("_", " "): getattr(type(model), name) for name in marked_names(type(model), REACHABLE)}
+    return [Property(name, Scope.ALWAYS, _negate(goal), is_witness=True) for name, goal in goals.items()]
 
 
 def _negate(goal: Callable[[Any], bool]) -> Callable[[Any], bool]:

@@ -19,20 +19,10 @@ from conclave.language.rules import Timing
 from conclave.language.source_positions import exception_position, is_checker_file
 from conclave.language.step_limits import LimitRecorder
 from conclave.language.steps import Argument, Step
+from conclave.language.steps import Message as Message
 from conclave.language.types import Plain
 from conclave.language.values import to_view
 from conclave.runs.instrumented import Instrumentation, function_that_failed, instrumentation
-
-
-@dataclass(frozen=True)
-class Message:
-    """A sent message. ``vanished`` means that it was dropped at once because the target was down."""
-
-    network: str
-    source: Plain
-    target: Plain
-    content: Plain
-    vanished: bool = False
 
 
 @dataclass(frozen=True)
@@ -93,7 +83,7 @@ class Interpreter:
             return None
         if obstacle is not None:
             return StepOutcome(step, None, as_model_error(obstacle))
-        return StepOutcome(step, normal_form(model), None, tuple(Message(*message) for message in model._sent))
+        return StepOutcome(step, normal_form(model), None, tuple(model._sent))
 
     def enabled_steps(self, state: State) -> list[Step]:
         """Return the enabled steps, including those that fail or are cut off by a bound."""

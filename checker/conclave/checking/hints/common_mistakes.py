@@ -10,6 +10,7 @@ from types import FrameType, TracebackType
 from typing import Any
 
 from conclave.base.errors import Disabled, ModelFault
+from conclave.frontend.source import covers_line
 from conclave.language import types
 from conclave.language.crashes import Crashes
 from conclave.language.election import Election
@@ -174,9 +175,9 @@ def _only_false_bound(model: Model, frame: FrameType, line: int) -> str:
     """Return the guard's only false conjunct if it compares a number that the method increases with a constant."""
     try:
         tree = ast.parse("".join(linecache.getlines(frame.f_code.co_filename, frame.f_globals)))
-        method = [n for n in ast.walk(tree) if isinstance(n, ast.FunctionDef) and _spans(n, line)][-1]
+        method = [n for n in ast.walk(tree) if isinstance(n, ast.FunctionDef) and covers_line(n, line)][-1]
         calls = (n for n in ast.walk(method) if isinstance(n, ast.Call) and ast.unparse(n.func) == "when")
-        guard = next(call for call in calls if _spans(call, line)).args[0]
+        guard = next(call for call in calls if covers_line(call, line)).args[0]
         terms = guard.values if isinstance(guard, ast.BoolOp) and isinstance(guard.op, ast.And) else [guard]
         names = {**frame.f_globals, **frame.f_locals}
         [failing] = [part for part in terms if not eval(ast.unparse(part), names)]
@@ -193,7 +194,3 @@ def _only_false_bound(model: Model, frame: FrameType, line: int) -> str:
             if counted in map(ast.unparse, sums) and not reads & model.variables.keys():
                 return ast.unparse(failing)
     return ""
-
-
-def _spans(node: ast.stmt | ast.expr, line: int) -> bool:
-    return node.lineno <= line <= (node.end_lineno or line)

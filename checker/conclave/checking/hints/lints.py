@@ -143,7 +143,7 @@ def _lacks_actor(rule: Rule, model_class: type[Model]) -> bool:
     if rule.kind is not RuleKind.RULE or rule.actor is not None or rule.function is None:
         return False
     mark = mark_of(model_class, rule.name)
-    return mark is not None and mark[1].by is not None and not rule.function.__module__.startswith("conclave.")
+    return mark is not None and mark.value.by is not None and not rule.function.__module__.startswith("conclave.")
 
 
 def _steps_of_crashed_nodes(rules: Sequence[Rule], exploration: Exploration) -> Iterator[str]:

@@ -128,7 +128,7 @@ def _translate_measure(cls: type[Any], name: str, rules: TranslatedRules) -> Mea
     for var, kind in variables:
         vocabulary.variable(primed_name(var), kind)
     description = (inspect.getdoc(function) or name.replace("_", " ")).partition("\n")[0]
-    return Measure(description, variables, value, function, mark[1])
+    return Measure(description, variables, value, function, mark.value)
 
 
 def primed_name(variable: Term) -> str:

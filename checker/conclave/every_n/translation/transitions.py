@@ -262,7 +262,7 @@ def translate_rule(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf
         assert rule.function is not None
         mark = mark_of(vocabulary.cls, rule.name)
         for arg in rule.parameters:
-            declared = _crashing_party(vocabulary, rule) if mark is None else mark[1].parameters[arg.name]
+            declared = _crashing_party(vocabulary, rule) if mark is None else mark.value.parameters[arg.name]
             arguments.append(
                 _argument(translator, arg.name, declared.of if isinstance(declared, Uniform) else declared)
             )
@@ -289,9 +289,9 @@ def _receives(translator: RuleTranslator, name: str, target: Term) -> Term:
     marks = {rule: mark_of(cls, rule) for rule in cls.rule_names}
     mark = marks.pop(name)
     assert mark is not None
-    if mark[1].at is not None:
-        return as_term(translator.kind(mark[1].at).contains(target))
-    domains = [other[1].at for other in marks.values() if other is not None and other[1].network is mark[1].network]
+    if mark.value.at is not None:
+        return as_term(translator.kind(mark.value.at).contains(target))
+    domains = [other[1].at for other in marks.values() if other is not None and other[1].network is mark.value.network]
     return z3.And([z3.Not(translator.kind(domain).contains(target)) for domain in domains if domain is not None])
 
 
