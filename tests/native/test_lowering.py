@@ -69,7 +69,7 @@ def test_on_random_runs(name, parameters, monkeypatch):
         NativeSystem(written_out, optimized=False),
         LabelKinds(np.array(system.rule_start, np.uint32)).by_label,
     )
-    assert "@lower" in shared.assembly and "@lower" not in plain.assembly
+    assert "@normalize" in shared.assembly and "@normalize" not in plain.assembly
     rng, raised = random.Random(name), 0
     for _ in range(10):
         state = shared.initial[0]
@@ -80,7 +80,7 @@ def test_on_random_runs(name, parameters, monkeypatch):
             values = evaluate([*(one.guard for one in system.instances), *raises], shared.layout.unpack(state))
             wanted = [value for able, value in zip(values, values[len(raises) :], strict=False) if able]
             for native in (shared, plain):
-                assert successors(native.raising, state, shared.fanout, kinds.ctypes.data)[1].tolist() == wanted
+                assert successors(native.advances, state, shared.fanout, kinds.ctypes.data)[1].tolist() == wanted
             raised += any(wanted)
             if not len(found):
                 break

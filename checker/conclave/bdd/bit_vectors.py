@@ -82,9 +82,8 @@ class Arithmetic:
             case Op.NARROW:
                 return self.rebased(args[0], low, width)
             case Op.ITE:
-                return [
-                    args[0].ite(x, y) for x, y in zip(*(self.rebased(a, low, width) for a in args[1:]), strict=True)
-                ]
+                then_bits, else_bits = (self.rebased(branch, low, width) for branch in args[1:])
+                return [args[0].ite(x, y) for x, y in zip(then_bits, else_bits, strict=True)]
             case Op.PICK:
                 return self._pick(args[0], [self.rebased(item, low, width) for item in args[1:]])
             case Op.ADD:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import Any
+from typing import Any, NamedTuple
 
 from conclave.base.cores import usable_cores
 from conclave.bdd.discharge import Confirmation, discharge
@@ -61,16 +61,24 @@ class ConfirmationScript:
 # Reading certificates.
 
 
-def read_proof(text: str) -> tuple[Proof, int | None, dict[str, int]]:
-    """Return a certificate's proof, counter limit and open sizes. Raises ``NotSmtLib``."""
+class StoredProof(NamedTuple):
+    """A certificate's proof, and the counter limit and open sizes of the model that it is about."""
+
+    proof: Proof
+    counter_limit: int | None
+    sizes: dict[str, int]
+
+
+def read_proof(text: str) -> StoredProof:
+    """Parse the proof that a certificate embeds. Raises ``NotSmtLib``."""
     try:
-        data = json.loads(
-            next(line for line in text.splitlines() if line.startswith(_PROOF_PREFIX)).removeprefix(_PROOF_PREFIX)
-        )
+        line = next(line for line in text.splitlines() if line.startswith(_PROOF_PREFIX))
+        data = json.loads(line.removeprefix(_PROOF_PREFIX))
         arguments = {name: [_parse_argument(entry) for entry in given] for name, given in data["arguments"].items()}
         alphabets = {name: [int(m) for m in messages] for name, messages in data["alphabets"].items()}
         sizes = {name: int(size) for name, size in data["sizes"].items()}
-        return Proof(alphabets, _parse_diagram(data["invariant"]), arguments), data["room"] and int(data["room"]), sizes
+        proof = Proof(alphabets, _parse_diagram(data["invariant"]), arguments)
+        return StoredProof(proof, data["room"] and int(data["room"]), sizes)
     except (StopIteration, ValueError, LookupError, TypeError, AttributeError):
         raise NotSmtLib(f"its line '{_PROOF_PREFIX.strip()}' is missing or damaged") from None
 
@@ -116,13 +124,9 @@ def _to_json(value: Any) -> Any:
         return {name: _to_json(part) for name, part in vars(value).items()}
     if isinstance(value, dict):
         return {name: _to_json(part) for name, part in value.items()}
-    return (
-        value.value
-        if isinstance(value, RankKind)
-        else [*map(_to_json, value)]
-        if isinstance(value, list | tuple)
-        else value
-    )
+    if isinstance(value, list | tuple):
+        return [*map(_to_json, value)]
+    return value.value if isinstance(value, RankKind) else value
 
 
 def _parse_diagram(data: Any) -> Diagram:
@@ -133,11 +137,11 @@ def _parse_diagram(data: Any) -> Diagram:
     return Diagram(nodes, root)
 
 
+def _parse_rank(data: Any) -> Rank:
+    states = data["states"] and _parse_diagram(data["states"])
+    return Rank(RankKind(data["kind"]), _parse_diagram(data["where"]), states, str(data["name"]))
+
+
 def _parse_argument(data: Any) -> Argument:
-    ranks = (
-        Rank(
-            RankKind(r["kind"]), _parse_diagram(r["where"]), r["states"] and _parse_diagram(r["states"]), str(r["name"])
-        )
-        for r in data["ranks"]
-    )
+    ranks = map(_parse_rank, data["ranks"])
     return Argument(data["region"] and _parse_diagram(data["region"]), tuple(ranks), bool(data["is_general"]))

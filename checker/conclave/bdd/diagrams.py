@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -127,9 +127,7 @@ class Diagrams:
         by_cell = dict.fromkeys((var.cell for var in updates), taken)
         for target in sorted(updates, key=lambda target: sort_key(self.order, target), reverse=True):
             new = self._value(updates[target])
-            values: Sequence[Bdd] = (
-                [new] if isinstance(new, Bdd) else self.arithmetic.rebased(new, target.expr.low, target.width)
-            )
+            values = [new] if isinstance(new, Bdd) else self.arithmetic.rebased(new, target.expr.low, target.width)
             for bit, value in zip(self.bits[target], values, strict=True):
                 self.collect_garbage()
                 if (taken & (var(bit) ^ value)).satisfiable():
@@ -153,9 +151,8 @@ class Diagrams:
 
     def inputs(self, among: Iterable[EncodedVariable] | None = None) -> Bdd:
         """Return the cube of all input bits, or of those in ``among``."""
-        return self.cube(
-            bit for var in (self.bits if among is None else among) if var.is_input for bit in self.bits[var]
-        )
+        variables = self.bits if among is None else among
+        return self.cube(bit for var in variables if var.is_input for bit in self.bits[var])
 
     # Conversion to and from plain data.
 

@@ -44,9 +44,7 @@ def discharge(
     work, stopped = _BatchQueue("\n".join(preamble), obligations, limits), None
     try:
         with session(), deadline_scope(limits):
-            z3.set_param(
-                "tactic.blast_term_ite.max_inflation", MAX_INFLATION
-            )  # the tactic takes no parameters of its own
+            z3.set_param("tactic.blast_term_ite.max_inflation", MAX_INFLATION)  # the tactic takes no parameters
             contexts = [new_context() for _ in range(min(threads, MAX_THREADS, len(obligations)))]
             stoppable(lambda: work.process(contexts), lambda: work.stop(contexts))
     except GaveUp as error:
@@ -95,7 +93,6 @@ class _BatchQueue:
             return None
 
     def _solve_batch(self, number: int, batch: list[Obligation], parser: Any) -> bool:
-
         def formulas(parts: Sequence[str]) -> Any:
             return parser.from_string("".join(f"(assert {part})" for part in parts))
 

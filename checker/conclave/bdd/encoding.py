@@ -79,13 +79,8 @@ class Encoding:
         self.horizon: list[EncodedStep] = []
         self.conditions: dict[Expr, Expr] = {}
         self.starts = list(self._initial_values())
-        messages = [
-            (cell, m)
-            for options in self.starts
-            for opt in options
-            for cell in self.alphabets
-            for m in opt.get(cell, ())
-        ]
+        starts = [start for options in self.starts for start in options]
+        messages = [(cell, m) for start in starts for cell in self.alphabets for m in start.get(cell, ())]
         self.admit(messages)
 
     def admit(self, messages: list[tuple[int, int]]) -> None:
@@ -210,9 +205,8 @@ class Encoding:
                 precondition = self.variables.intern(Role.HAS, link, head).expr
             scalar = flattener.scalar
             guard = scalar(instance.guard)
-            error = terms.or_(
-                *(terms.and_(scalar(c.path), scalar(c.guard), terms.not_(scalar(c.holds))) for c in checks)
-            )
+            failures = (terms.and_(scalar(c.path), scalar(c.guard), terms.not_(scalar(c.holds))) for c in checks)
+            error = terms.or_(*failures)
             updates, sends = self._updates(instance, flattener) if guard is not terms.false else ({}, {})
             sent = [part for entries in sends.values() for entry in entries for part in entry]
             precondition = terms.and_(precondition, flattener.constraint([guard, error, *updates.values(), *sent]))

@@ -25,15 +25,13 @@ def fairness_constraints(encoding: Encoding, shape: BadRuns) -> dict[str, Fairne
     """Return the constraints by name. Strong fairness counts as weak; random choices and reordering links get none."""
     terms = encoding.terms
     constraints = {"some step": FairnessConstraint(terms.false, dict.fromkeys(encoding.steps, terms.true))}
-    constraints |= {
-        f"recurring {k}": FairnessConstraint(encoding.condition(expr), {}) for k, expr in enumerate(shape.recurring)
-    }
+    for k, expr in enumerate(shape.recurring):
+        constraints[f"recurring {k}"] = FairnessConstraint(encoding.condition(expr), {})
     groups: dict[Hashable, list[EncodedStep]] = defaultdict(list)
     for step in encoding.steps:
         group, block = step.rule.fairness_group(step.block.arguments), step.block
-        is_plain = (block.message is None or block.queue is not None) and not any(
-            p.is_random for p in step.rule.parameters
-        )
+        is_random = any(parameter.is_random for parameter in step.rule.parameters)
+        is_plain = (block.message is None or block.queue is not None) and not is_random
         if step.is_fair and (group is not None or is_plain):
             groups[block if group is None else group].append(step)
     for key, steps in groups.items():

@@ -42,9 +42,8 @@ class _LazyConstants(dict[int, Any]):
         if var.expr.kind is expressions.Sort.BOOL:
             self[number] = z3.Bool(f"v{number}")
         else:
-            self[number] = Number(
-                z3.BitVec(f"v{number}", var.width) if var.width else None, var.expr.low, var.expr.high
-            )
+            bits = z3.BitVec(f"v{number}", var.width) if var.width else None
+            self[number] = Number(bits, var.expr.low, var.expr.high)
         return self[number]
 
 
@@ -112,14 +111,12 @@ class Obligations:
             yield Obligation(f"{name}: bad runs begin in their region", (inv, *start, *trigger, _not(inside[0])))
             for step in shape.steps(encoding):
                 leaves = (*self._all([step.precondition, step.guard]), _not(self._inline_member(region, step)))
-                yield Obligation(
-                    f"{CONSECUTION_PREFIX} {step.name} in a region of {name}", (inv, *inside, *within, *leaves)
-                )
+                title = f"{CONSECUTION_PREFIX} {step.name} in a region of {name}"
+                yield Obligation(title, (inv, *inside, *within, *leaves))
         yield Obligation(f"{name}: no bad run ends", (inv, *inside, *self._all(shape.end(encoding))))
         lasting = () if argument.is_general else (*inside, *within, *self._all(map(encoding.condition, shape.lasting)))
-        fairness = (
-            fairness_constraints(encoding, shape) if any(rank.kind is RankKind.FAIR for rank in argument.ranks) else {}
-        )
+        uses_fairness = any(rank.kind is RankKind.FAIR for rank in argument.ranks)
+        fairness = fairness_constraints(encoding, shape) if uses_fairness else {}
         for step in shape.loop_steps(encoding):
             check_deadlines()
             fails = "true"  # if no rank decreases

@@ -184,9 +184,8 @@ class BddProver:
         def report() -> None:
             started = [(peer, peer.attempt.search.diagrams.manager) for peer in self._tasks if peer.attempt is not None]
             has_sets = any(peer.has_sets for peer, _ in started)
-            self._on_progress(
-                has_sets, task.is_compact, sum(manager.approx_num_inner_nodes() for _, manager in started)
-            )
+            nodes = sum(manager.approx_num_inner_nodes() for _, manager in started)
+            self._on_progress(has_sets, task.is_compact, nodes)
 
         if task.attempt is None or task.search is None:
             nodes = min(self._max_nodes, PROBE_NODES) if self._is_probe(task) else self._max_nodes
@@ -194,18 +193,15 @@ class BddProver:
             task.search = task.attempt.search.search()
         is_complete = next(task.search, True)
         if task.work > task.next_compactness_check:
-            task.next_compactness_check, task.is_compact = (
-                task.work + task.work // COMPACTNESS_CHECK_RATE,
-                task.attempt.search.is_compact(),
-            )
+            task.next_compactness_check = task.work + task.work // COMPACTNESS_CHECK_RATE
+            task.is_compact = task.attempt.search.is_compact()
         vtime = self._virtual_time(task)
         report()
         if is_complete or task.work > task.next_check:
             task.next_check = 2 * task.work
             yield from self._check_obstacles(task, task.attempt, report)
-        if (
-            is_complete and self._undecided(task) and self._virtual_time(task) <= vtime
-        ):  # otherwise a better attempt comes first
+        # If the obstacles have set the attempt back, a better one comes first.
+        if is_complete and self._undecided(task) and self._virtual_time(task) <= vtime:
             yield from self._conclude(task, task.attempt)
 
     def _check_obstacles(
@@ -216,7 +212,7 @@ class BddProver:
         refutes = not task.has_sets and subject.counter_limit is None
         if attempt.has_model_error():
             if refutes:
-                yield Refuted(NO_MODEL_ERROR.name, *shortest_run(attempt.search, None, on_progress)[:2])
+                yield shortest_refutation(attempt.search, NO_MODEL_ERROR.name, None, on_progress)
             self._rule_out(task, self.open, f"with {task.title}, a step may be a model error")
         elif subject.counter_limit is not None and attempt.meets_horizon():
             self._rule_out(task, self.open, f"with {task.title}, a counter may pass {subject.counter_limit} or a bound")
@@ -226,8 +222,7 @@ class BddProver:
             if prop is not None and obstacle:
                 bad = prop.bad_states(attempt.encoding)
                 if refutes and not prop.runs and attempt.has_state(bad):
-                    initial, steps, is_error = shortest_run(attempt.search, bad, on_progress)
-                    yield Refuted(NO_MODEL_ERROR.name if is_error else name, initial, steps)
+                    yield shortest_refutation(attempt.search, name, bad, on_progress)
                 self._rule_out(task, [name], f"with {task.title}, {obstacle}")
 
     def _conclude(self, task: _ScheduledAttempt, attempt: Attempt) -> Iterator[Proved]:
@@ -253,10 +248,10 @@ class BddProver:
 # Shortest counterexamples of the exact encoding: breadth-first search, then backward through its layers.
 
 
-def shortest_run(
-    search: ReachabilitySearch, bad: Sequence[Expr] | None, on_progress: Callable[[], None]
-) -> tuple[State, list[Step], bool]:
-    """Return an initial state, the steps to a bad state or a model error, and whether it is an error.
+def shortest_refutation(
+    search: ReachabilitySearch, name: str, bad: Sequence[Expr] | None, on_progress: Callable[[], None]
+) -> Refuted:
+    """Return a shortest run to a ``bad`` state of the property ``name``, or to a model error.
 
     One of the two must be reachable. A run to a model error ends with the failing step.
     """
@@ -287,7 +282,7 @@ def shortest_run(
         *([] if failing is None else [(states[-1], None)]),
     ]
     steps = [system.step(next(k for _, k, to in successors(before) if to == after), before) for before, after in moves]
-    return system.decode(states[0]), steps, failing is not None
+    return Refuted(name if failing is None else NO_MODEL_ERROR.name, system.decode(states[0]), steps)
 
 
 def _pick_state(search: ReachabilitySearch, states: Bdd) -> tuple[CellState, Bdd]:

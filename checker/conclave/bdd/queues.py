@@ -184,9 +184,9 @@ class QueueFlattener:
         if not isinstance(queue, MessageSet):
             return queue[k - 1][0] if k <= len(queue) else terms.false
         has_any = is_nonempty(terms, queue) if self._known_head(src) is None else terms.true
-        return (
-            has_any if k == 1 else terms.and_(has_any, self._variables.intern(Role.AT_LEAST, queue.cell, k, src).expr)
-        )
+        if k == 1:
+            return has_any
+        return terms.and_(has_any, self._variables.intern(Role.AT_LEAST, queue.cell, k, src).expr)
 
     def _item(self, expr: Expr, queue: Slots | MessageSet, index: Expr) -> Expr:
         if not isinstance(queue, MessageSet):

@@ -36,12 +36,7 @@ class Ranking:
     def __init__(
         self, search: ReachabilitySearch, states: Bdd, steps: list[EncodedStep], on_progress: Callable[[], None]
     ) -> None:
-        self._search, self._diagrams, self._encoding, self._on_progress = (
-            search,
-            search.diagrams,
-            search.encoding,
-            on_progress,
-        )
+        self._diagrams, self._encoding, self._on_progress = search.diagrams, search.encoding, on_progress
         self._relations = {step: search.relation(step) for step in steps}
         self.remaining: Edges = {}
         self._keep({step: self._diagrams.restrict(states, [step.precondition, step.guard]) for step in steps})
@@ -64,9 +59,8 @@ class Ranking:
     def prune(self, fairness: Mapping[str, FairnessConstraint]) -> bool:
         """Remove all transitions that are neither on nor after a fair cycle. Return whether none remains."""
         while not self.prune_by_predicates():
-            if not self._prune_by_step() and not sum(
-                self._prune_by_fairness(*item) for item in fairness.items() if self.remaining
-            ):
+            pruned = (self._prune_by_fairness(*item) for item in fairness.items() if self.remaining)
+            if not self._prune_by_step() and not sum(pruned):
                 return False
         return True
 
@@ -141,9 +135,8 @@ class Ranking:
             if varying is None:
                 return False
             applies &= ~states.exists(varying)
-        pruned = {
-            step: self.remaining[step] & ~(decreasing[step] & applies) for step, _ in self._still_remaining(decreasing)
-        }
+        steps = [step for step, _ in self._still_remaining(decreasing)]
+        pruned = {step: self.remaining[step] & ~(decreasing[step] & applies) for step in steps}
         if all(states == self.remaining[step] for step, states in pruned.items()):
             return False
         self._keep(pruned)
@@ -167,18 +160,14 @@ class Ranking:
 
     def _prune_by_step(self) -> bool:
         """Use that a step lies on a cycle only in states reachable after it. Steps with small BDDs are tried first."""
-        diagrams = self._diagrams
-        for step in sorted(
-            (step for step in self.remaining if step.link is None), key=lambda s: self.remaining[s].node_count()
-        ):
+        export = self._diagrams.export_diagram
+        local_steps = [step for step in self.remaining if step.link is None]
+        for step in sorted(local_steps, key=lambda step: self.remaining[step].node_count()):
             after = self._closure(self._relations[step].image(self.remaining[step]), self.remaining[step])
             if (self.remaining[step] & ~after).satisfiable():
-                self._keep(
-                    {s: self.remaining[s] & (after | self._relations[s].preimage(~after)) for s in self.remaining}
-                )
-                self.ranks.append(
-                    Rank(RankKind.ENTERS, diagrams.export_diagram(diagrams.true), diagrams.export_diagram(after))
-                )
+                leaving = {other: self._relations[other].preimage(~after) for other in self.remaining}
+                self._keep({other: states & (after | leaving[other]) for other, states in self.remaining.items()})
+                self.ranks.append(Rank(RankKind.ENTERS, export(self._diagrams.true), export(after)))
                 return True
         return False
 
@@ -194,9 +183,8 @@ class Ranking:
         if not (sources & ~after).satisfiable():
             return False
         self._keep({step: states & after for step, states in self.remaining.items()})
-        self.ranks.append(
-            Rank(RankKind.FAIR, diagrams.export_diagram(diagrams.true), diagrams.export_diagram(after), name)
-        )
+        export = diagrams.export_diagram
+        self.ranks.append(Rank(RankKind.FAIR, export(diagrams.true), export(after), name))
         return True
 
     def _closure(self, states: Bdd, enough: Bdd) -> Bdd:

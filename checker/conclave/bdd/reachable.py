@@ -68,9 +68,8 @@ class ReachabilitySearch:
                     states = self.states | self.relation(step, self._is_lossy).image(self.states)
                     if states != self.states:
                         has_grown, self.states, self.size = True, states, states.node_count()
-                    self.work += self.size + NEW_NODE_COST * max(
-                        self.diagrams.manager.approx_num_inner_nodes() - count, 0
-                    )
+                    new_nodes = max(self.diagrams.manager.approx_num_inner_nodes() - count, 0)
+                    self.work += self.size + NEW_NODE_COST * new_nodes
                     if self._choose_at < self.size and self._choose_at < LAST_REORDER_NODES:
                         self._choose_order()
                     self.diagrams.collect_garbage()

@@ -52,11 +52,8 @@ class Simulation(dict[int, Any]):
         by_instance: dict[int, list[EncodedStep]] = defaultdict(list)
         for step in (*encoding.steps, *encoding.horizon):
             by_instance[id(step.instance)].append(step)
-        self.obligations = [
-            self._initial_obligation(),
-            *map(self._step_obligation, by_instance.values()),
-            *self._condition_obligations(),
-        ]
+        step_obligations = map(self._step_obligation, by_instance.values())
+        self.obligations = [self._initial_obligation(), *step_obligations, *self._condition_obligations()]
 
     def preamble(self) -> list[str]:
         constants = [*self._state.terms, *self._message.values()]
@@ -82,9 +79,8 @@ class Simulation(dict[int, Any]):
         assert var.source is not None
         if var.role is Role.PEEK:
             queue, index = self._model.values(var.source.args)
-            is_there = z3.And(
-                numbers.at_most(numbers.constant(0), index), numbers.less(index, queue_slots.length(queue))
-            )
+            is_not_negative = numbers.at_most(numbers.constant(0), index)
+            is_there = z3.And(is_not_negative, numbers.less(index, queue_slots.length(queue)))
             seen = (queue_slots.item(queue, k) for k in (index, numbers.constant(0)))
             return numbers.choose(is_there, next(seen), next(seen), var.expr.low, var.expr.high)
         queue = self._model.value(var.source)
@@ -222,9 +218,8 @@ class Simulation(dict[int, Any]):
         for var in variables:
             real, new = after, value(step.updates.get(var, var.expr))
             if isinstance(after, SlotQueue):
-                real = (
-                    after.used[var.index] if var.role is Role.USED else Number(after.items[var.index], 0, var.expr.high)
-                )
+                is_flag = var.role is Role.USED
+                real = after.used[var.index] if is_flag else Number(after.items[var.index], 0, var.expr.high)
             equalities.append(numbers.equal(real, new) if isinstance(real, Number) else real == new)
         return equalities
 

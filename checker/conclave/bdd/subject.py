@@ -75,9 +75,8 @@ def subject_of(
     terms = _OpenLinkTerms(_cells_of(model, networks))
     states = [prop for prop in states if prop.is_plain or not has_sets]  # others are not proved, and may read slots
     system = compile_model(model, states, terms)
-    properties = {
-        p.name: negate_state_property(pred, p.scope) for p, pred in zip(states, system.predicates, strict=True)
-    }
+    compiled = zip(states, system.predicates, strict=True)
+    properties = {prop.name: negate_state_property(predicate, prop.scope) for prop, predicate in compiled}
     refused = {}
     for name, formula in runs.items():
         try:

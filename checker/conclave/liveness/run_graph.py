@@ -105,7 +105,7 @@ class RunGraph:
         if not kinds or self._is_acyclic:
             return {}
         search, max_mask = exploration.search.all_in_memory, (1 << len(kinds)) - 1
-        masks = weigh(search, exploration.native.raising, self.graph.offsets, max_mask, exploration.request.threads)
+        masks = weigh(search, exploration.native.advances, self.graph.offsets, max_mask, exploration.request.threads)
         return {kind: np.asarray(masks >> k & 1, np.bool_) for k, kind in enumerate(kinds)}
 
     def growth_cases(self) -> Iterator[tuple[FairnessGroups, list[BoolArray]]]:

@@ -69,9 +69,9 @@ class NativeSystem:
         return self._code.address("step")
 
     @property
-    def raising(self) -> int:
+    def advances(self) -> int:
         """The address of the variant of ``step`` that reports which counter minimums grow; see ``add_step``."""
-        return self._code.address("raising")
+        return self._code.address("advances")
 
     @property
     def is_being_compiled(self) -> bool:
@@ -123,9 +123,8 @@ class NativeSystem:
     def _may_start(self, words: NDArray[np.uint64], start: Predicate) -> list[bool]:
         """Evaluate the model's initial condition on packed states. Raises ``ModelMistake`` if the evaluation fails."""
         has_error = Predicate("", start.error, (), Terms().false)
-        holds = ctypes.CFUNCTYPE(ctypes.c_uint64, ctypes.c_void_p, ctypes.c_uint64)(
-            self.predicates_address([start, has_error])
-        )
+        prototype = ctypes.CFUNCTYPE(ctypes.c_uint64, ctypes.c_void_p, ctypes.c_uint64)
+        holds = prototype(self.predicates_address([start, has_error]))
         allowed = []
         for row, address in enumerate(range(words.ctypes.data, words.ctypes.data + words.nbytes, words.strides[0])):
             check_deadlines()
@@ -155,10 +154,8 @@ class NativeSystem:
         assert self._probes is not None
         for records in remote_records:
             yield from self._probes.samples(records)
-        for code, probes in [
-            *((main, self._probes) for main in {self._initial_code: 0, self._code: 0}),
-            *self._extra_code,
-        ]:
+        main_code = [(code, self._probes) for code in dict.fromkeys([self._initial_code, self._code])]
+        for code, probes in [*main_code, *self._extra_code]:
             if probes is not None:
                 yield from probes.samples(read_records(code.address("recorded")))
 

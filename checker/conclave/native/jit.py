@@ -33,9 +33,8 @@ class JitModule:
     def __init__(self, assembly: str, optimized: bool) -> None:
         self._engine: Any = None
         self._error: BaseException | None = None
-        self._thread = Thread(
-            target=self._compile, args=(assembly, OPTIMIZED if optimized else UNOPTIMIZED), name="machine code"
-        )
+        level = OPTIMIZED if optimized else UNOPTIMIZED
+        self._thread = Thread(target=self._compile, args=(assembly, level), name="machine code")
         self._thread.start()
 
     def _compile(self, assembly: str, level: int) -> None:

@@ -1,4 +1,4 @@
-"""Emits ``@lower``, which normalizes a state in place by shifting its unbounded counters down.
+"""Emits ``@normalize``, which normalizes a state in place by shifting its unbounded counters down.
 
 Links usually hold few messages, so the code loops over them; unrolling to their capacity would be many times longer.
 """
@@ -21,7 +21,7 @@ from conclave.native.short_circuit import emit_branch
 
 def add_normalize(module: ModuleBuilder, normalization: Normalizer, layout: StateLayout) -> None:
     """Add the function to the module. It returns ``normalization.raises``."""
-    function = FunctionBuilder(module, "internal fastcc i64 @lower(ptr %state) noinline nounwind")
+    function = FunctionBuilder(module, "internal fastcc i64 @normalize(ptr %state) noinline nounwind")
     translator = NativeTranslator(function, layout)
     emit_branch(translator, normalization.is_normal, "stays", "falls")
     function.start_block("stays")
@@ -30,9 +30,8 @@ def add_normalize(module: ModuleBuilder, normalization: Normalizer, layout: Stat
     minimums: Sequence[str] = [translator.scalar(minimum) for minimum in normalization.minima]
     for links in normalization.links:
         for queue in links.queues:
-            minimums = _fold_queue(
-                translator, links, queue, minimums, partial(_update_minimums, translator, links), ends_at_zero=True
-            )
+            update = partial(_update_minimums, translator, links)
+            minimums = _fold_queue(translator, links, queue, minimums, update, ends_at_zero=True)
     for shift, value in zip(normalization.shifts, minimums, strict=True):
         translator.cache.put(shift, (value,))
     raises = translator.scalar(normalization.advances)
@@ -47,9 +46,8 @@ def add_normalize(module: ModuleBuilder, normalization: Normalizer, layout: Stat
     for links in normalization.links:
         for queue in links.queues:
             emitter = _queue_emitter(translator, queue)
-            normalized = _fold_queue(
-                translator, links, queue, emitter.empty(), partial(_push_normalized, translator, links, emitter)
-            )
+            push = partial(_push_normalized, translator, links, emitter)
+            normalized = _fold_queue(translator, links, queue, emitter.empty(), push)
             placeholder = updates[queue.data[0]] = Terms().fifo_cell(*queue.data)
             translator.cache.put(placeholder, tuple(normalized))
     _store_and_return(translator, updates, raises)
@@ -113,7 +111,6 @@ def _fold_queue(
 def _store_and_return(translator: NativeTranslator, updates: Mapping[int, Expr], raises: str) -> None:
     function = translator.function
     for number, value in changed_words(translator, updates).items():
-        function.emit_void(
-            f"store i64 {value}, ptr {function.emit(f'getelementptr i64, ptr %state, i64 {number}')}, align 8"
-        )
+        pointer = function.emit(f"getelementptr i64, ptr %state, i64 {number}")
+        function.emit_void(f"store i64 {value}, ptr {pointer}, align 8")
     function.emit_void(f"ret i64 {raises}")

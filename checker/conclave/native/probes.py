@@ -116,9 +116,8 @@ class Probes:
         pending = function.emit(f"load i64, ptr {_pending(group)}, align 8")
         new = function.emit(f"and i64 {pending}, {mask}")
         record, done = function.new_block("record"), function.new_block("done")
-        function.emit_void(
-            f"br i1 {function.emit(f'icmp eq i64 {new}, 0')}, label %{done}, label %{record}, !prof {_RARE}"
-        )
+        is_known = function.emit(f"icmp eq i64 {new}, 0")
+        function.emit_void(f"br i1 {is_known}, label %{done}, label %{record}, !prof {_RARE}")
         function.start_block(record)
         function.emit_void(f"call void @record(i64 {group}, i64 {len(self._probes)}, i64 {new}, ptr %state)")
         function.jump(done)

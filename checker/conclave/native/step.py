@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from itertools import groupby
+from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.expr import Expr, Op, subterms
@@ -29,8 +30,8 @@ INSTANCES_PER_FUNCTION = 32
 
 _COUNTS = "{ i64, i64 }"
 
-_RAISING_BIT = 1 << 63
-"""The bit of ``skip``, unused by groups, with which ``raising`` switches the output of ``step``."""
+_ADVANCES_BIT = 1 << 63
+"""The bit of ``skip``, unused by groups, with which ``advances`` switches the output of ``step``."""
 
 MAX_CHEAP_NODES = 10
 """Conjuncts of a guard up to this size are evaluated first, without short-circuiting."""
@@ -48,23 +49,17 @@ def add_step(
     result holds the number of labels in its low half and the number of skipped successors in its high half, or is -1 on
     a model error.
 
-    With unbounded counters, also emit ``raising``, which writes ``Instance.raises`` instead of labels. With ``probes``,
-    the functions record the branches taken.
+    With unbounded counters, also emit ``advances``, which writes ``Instance.advances`` instead of labels. With
+    ``probes``, the functions record the branches taken.
     """
     if probes is not None:
         probes.add_observer(system)
-    if system.normalizer is not None and any(
-        is_normalized_separately(instance, layout) for instance in system.instances
-    ):
+    if system.normalizer is not None and any(is_normalized_separately(step, layout) for step in system.instances):
         add_normalize(module, system.normalizer(), layout)
-    chunks = [
-        system.instances[k : k + INSTANCES_PER_FUNCTION]
-        for k in range(0, len(system.instances), INSTANCES_PER_FUNCTION)
-    ]
-    for number, chunk in enumerate(chunks):
-        _ChunkEmitter(module, layout, number, system.normalizer is not None, probes).write(
-            chunk, number * INSTANCES_PER_FUNCTION
-        )
+    chunks = range(0, len(system.instances), INSTANCES_PER_FUNCTION)
+    for number, first in enumerate(chunks):
+        emitter = _ChunkEmitter(module, layout, number, system.normalizer is not None, probes)
+        emitter.write(system.instances[first : first + INSTANCES_PER_FUNCTION], first)
     function = FunctionBuilder(module, "i64 @step(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
     count = skipped = "0"
     if probes is not None:
@@ -78,19 +73,18 @@ def add_step(
         skipped = function.emit(f"extractvalue {_COUNTS} {counts}, 1")
         failed = function.emit(f"icmp slt i64 {count}, 0")
         next_block = function.new_block("next")
-        function.branch(failed, "fault", next_block)
+        function.branch(failed, "error", next_block)
         function.start_block(next_block)
     upper = function.emit(f"shl i64 {skipped}, 32")
     function.emit_void(f"ret i64 {function.emit(f'or i64 {upper}, {count}')}")
     if chunks:
-        function.start_block("fault")
+        function.start_block("error")
         function.emit_void("ret i64 -1")
     module.add(function)
     if system.normalizer is not None:
-        function = FunctionBuilder(module, "i64 @raising(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
-        count = function.emit(
-            f"call i64 @step(ptr %state, ptr %out, ptr %labels, i64 {const_i64(_RAISING_BIT)}, ptr %kinds)"
-        )
+        function = FunctionBuilder(module, "i64 @advances(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
+        arguments = f"ptr %state, ptr %out, ptr %labels, i64 {const_i64(_ADVANCES_BIT)}, ptr %kinds"
+        count = function.emit(f"call i64 @step({arguments})")
         function.emit_void(f"ret i64 {count}")
         module.add(function)
 
@@ -107,16 +101,16 @@ class _ChunkEmitter:
     """
 
     def __init__(
-        self, module: ModuleBuilder, layout: StateLayout, number: int, may_raise: bool, probes: Probes | None
+        self, module: ModuleBuilder, layout: StateLayout, number: int, has_counters: bool, probes: Probes | None
     ) -> None:
-        self.layout, self.may_raise, self.probes = layout, may_raise, probes
+        self.layout, self.has_counters, self.probes = layout, has_counters, probes
         self.function = FunctionBuilder(
             module,
             f"internal fastcc {_COUNTS} @chunk{number}(ptr noalias readonly %state, ptr noalias %out, "
-            "ptr noalias %labels, i64 %skip, ptr noalias readonly %kinds, i64 %made, i64 %left) noinline nounwind",
+            "ptr noalias %labels, i64 %skip, ptr noalias readonly %kinds, i64 %steps, i64 %skipped) noinline nounwind",
         )
         self.translator = NativeTranslator(self.function, layout)
-        self.step_count, self.skip_count = "%made", "%left"
+        self.step_count, self.skip_count = "%steps", "%skipped"
         self.can_fail = False
         self.branches: dict[int, str] = {}
         """For each group, the mask of the branches that the current rule's instances have taken so far."""
@@ -131,24 +125,23 @@ class _ChunkEmitter:
             while self.probes is not None and self.branches:
                 self.probes.add_probe(function, *self.branches.popitem(), list(rule_instances.values()))
         counts = function.emit(f"insertvalue {_COUNTS} poison, i64 {self.step_count}, 0")
-        function.emit_void(
-            f"ret {_COUNTS} {function.emit(f'insertvalue {_COUNTS} {counts}, i64 {self.skip_count}, 1')}"
-        )
+        counts = function.emit(f"insertvalue {_COUNTS} {counts}, i64 {self.skip_count}, 1")
+        function.emit_void(f"ret {_COUNTS} {counts}")
         if self.can_fail:
-            function.start_block("fault")
+            function.start_block("error")
             function.emit_void(f"ret {_COUNTS} {{ i64 -1, i64 0 }}")
         function.module.add(function)
 
     def _emit_instance(self, index: int, instance: Instance) -> None:
         function, cache = self.function, self.translator.cache
         done = function.new_block("done")
-        common, error, guard = split_guard(instance)
+        parts = split_guard(instance)
         exits: list[str] = []
         mark = cache.mark()
         for conditions, is_error in (
-            *((batch, False) for batch in cheap_first(common)),
-            (error, True),
-            *((batch, False) for batch in cheap_first(guard)),
+            *((batch, False) for batch in cheap_first(parts.shared)),
+            (parts.error, True),
+            *((batch, False) for batch in cheap_first(parts.rest)),
         ):
             if not conditions:
                 continue
@@ -156,7 +149,7 @@ class _ChunkEmitter:
             next_block = function.new_block("on")
             if is_error:
                 self.can_fail = True
-                function.branch(value, "fault", next_block)
+                function.branch(value, "error", next_block)
             else:
                 if not exits:
                     mark = cache.mark()  # Values computed so far dominate the later instances, too.
@@ -224,27 +217,32 @@ class _ChunkEmitter:
         if instance.message_code is not None:
             code = function.emit(f"trunc i64 {self.translator.scalar(instance.message_code)} to i32")
             label = function.emit(f"add i32 {code}, {label}")
-        if self.may_raise:
+        if self.has_counters:
             if unnormalized is not None:
-                raises = function.emit(f"call fastcc i64 @lower(ptr {target})")
+                advances = function.emit(f"call fastcc i64 @normalize(ptr {target})")
             else:
-                raises = "0" if instance.advances is None else self.translator.scalar(instance.advances)
-            is_raising, raises = function.emit("icmp slt i64 %skip, 0"), function.emit(f"trunc i64 {raises} to i32")
-            label = function.emit(f"select i1 {is_raising}, i32 {raises}, i32 {label}")
+                advances = "0" if instance.advances is None else self.translator.scalar(instance.advances)
+            is_requested = function.emit("icmp slt i64 %skip, 0")
+            advances = function.emit(f"trunc i64 {advances} to i32")
+            label = function.emit(f"select i1 {is_requested}, i32 {advances}, i32 {label}")
         pointer = function.emit(f"getelementptr i32, ptr %labels, i64 {self.step_count}")
         function.emit_void(f"store i32 {label}, ptr {pointer}, align 4")
 
 
-def split_guard(instance: Instance) -> tuple[list[Expr], list[Expr], list[Expr]]:
-    """Return the conditions in evaluation order: those shared by guard and error, the error, and the rest of the guard.
+class GuardParts(NamedTuple):
+    """The conjunctions that decide a step, in evaluation order. ``shared`` is common to the guard and the error."""
 
-    Each list is a conjunction. The error list has one element, or none if the step cannot fail.
-    """
+    shared: list[Expr]
+    error: list[Expr]  # one element, or none if the step cannot fail
+    rest: list[Expr]
+
+
+def split_guard(instance: Instance) -> GuardParts:
     guard = _operands(instance.guard, Op.AND)
     if instance.error.is_const and not instance.error.data:
-        return guard, [], []
-    common = [c for c in guard if all(c in _operands(case, Op.AND) for case in _operands(instance.error, Op.OR))]
-    return common, [instance.error], [c for c in guard if c not in common]
+        return GuardParts(guard, [], [])
+    shared = [c for c in guard if all(c in _operands(case, Op.AND) for case in _operands(instance.error, Op.OR))]
+    return GuardParts(shared, [instance.error], [c for c in guard if c not in shared])
 
 
 def cheap_first(conditions: Sequence[Expr]) -> list[list[Expr]]:

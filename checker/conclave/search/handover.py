@@ -57,10 +57,9 @@ def restore_levels(search: MemorySearch, levels: Sequence[RowFile], progress: Le
             shard.snapshot[:3] = counts.transitions, counts.terminal, counts.quiescent
             shard.snapshot[3:] = np.concatenate((counts.taken, counts.enabled, counts.fresh))
     for prop, recorded in progress.violations.items():
-        index, state = search.numbering().locate(
-            sum(level.rows for level in levels[: recorded.level])
-            + _index_of(level_blocks(search, recorded.level), recorded)
-        )
+        level_start = sum(level.rows for level in levels[: recorded.level])
+        position = _index_of(level_blocks(search, recorded.level), recorded)
+        index, state = search.numbering().locate(level_start + position)
         search.shards[index].violations.record(prop, state)
 
 

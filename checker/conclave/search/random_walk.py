@@ -33,7 +33,7 @@ _SLICE = 20_000
 _NON_FAULT_WEIGHT = 4
 """A fault has the weight 1. With equal weights, the fault budget is spent too early and fewer bugs are found."""
 
-# Return codes of ``go_on``.
+# Return codes of ``continue_walk``.
 _PAUSED = 0
 _ENDED = 1
 _FAILED = 2
@@ -61,7 +61,7 @@ class RandomWalk(Struct):
     next: int  # position in the plan
 
 
-def go_on(walk: RandomWalk, end: int) -> int:
+def continue_walk(walk: RandomWalk, end: int) -> int:
     """Take steps until the run has the length ``end`` or cannot continue."""
     while True:
         check_state(walk.checks, EVERY_STATE, walk.state, walk.violations, walk.length)
@@ -123,7 +123,7 @@ def _kernels() -> Kernels:
     from conclave.native.kernels.load_kernels import Kernels, compile_object
 
     helpers = [Kernel(function) for function in (check_state, choose_successor, planned_successor)]
-    return Kernels(compile_object(compile_kernels([*helpers, Kernel(go_on, is_exported=True)])))
+    return Kernels(compile_object(compile_kernels([*helpers, Kernel(continue_walk, is_exported=True)])))
 
 
 class Walker:
@@ -194,6 +194,6 @@ class Walker:
         while True:
             self._pause()
             end = min(self._steps, end + _SLICE)
-            outcome = _kernels().go_on(self._walk, end)
+            outcome = _kernels().continue_walk(self._walk, end)
             if outcome != _PAUSED or end == self._steps or self.violations.first.max() >= 0:
                 return outcome == _FAILED

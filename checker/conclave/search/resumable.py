@@ -122,9 +122,8 @@ class ResumableSearch:
             self._on_disk.begin()
 
     def _memory_search(self) -> MemorySearch:
-        return self._problem.search(
-            self._memory - _reserved_bytes(self._memory), self._threads, self._footprints, self._decided_after
-        )
+        memory = self._memory - _reserved_bytes(self._memory)
+        return self._problem.search(memory, self._threads, self._footprints, self._decided_after)
 
     def _disk_search(self, memory: int) -> DiskSearch:
         return DiskSearch(self._problem, memory, self._store(), self._footprints, self._decided_after is not None)

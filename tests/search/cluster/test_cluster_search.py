@@ -60,7 +60,7 @@ def test_partitions_agree_with_a_single_search(size: int) -> None:
 
 def test_frequent_exchanges_change_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     """A part is heard when it has many rows for others, or has worked for long; both are seldom here otherwise."""
-    for name, value in (("PORTION", 500), ("MOST_ROWS", 50), ("MOST_SENT", 16)):
+    for name, value in (("TRANSITIONS_PER_EXCHANGE", 500), ("MAX_OUTGOING_ROWS", 50), ("SENT_CACHE_SIZE", 16)):
         monkeypatch.setattr(module_of_parts, name, value)
     search = ClusterSearch(five(), LocalCrew(five(), (), 3))
     assert finished(search) is SearchStatus.DONE

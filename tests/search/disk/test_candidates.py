@@ -18,7 +18,7 @@ class Table:
     def __init__(self) -> None:
         self.fields = DiskControl.new()
         self._here = np.zeros(16, np.uint64)
-        self.fields.set(words=1, here=self._here)
+        self.fields.set(words=1, buffer=self._here)
         self.candidates = Candidates(load_kernels(), self.fields, 1, BATCH, PLENTY)
 
     def collect(self, states: range) -> None:

@@ -10,7 +10,7 @@ from conclave.search.memory.scratch import ScratchBuffers
 NODES = 5
 
 
-@pytest.mark.parametrize(("field", "count"), [("numbers", structs.BATCH * 2 * NODES), ("stocks", 2 * NODES)])
+@pytest.mark.parametrize(("field", "count"), [("numbers", structs.BATCH * 2 * NODES), ("free_ids", 2 * NODES)])
 def test_cached_row_ids_are_invalidated(field: str, count: int) -> None:
     """Those of a tree mean nothing in another one."""
     scratch = ScratchBuffers(structs.Scratch.new(), 7, NODES, 3, 100)

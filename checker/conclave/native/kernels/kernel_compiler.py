@@ -264,9 +264,8 @@ class _KernelTranslator:
             field = structs[struct.type].fields.get(node.attr) if struct.type in structs else None
             if field is None:
                 raise self.error(node, f"{struct.type} has no field {node.attr}")
-            return LValue(
-                self.element_pointer(struct, "i64", str(field.offset)), field.type_name, is_aggregate=field.count > 0
-            )
+            pointer = self.element_pointer(struct, "i64", str(field.offset))
+            return LValue(pointer, field.type_name, is_aggregate=field.count > 0)
         if not isinstance(node, ast.Subscript):
             raise self.error(node, "only variables, elements of arrays and fields can be assigned")
         array, index = self.expression(node.value), self.coerce(self.expression(node.slice), INT, node).text
@@ -370,9 +369,8 @@ class _KernelTranslator:
             packed = "poison"
             for k, (part, kind) in enumerate(zip(node.value.elts, results, strict=True)):
                 value = self.coerce(self.expression(part), kind, node)
-                packed = self.emit(
-                    f"insertvalue {self.signature.llvm} {packed}, {_llvm(kind)} {value.text}, {k}", kind
-                ).text
+                instruction = f"insertvalue {self.signature.llvm} {packed}, {_llvm(kind)} {value.text}, {k}"
+                packed = self.emit(instruction, kind).text
             self.emit_void(f"ret {self.signature.llvm} {packed}")
         self.is_terminated = True
 
@@ -423,9 +421,8 @@ class _KernelTranslator:
 
     def unify(self, left: KernelValue, right: KernelValue, node: ast.AST) -> tuple[KernelValue, KernelValue]:
         if left.type is LITERAL:
-            return self.coerce(left, INT if right.type is LITERAL else right.type, node), self.coerce(
-                right, INT if right.type is LITERAL else right.type, node
-            )
+            common_type = INT if right.type is LITERAL else right.type
+            return self.coerce(left, common_type, node), self.coerce(right, common_type, node)
         return left, self.coerce(right, left.type, node)
 
     def binary(self, operator: ast.operator, left: KernelValue, right: KernelValue, node: ast.AST) -> KernelValue:

@@ -24,9 +24,8 @@ class Processor:
 
     def target_machine(self, level: int) -> Any:
         """Create a target machine with optimization level 0 to 3. The caller owns it."""
-        return binding.Target.from_triple(self.triple).create_target_machine(
-            cpu=self.name, features=self.features, opt=level, jit=True
-        )
+        target = binding.Target.from_triple(self.triple)
+        return target.create_target_machine(cpu=self.name, features=self.features, opt=level, jit=True)
 
 
 @cache

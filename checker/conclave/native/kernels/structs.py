@@ -146,7 +146,7 @@ class QueueEntry(Struct):
 class Scratch(Struct, lines=True):
     """Addresses of the buffers in which a batch of states is expanded."""
 
-    here: int  # the states being expanded
+    batch: int  # the states being expanded
     numbers: int  # the row IDs of their tree nodes
     out: int  # the words of their successors
     labels: Halves  # the labels of the transitions
@@ -155,7 +155,7 @@ class Scratch(Struct, lines=True):
     jobs: int  # the Lookup structs
     gathered: int  # copies of the leaves whose words are not contiguous
     last_batch: int  # size of the previous batch
-    stocks: Structs[IdRange]  # by tree node
+    free_ids: Structs[IdRange]  # by tree node
     lengths: Longs = inline_array(MAX_SHARDS)  # length of the queue to each shard
     queues: Longs = inline_array(MAX_SHARDS)  # address of the queue to each shard
 

@@ -66,9 +66,7 @@ class ClusterSearch(ExternalSearch):
         mask = problem.always | problem.quiescent | problem.terminal if decided_after is not None else 0
         self._to_decide, self._decided_after = {k for k in range(mask.bit_length()) if mask >> k & 1}, decided_after
         rules = len(problem.situation_of) + 1
-        self._resumed_from = (
-            LevelStart(0, Counts(0, 0, 0, *np.zeros((3, rules), np.int64))) if progress is None else progress
-        )
+        self._resumed_from = progress or LevelStart(0, Counts(0, 0, 0, *np.zeros((3, rules), np.int64)))
         self._status = SearchStatus.RUNNING
         self._reports: list[PartitionReport] = []
         self.level_sizes: dict[int, int] = {}
@@ -77,9 +75,9 @@ class ClusterSearch(ExternalSearch):
         for level in levels[1:]:
             workers.call_all("leave_level")
             for block in _coalesce(level.blocks()):
-                workers.call_all("take_own", block)
+                workers.call_all("store_owned", block)
             workers.call_all("begin_level")
-        self._merge_reports(workers.call_all("tell"))
+        self._merge_reports(workers.call_all("report"))
 
     # Progress
 
@@ -203,9 +201,7 @@ class ClusterSearch(ExternalSearch):
         """Number a state, and reconstruct its path immediately, while all partitions are still alive."""
         states, labels = [np.array(state.words, np.uint64)], []
         for level in range(state.level - 1, -1, -1):
-            parent = next(
-                (reply for reply in self.workers.call_all("parent", states[-1], level) if reply is not None), None
-            )
+            parent = next(filter(None, self.workers.call_all("parent", states[-1], level)), None)
             if parent is None:
                 raise RuntimeError("a state has no parent: the steps of the model are not repeatable")
             states.append(parent[0])

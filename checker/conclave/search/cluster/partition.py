@@ -18,16 +18,16 @@ from conclave.search.search import SearchStatus
 
 Words = NDArray[np.uint64]
 
-PORTION = 4_000_000
+TRANSITIONS_PER_EXCHANGE = 4_000_000
 """Maximum work between two exchanges: one or two seconds."""
 
 SCALE_UP_PARTITIONS = 16
 """With more partitions, an exchange takes longer, so the work between exchanges is scaled up."""
 
-MOST_ROWS = 1 << 17
+MAX_OUTGOING_ROWS = 1 << 17
 """States that a shard buffers for other partitions."""
 
-MOST_SENT = 1 << 18
+SENT_CACHE_SIZE = 1 << 18
 """Size of the cache of recently sent states, which are not sent again."""
 
 
@@ -54,7 +54,7 @@ class Partition(MemorySearch):
     ) -> None:
         self._index, self._partitions = index, partitions
         self._scale = max(1, partitions // SCALE_UP_PARTITIONS)
-        self._max_rows = MOST_ROWS * self._scale
+        self._max_rows = MAX_OUTGOING_ROWS * self._scale
         super().__init__(problem, memory, threads=1, footprints=lambda: footprints)
 
     def explore(self, is_next_level: bool, received: Sequence[Words]) -> tuple[PartitionReport, list[Words]]:
@@ -69,14 +69,14 @@ class Partition(MemorySearch):
                 self._store(rows)
         except MemoryError:
             self._status = SearchStatus.OUT_OF_MEMORY
-            return self.tell(), self._take_outgoing()
+            return self.report(), self._take_outgoing()
         if is_next_level:
             self.begin_level()
-        self.control.exchange_after = self.transitions + PORTION * self._scale
+        self.control.exchange_after = self.transitions + TRANSITIONS_PER_EXCHANGE * self._scale
         self._status = SearchStatus.RUNNING
         while self._status is SearchStatus.RUNNING:
             self.advance(1.0)
-        return self.tell(), self._take_outgoing()
+        return self.report(), self._take_outgoing()
 
     def parent(self, child: Words, level: int) -> tuple[Words, int] | None:
         """Return a predecessor of ``child`` in ``level`` and the label of the step, or None if there is none here."""
@@ -100,7 +100,7 @@ class Partition(MemorySearch):
         self.kernels.read_states(self.control, self.scratch.fields, shard, ids, len(ids), states)
         return states
 
-    def take_own(self, states: Words) -> None:
+    def store_owned(self, states: Words) -> None:
         """Store those states of the next level that this partition owns. Raises ``MemoryError``."""
         self._store(self._filter_owned(states))
 
@@ -114,8 +114,8 @@ class Partition(MemorySearch):
         self._outgoing = [reserve(capacity * width, np.uint64, huge=False) for _ in self.shards]
         for shard, rows in zip(self.shards, self._outgoing, strict=True):
             shard.fields.set(rows=rows)
-        self._sent: Words = reserve(MOST_SENT * width, np.uint64)
-        self.control.set(sent=self._sent, sent_capacity=MOST_SENT)
+        self._sent: Words = reserve(SENT_CACHE_SIZE * width, np.uint64)
+        self.control.set(sent=self._sent, sent_capacity=SENT_CACHE_SIZE)
 
     def _seed(self, initial: Words) -> None:
         super()._seed(self._filter_owned(initial))
@@ -133,17 +133,10 @@ class Partition(MemorySearch):
             self.kernels.gather_outgoing(self.control, ends, rows)
         return np.split(rows, ends[: self._partitions - 1])
 
-    def tell(self) -> PartitionReport:
+    def report(self) -> PartitionReport:
         violations = {prop: self._snapshot(number) for prop, number in enumerate(self.first_violation) if number >= 0}
-        counts = Counts(
-            self.transitions,
-            self.terminal_states,
-            self.quiescent_states,
-            *(
-                np.sum([getattr(shard, table) for shard in self.shards], axis=0)
-                for table in ("taken", "enabled", "fresh")
-            ),
-        )
+        by_rule = np.sum([(shard.taken, shard.enabled, shard.fresh) for shard in self.shards], axis=0)
+        counts = Counts(self.transitions, self.terminal_states, self.quiescent_states, *by_rule)
         error = self.error_state
         bounds = self.numbering().starts[self.depth : self.depth + 2]
         return PartitionReport(

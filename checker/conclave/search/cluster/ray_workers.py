@@ -42,14 +42,14 @@ class Worker:
 
     def begin(self, problem: bytes) -> None:
         """Load the problem and compile its code."""
-        self._asked: RemoteProblem = pickle.loads(problem)
-        require_same_version(self._asked.conclave)
-        self._code = JitModule(self._asked.assembly, optimized=True)
+        self._remote: RemoteProblem = pickle.loads(problem)
+        require_same_version(self._remote.conclave)
+        self._code = JitModule(self._remote.assembly, optimized=True)
 
-    def take_part(self, index: int, partitions: int, memory: int) -> None:
+    def assign(self, index: int, partitions: int, memory: int) -> None:
         """Create the partition, with its initial states."""
-        problem = replace(self._asked.problem, step=self._code.address("step"), check=self._code.address("check"))
-        self._partition = Partition(problem, index, partitions, memory, self._asked.footprints)
+        problem = replace(self._remote.problem, step=self._code.address("step"), check=self._code.address("check"))
+        self._partition = Partition(problem, index, partitions, memory, self._remote.footprints)
 
     def explore(self, is_next_level: bool, *received: Words) -> tuple[PartitionReport | Words, ...]:
         """Call ``Partition.explore`` and flatten the result, so that Ray can route each array separately."""
@@ -60,7 +60,7 @@ class Worker:
         """Call ``Partition.explore`` and return everything to the coordinator."""
         return self._partition.explore(is_next_level, received)
 
-    def do(self, name: str, *arguments: Any) -> Any:
+    def call(self, name: str, *arguments: Any) -> Any:
         """Call ``records`` or a method of the partition."""
         return getattr(self if name == "records" else self._partition, name)(*arguments)
 
@@ -87,9 +87,7 @@ class RayWorkers:
         try:
             self._start(self._ray.put(pickle.dumps(problem)), deadline)
             self.size, share = len(self._workers), machines.memory(memory)
-            self._results(
-                [worker.take_part.remote(index, self.size, share) for index, worker in enumerate(self._workers)]
-            )
+            self._results([worker.assign.remote(k, self.size, share) for k, worker in enumerate(self._workers)])
         except BaseException:
             self.close()
             raise
@@ -140,10 +138,10 @@ class RayWorkers:
 
     def call_all(self, name: str, *arguments: Any) -> list[Any]:
         sent = [self._ray.put(argument) for argument in arguments]
-        return self._results([worker.do.remote(name, *sent) for worker in self._workers])
+        return self._results([worker.call.remote(name, *sent) for worker in self._workers])
 
     def call_one(self, partition: int, name: str, *arguments: Any) -> Any:
-        return self._results([self._workers[partition].do.remote(name, *arguments)])[0]
+        return self._results([self._workers[partition].call.remote(name, *arguments)])[0]
 
     def close(self) -> None:
         self._machines.release(self._workers)

@@ -74,9 +74,8 @@ class Checkpoint:
         self._unconfirmed: list[int] = []
         try:
             self.content = self._read_manifest()
-            self.files = {
-                entry["name"]: load_verified(directory, entry) for entry in (self.content or {}).get("files", [])
-            }
+            entries = (self.content or {}).get("files", [])
+            self.files = {entry["name"]: load_verified(directory, entry) for entry in entries}
         except BaseException:
             self._lock.close()
             raise

@@ -84,7 +84,7 @@ class DiskSearch(ExternalSearch):
             situation_of=self._situation_of,
             kind_of=self._kinds.by_label,
             sleep_sets=self._kinds.sleep_sets,
-            here=self._state,
+            buffer=self._state,
             out=self._out,
             labels=self._labels,
             kinds=self._followed,
@@ -96,9 +96,8 @@ class DiskSearch(ExternalSearch):
             error=-1,
         )
         self._buffer_bytes = 3 * self._block.nbytes + self._skips.nbytes + self._out.nbytes + 2 * self._labels.nbytes
-        self._candidates = Candidates(
-            self._kernels, self._fields, words, batch, max(0, memory_limit - self._buffer_bytes)
-        )
+        table_bytes = max(0, memory_limit - self._buffer_bytes)
+        self._candidates = Candidates(self._kernels, self._fields, words, batch, table_bytes)
         self._levels: list[RowFile] = []
         self._visited: list[RowFile] = []
         self._spilled: list[RowFile] = []

@@ -37,7 +37,7 @@ class DiskControl(Struct):
     limit: int  # no batch is started once count exceeds it
 
     # Buffers.
-    here: int  # address of a buffer for one state or row
+    buffer: int  # address of a buffer for one state or row
     out: int  # address of the successors of a batch
     labels: Halves  # the labels of their transitions
     ends: Longs  # by state of the batch: the end of its range of labels
@@ -156,7 +156,7 @@ def collect_rows(disk: DiskControl, rows: int, count: int) -> int:
 def collect_states(disk: DiskControl, states: int, count: int, tag: int) -> int:
     """Scramble and insert states while they fit, and return how many were inserted."""
     words = disk.words
-    buffer = disk.here
+    buffer = disk.buffer
     for i in range(count):
         copy_words(states + 8 * words * i, buffer, words)
         scramble(buffer, words)
@@ -182,7 +182,7 @@ def sort_table(disk: DiskControl) -> int:
     words = disk.words
     size = 8 * words + 8
     table = disk.table
-    buffer = disk.here
+    buffer = disk.buffer
     slot = table
     for row in range(table, table + size * disk.rows, size):
         if load(row + 8 * words) != 0:
@@ -206,7 +206,7 @@ def expand_states(disk: DiskControl, states: int, skips: int, begin: int, end: i
     skips: address of one sleep set per state, or 0.
     """
     words = disk.words
-    current = disk.here
+    current = disk.buffer
     out = disk.out
     labels = disk.labels
     kind_of = disk.kind_of
@@ -291,7 +291,7 @@ def check_quiescent_scrambled(disk: DiskControl, states: int, state: int, is_ter
 def check_scrambled(disk: DiskControl, states: int, state: int, situation: int) -> None:
     """Record the properties that a scrambled state is the first to violate."""
     words = disk.words
-    current = disk.here
+    current = disk.buffer
     unscramble(states + 8 * words * state, words, current)
     check_state(disk.checks, situation, current, disk.violations, state)
 
@@ -400,7 +400,7 @@ def unscramble_states(states: int, count: int, words: int, out: int) -> int:
 def find_scrambled_parent(disk: DiskControl, states: int, count: int, child: int, label: Longs) -> int:
     """Return the index of the first scrambled state with the successor ``child``, or -1, and write the ``label``."""
     words = disk.words
-    current = disk.here
+    current = disk.buffer
     labels = disk.labels
     for i in range(count):
         unscramble(states + 8 * words * i, words, current)

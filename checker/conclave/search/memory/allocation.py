@@ -36,9 +36,7 @@ def reserve(length: int, dtype: DTypeLike, huge: bool = True, dense: bool = Fals
         huge_from = 0
         size = max(size, HUGE_PAGE)
         length = size // width
-    mapped = (
-        size if size < HUGE_PAGE else -(-size // HUGE_PAGE) * HUGE_PAGE
-    )  # whole huge pages, so that the mapping is aligned
+    mapped = size if size < HUGE_PAGE else -(-size // HUGE_PAGE) * HUGE_PAGE  # whole huge pages are aligned
     flags = mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS | _NORESERVE
     try:
         memory = mmap.mmap(-1, mapped, flags=flags)

@@ -46,9 +46,8 @@ class Buckets:
         if size > self._region.nbytes:
             self._region = np.zeros(0, np.uint64)
             self._used = self._dirty = 0
-            self._region = reserve(
-                (size if size < DENSE_FROM else max(size, self._max_bytes)) // 8, np.uint64, dense=True
-            )
+            reserved = size if size < DENSE_FROM else max(size, self._max_bytes)
+            self._region = reserve(reserved // 8, np.uint64, dense=True)
         begin = -(-self._region.ctypes.data // structs.CACHE_LINE) * structs.CACHE_LINE
         slots, bits = layout_for(capacity)
         dirty_end = self._region.ctypes.data + self._dirty

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 import numpy as np
-from numpy.typing import NDArray
 
 from conclave.search.memory.allocation import reserve
 from conclave.search.memory.shard import Shard
@@ -24,9 +22,7 @@ class EdgeLog:
     def __init__(self, shards: Sequence[Shard], memory: int) -> None:
         self._shards = shards
         capacity = min(MAX_BYTES, memory // MEMORY_DIVISOR) // _ENTRY_BYTES // len(shards)
-        self._arrays: list[tuple[NDArray[Any], NDArray[Any]]] = [
-            (reserve(capacity, np.uint64), reserve(capacity, np.uint32)) for _ in shards
-        ]
+        self._arrays = [(reserve(capacity, np.uint64), reserve(capacity, np.uint32)) for _ in shards]
         for shard, (log, ends) in zip(shards, self._arrays, strict=True):
             shard.fields.set(log=log, log_ends=ends, log_capacity=capacity)
 

@@ -107,7 +107,7 @@ def load_batch(control: Control, scratch: Scratch, roots: int, begin: int, count
 @inline
 def batch_state(control: Control, scratch: Scratch, k: int) -> int:
     """Return the address of the ``k``-th state of the batch."""
-    return scratch.here + 8 * k * (control.words + LANES)
+    return scratch.batch + 8 * k * (control.words + LANES)
 
 
 @inline
@@ -170,8 +170,8 @@ def compress_batch(control: Control, scratch: Scratch, count: int, index: int) -
             state += 8 * words
             edge += 1
     if leaves > 0:
-        intern_leaves(scratch.jobs, end, scratch.stocks)
-        intern_pairs(tree, scratch.successors, at, stride, scratch.jobs, scratch.stocks)
+        intern_leaves(scratch.jobs, end, scratch.free_ids)
+        intern_pairs(tree, scratch.successors, at, stride, scratch.jobs, scratch.free_ids)
         for address in range(scratch.successors, at, stride):
             SuccessorRecord(address).root = pack_root(tree, row_ids_of(SuccessorRecord(address)))
     return at

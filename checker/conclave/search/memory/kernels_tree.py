@@ -288,8 +288,8 @@ def compress_unrelated(tree: Tree, scratch: Scratch, states: int, second: int, c
     if tree.leaves > 0:
         stride = int(record_at(tree, scratch, 1)) - scratch.successors
         last = scratch.successors + stride * count
-        intern_leaves(scratch.jobs, end, scratch.stocks)
-        intern_pairs(tree, scratch.successors, last, stride, scratch.jobs, scratch.stocks)
+        intern_leaves(scratch.jobs, end, scratch.free_ids)
+        intern_pairs(tree, scratch.successors, last, stride, scratch.jobs, scratch.free_ids)
         for k in range(count):
             record = record_at(tree, scratch, k)
             record.root = pack_root(tree, row_ids_of(record))

@@ -7,7 +7,7 @@ import time
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -64,6 +64,21 @@ WASTE = 2
 
 SLEEP_SETS_AFTER = 2_000
 """Transitions after which it pays to compute sleep sets."""
+
+_STATUS_BY_REASON = {
+    structs.FINISHED: SearchStatus.DONE,
+    structs.FAILED: SearchStatus.MODEL_ERROR,
+    structs.ALL_VIOLATED: SearchStatus.DECIDED,
+    structs.TO_EXCHANGE: SearchStatus.WAITING,
+}
+
+
+class ShardRange(NamedTuple):
+    """The states of a shard with IDs from ``begin`` up to ``end``."""
+
+    shard: int
+    begin: int
+    end: int
 
 
 class MemorySearch(Search):
@@ -124,9 +139,7 @@ class MemorySearch(Search):
     # Progress
 
     def log_transitions(self) -> None:
-        """Log transitions for the state graph until an edge is skipped or memory runs low. Call it before
-        ``advance``.
-        """
+        """Log transitions until an edge is skipped or memory runs low. Call this before ``advance``."""
         assert self.transitions == 0
         if searchable_memory() is None:  # otherwise address space is scarce
             with suppress(MemoryError):
@@ -276,14 +289,12 @@ class MemorySearch(Search):
     def path(self, index: int) -> tuple[NDArray[np.uint64], NDArray[np.uint32]]:
         shard, state = self.numbering().locate(index)
         states, labels = [self._read(shard, state)], []
-        after_initial = self.numbering().starts[1]
+        after_initial, scratch = self.numbering().starts[1], self.scratch.fields
         while state >= after_initial[shard]:
             check_deadlines()
             label = np.zeros(1, np.int64)
             for source, begin, end in self._parent_ranges(shard, state):
-                state = self.kernels.find_parent(
-                    self.control, self.scratch.fields, source, begin, end, states[-1], label
-                )
+                state = self.kernels.find_parent(self.control, scratch, source, begin, end, states[-1], label)
                 if state >= 0:
                     break
             else:
@@ -304,25 +315,25 @@ class MemorySearch(Search):
         self.kernels.read_state(self.control, self.scratch.fields, shard, state, words)
         return words
 
-    def _parent_ranges(self, shard: int, state: int) -> Iterator[tuple[int, int, int]]:
-        """Yield the ranges (shard, begin, end) that may contain the parent of a state."""
+    def _parent_ranges(self, shard: int, state: int) -> Iterator[ShardRange]:
+        """Yield the ranges that may contain the parent of a state."""
         if state >= self._restored[shard]:
             yield self._parent_range(shard, state)
             return
         starts = self.numbering().starts[:-1]
         level = bisect_right(starts[:, shard], state) - 2
         for source in range(SHARDS):
-            yield source, int(starts[level, source]), int(starts[level + 1, source])
+            yield ShardRange(source, int(starts[level, source]), int(starts[level + 1, source]))
 
-    def _parent_range(self, shard: int, state: int) -> tuple[int, int, int]:
-        """Return the range (shard, begin, end) whose expansion first reached a state, from the records of rounds."""
+    def _parent_range(self, shard: int, state: int) -> ShardRange:
+        """Return the range whose expansion first reached a state, from the records of rounds."""
         rounds = self.control.rounds
         records = self._records[: rounds * SHARDS * (SHARDS + 1)].reshape(rounds, SHARDS, SHARDS + 1)
         round_index = bisect_right(records[:, shard, 1], state) - 1
         source = bisect_right(records[round_index, shard, 1:], state) - 1
         begin = int(records[round_index, source, 0])
         end = int(records[round_index + 1, source, 0] if round_index + 1 < rounds else self.shards[source].fields.begin)
-        return source, begin, end
+        return ShardRange(source, begin, end)
 
     def _reserve(self, rules: int) -> None:
         """Reserve address space for the most states that can fit in the memory limit."""
@@ -334,25 +345,11 @@ class MemorySearch(Search):
         while True:
             try:
                 self._shard_memory = reserve(SHARDS * structs.Shard.size, np.int64).reshape(SHARDS, -1)
-                self.shards = [
-                    Shard(
-                        structs.Shard(memory),
-                        self.words,
-                        self._max_nodes,
-                        self.fanout,
-                        rules,
-                        self._checks.parts,
-                        max_states,
-                        MAX_QUEUE,
-                    )
-                    for memory in self._shard_memory
-                ]
-                self._levels: NDArray[np.int64] = reserve(
-                    (max_states // states_per_round + 2) * SHARDS, np.int64, huge=False
-                )
-                self._records: NDArray[np.int64] = reserve(
-                    max_states // states_per_round * SHARDS * (SHARDS + 1), np.int64, huge=False
-                )
+                sizes = self.words, self._max_nodes, self.fanout, rules, self._checks.parts, max_states, MAX_QUEUE
+                self.shards = [Shard(structs.Shard(memory), *sizes) for memory in self._shard_memory]
+                rounds = max_states // states_per_round
+                self._levels = reserve((rounds + 2) * SHARDS, np.int64, huge=False)
+                self._records = reserve(rounds * SHARDS * (SHARDS + 1), np.int64, huge=False)
                 break
             except MemoryError:
                 if max_states < 1 << 16:
@@ -503,12 +500,6 @@ class MemorySearch(Search):
             shard.released = expanded
 
     def _handle_return(self, reason: int) -> None:
-        final = {
-            structs.FINISHED: SearchStatus.DONE,
-            structs.FAILED: SearchStatus.MODEL_ERROR,
-            structs.ALL_VIOLATED: SearchStatus.DECIDED,
-            structs.TO_EXCHANGE: SearchStatus.WAITING,
-        }
         if reason == structs.NEEDS_CAPACITY:
             self._maintenance = ensure_capacity(self)
-        self._status = final.get(reason, self._status)
+        self._status = _STATUS_BY_REASON.get(reason, self._status)

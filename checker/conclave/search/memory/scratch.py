@@ -20,13 +20,13 @@ class ScratchBuffers:
         self.fields = fields
         batch = fanout + structs.LOOKUPS
         lengths = {
-            "here": structs.BATCH * (words + structs.LANES),
+            "batch": structs.BATCH * (words + structs.LANES),
             "numbers": structs.BATCH * 2 * nodes + structs.LANES,
             "out": (batch + 1) * words + structs.LANES,
             "gathered": batch * words + structs.LANES,
             "labels": fanout + 4 * structs.LOOKUPS,
             "successors": batch * (nodes + structs.SuccessorRecord.size) + structs.LANES,
-            "stocks": structs.IdRange.size * nodes,
+            "free_ids": structs.IdRange.size * nodes,
             "parents": structs.BATCH + 1,
             "jobs": (batch * nodes + 1) * structs.Lookup.size,
         }
@@ -48,7 +48,7 @@ class ScratchBuffers:
     def invalidate(self) -> None:
         """Discard cached and reserved row IDs when the tree is replaced."""
         self._arrays["numbers"][:] = 0
-        self._arrays["stocks"][:] = 0
+        self._arrays["free_ids"][:] = 0
 
 
 def queue_bytes(entries: int) -> int:

@@ -45,10 +45,8 @@ class Shard:
         self.scratch = ScratchBuffers(fields, words, nodes, fanout, queue)
         self.snapshot = np.zeros(3 + 3 * (rules + 1), np.int64)
         """At the start of the level: transitions, terminal and quiescent states, then taken, enabled and fresh."""
-        fields.set(
-            roots=self.roots, skips=self.skips, violations=self.violations.rows, snapshot=self.snapshot, error=-1
-        )
-        fields.set(taken=self.taken, enabled=self.enabled, fresh=self.fresh)
+        fields.set(roots=self.roots, skips=self.skips, violations=self.violations.rows, snapshot=self.snapshot)
+        fields.set(taken=self.taken, enabled=self.enabled, fresh=self.fresh, error=-1)
         self.released = 0
         """Number of states whose sleep sets have been freed."""
         self.filled = 0

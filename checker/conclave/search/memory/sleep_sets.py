@@ -86,11 +86,8 @@ class SleepSetGroups:
 
 def footprints_of(system: TransitionSystem) -> list[Footprint]:
     by_first = {instance.label: instance for instance in system.instances}
-    return [
-        _footprint(by_first[block.first], block.first, block.count)
-        for block in system.blocks
-        if block.first in by_first  # otherwise it is never enabled
-    ]
+    blocks = [block for block in system.blocks if block.first in by_first]  # the others are never enabled
+    return [_footprint(by_first[block.first], block.first, block.count) for block in blocks]
 
 
 def _footprint(instance: Instance, first: int, count: int) -> Footprint:
@@ -164,12 +161,7 @@ def _inspected_queues(roots: Iterable[Expr], subterms: Iterable[Expr]) -> set[in
     subterms: all subterms of ``roots``, and the new values of the popped queues.
     """
     fifo, length, pop = Op.FIFO_CELL, Op.LENGTH, Op.POP  # enum lookups are slow
-    uses = [
-        (expr, k)
-        for expr in subterms
-        for k, arg in enumerate(expr.args)
-        if arg.op is fifo or arg.op is length or arg.op is pop
-    ]
+    uses = [(expr, k) for expr in subterms for k, arg in enumerate(expr.args) if arg.op in (fifo, length, pop)]
     cells = {_queue_in(root) for root in roots}
     cells.update(_queue_in(expr.args[k]) for expr, k in uses if not _is_harmless(expr, k))
     return {cell for cell in cells if cell is not None}

@@ -7,14 +7,14 @@ from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.cores import usable_cores
 from conclave.native.kernels import structs
-from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.memory.memory_search import MemorySearch, ShardRange
 from conclave.search.memory.scratch import ScratchBuffers
 from conclave.search.search import SearchStatus
 
@@ -48,12 +48,14 @@ class _StateRange:
     first: int
 
     @property
-    def span(self) -> tuple[int, int, int]:
-        return self.shard, self.begin, self.end
+    def span(self) -> ShardRange:
+        return ShardRange(self.shard, self.begin, self.end)
 
 
-_EdgeArrays = tuple[NDArray[np.int64], NDArray[np.uint32], NDArray[np.uint32]]
-"""Offsets, targets and labels."""
+class _EdgeArrays(NamedTuple):
+    offsets: NDArray[np.int64]
+    targets: NDArray[np.uint32]
+    labels: NDArray[np.uint32]
 
 
 def build_graph(
@@ -81,14 +83,9 @@ def build_graph(
     buffers: dict[int, _EdgeArrays] = {}  # one per scratch, reused, since fresh pages are expensive
 
     def link(scratch: ScratchBuffers, chunks: Sequence[_StateRange]) -> list[_EdgeArrays]:
-        buffer = buffers.get(id(scratch))
-        if buffer is None:
-            buffer = buffers[id(scratch)] = (
-                np.empty(2 * _CHUNK, np.int64),
-                np.empty(max_edges, np.uint32),
-                np.empty(max_edges, np.uint32),
-            )
-        offsets, targets, labels = buffer
+        if id(scratch) not in buffers:
+            buffers[id(scratch)] = _EdgeArrays(np.empty(2 * _CHUNK, np.int64), *np.empty((2, max_edges), np.uint32))
+        offsets, targets, labels = buffers[id(scratch)]
         graph = structs.Graph.new(starts=starts, shifts=shifts)
         graph.set(offsets=offsets, targets=targets, labels=labels, capacity=targets.size)
         results = []
@@ -100,7 +97,7 @@ def build_graph(
             ):
                 raise RuntimeError("the steps of a state differ from those that the search saw")
             ends, edges = chunk.end - chunk.begin + 1, int(offsets[chunk.end - chunk.begin])
-            results.append((offsets[:ends], targets[:edges], labels[:edges]))
+            results.append(_EdgeArrays(offsets[:ends], targets[:edges], labels[:edges]))
             offsets, targets, labels = offsets[ends:], targets[edges:], labels[edges:]
         return results
 
@@ -109,13 +106,13 @@ def build_graph(
     labels = np.empty(transitions, np.uint32)
     total = 0
     for chunks, results in _map_ranges(search, link, threads, levels):
-        for chunk, (new_offsets, new_targets, new_labels) in zip(chunks, results, strict=True):
-            if total + new_targets.size > transitions:
+        for chunk, edges in zip(chunks, results, strict=True):
+            end = total + edges.targets.size
+            if end > transitions:
                 raise RuntimeError("there are more steps than the search saw")
-            offsets[chunk.first + 1 : chunk.first + new_offsets.size] = total + new_offsets[1:]
-            targets[total : total + new_targets.size] = new_targets
-            labels[total : total + new_labels.size] = new_labels
-            total += new_targets.size
+            offsets[chunk.first + 1 : chunk.first + edges.offsets.size] = total + edges.offsets[1:]
+            targets[total:end], labels[total:end] = edges.targets, edges.labels
+            total = end
         if report is not None:
             report(chunks[-1].first + chunks[-1].end - chunks[-1].begin, total)
     if levels is None:
@@ -163,13 +160,8 @@ def weigh(
     def weigh_ranges(scratch: ScratchBuffers, chunks: Sequence[_StateRange]) -> None:
         target, size, start = weights.ctypes.data, weights.itemsize, offsets.ctypes.data
         for chunk in chunks:
-            first_offset = start + 8 * chunk.first
-            if (
-                search.kernels.weigh_states(
-                    search.control, scratch.fields, address, *chunk.span, first_offset, target, size
-                )
-                >= 0
-            ):
+            arguments = *chunk.span, start + 8 * chunk.first, target, size
+            if search.kernels.weigh_states(search.control, scratch.fields, address, *arguments) >= 0:
                 raise RuntimeError("the weighed steps of a state differ from those of the graph")
 
     for _ in _map_ranges(search, weigh_ranges, threads):
@@ -189,9 +181,8 @@ def _map_ranges(
     """Apply ``work`` to all states on several threads, and yield the results in the order of the states."""
     count = min(threads or usable_cores(), -(-search.states // _CHUNK))
     search.control.threads = max(count, 1)
-    search.tree.grow(
-        (search.fanout + structs.LOOKUPS) * max(count, 1), sys.maxsize, must_fit_root=False
-    )  # no row will be added
+    headroom = (search.fanout + structs.LOOKUPS) * search.control.threads
+    search.tree.grow(headroom, sys.maxsize, must_fit_root=False)  # no row will be added
     if count <= 1:
         for chunks in _batches(search, levels):
             yield chunks, work(search.scratch, chunks)

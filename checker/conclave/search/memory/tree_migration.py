@@ -113,9 +113,8 @@ def _repack_roots(search: MemorySearch, tops: tuple[tuple[int, int], ...]) -> No
 def _sample(search: MemorySearch, headroom: int) -> TreeSample:
     """Sample the states, using at most half of the free memory."""
     fitting = (search.limit - search.memory) // (4 * 8 * search.words)
-    count = min(
-        max(DEFAULT_SAMPLE, search.states // SAMPLE_DIVISOR), MAX_SAMPLE, search.states, max(fitting, MIN_SAMPLE)
-    )
+    wanted = min(max(DEFAULT_SAMPLE, search.states // SAMPLE_DIVISOR), MAX_SAMPLE)
+    count = min(wanted, search.states, max(fitting, MIN_SAMPLE))
     return TreeSample(random_states(search, count), search.states, headroom)
 
 

@@ -115,9 +115,8 @@ def estimate_cost(sample: TreeSample, shape: TreeShape) -> float:
     clusters = [sample.cluster(leaf) for leaf in shape.leaves]
     for left, right in shape.pairs:
         words = clusters[left].words + clusters[right].words
-        clusters.append(
-            WordCluster(words, sample.cluster(words).rows, sample.headroom, (clusters[left], clusters[right]))
-        )
+        children = clusters[left], clusters[right]
+        clusters.append(WordCluster(words, sample.cluster(words).rows, sample.headroom, children))
     return sum(clusters[node].cost for node, _ in shape.tops)
 
 

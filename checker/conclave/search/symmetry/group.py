@@ -45,9 +45,8 @@ class SymmetryGroup:
     @property
     def transpositions(self) -> dict[tuple[int, int], Permutation]:
         """The transposition of each pair i < j of interchangeable nodes."""
-        return {
-            (i, j): transposition(self.nodes, i, j) for members in self.classes for i, j in combinations(members, 2)
-        }
+        pairs = (pair for members in self.classes for pair in combinations(members, 2))
+        return {(i, j): transposition(self.nodes, i, j) for i, j in pairs}
 
     @property
     def next_in_class(self) -> list[int]:

@@ -46,10 +46,8 @@ class NativeSymmetry:
         system, layout = native.system, native.layout
         terms, module = Terms(), ModuleBuilder()
         cells = cells_of(terms, system)
-        names: dict[Permutation, str] = {
-            permutation: f"rename{k}"
-            for k, permutation in enumerate([*group.transpositions.values(), *group.generators])
-        }
+        permutations = [*group.transpositions.values(), *group.generators]
+        names = {permutation: f"rename{k}" for k, permutation in enumerate(permutations)}
         for permutation, name in names.items():
             renaming = Renaming(terms, node, permutation, lambda expr: _tabulate(terms, system, expr))
             function = FunctionBuilder(module, f"i64 @{name}(ptr %state, ptr %out)")
@@ -125,9 +123,8 @@ def pack_names(names: Sequence[int]) -> int:
 
 def unpack_names(names: NDArray[Any], nodes: int) -> NDArray[np.uint8]:
     """Unpack each word into a row of node names."""
-    return (names.astype(np.uint64)[:, None] >> np.arange(0, 4 * nodes, 4, dtype=np.uint64) & np.uint64(15)).astype(
-        np.uint8
-    )
+    shifts = np.arange(0, 4 * nodes, 4, dtype=np.uint64)
+    return (names.astype(np.uint64)[:, None] >> shifts & np.uint64(15)).astype(np.uint8)
 
 
 def _store(function: FunctionBuilder, index: int, value: str) -> None:

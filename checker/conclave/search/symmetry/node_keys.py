@@ -53,19 +53,8 @@ class _KeyBuilder:
             self._visit(declared.of, value_type, leaves, prefix, is_present)
         elif isinstance(value_type, SentSetType):
             for message, leaf in zip(value_type.keys, leaves, strict=True):
-                self._add(
-                    leaf,
-                    0,
-                    [
-                        [],
-                        [
-                            self._value_fact(
-                                declared.carries, value_type.domain, value_type.domain.index(message), prefix
-                            )
-                        ],
-                    ],
-                    is_present,
-                )
+                fact = self._value_fact(declared.carries, value_type.domain, value_type.domain.index(message), prefix)
+                self._add(leaf, 0, [[], [fact]], is_present)
         elif isinstance(value_type, types.MapType):
             is_network = isinstance(declared, Network)
             width, inner = len(value_type.element_type.leaves), declared if is_network else declared.of
@@ -84,10 +73,8 @@ class _KeyBuilder:
             self._visit(declared.of, value_type.element_type, leaves[1:], prefix, terms.and_(is_present, leaves[0]))
         elif isinstance(value_type, types.SetType):
             if value_type.size <= MAX_VALUES:
-                facts = [
-                    self._value_fact(declared.of, value_type.element_type, k, prefix)
-                    for k in range(value_type.element_type.size)
-                ]
+                element_type = value_type.element_type
+                facts = [self._value_fact(declared.of, element_type, k, prefix) for k in range(element_type.size)]
                 masks = ([fact for k, fact in enumerate(facts) if mask >> k & 1] for mask in range(value_type.size))
                 self._add(leaves[0], 0, list(masks), is_present)
         elif isinstance(value_type, types.FifoType):
@@ -95,12 +82,12 @@ class _KeyBuilder:
             self._add(length, 0, [[((prefix[0], k), prefix[1])] for k in range(value_type.capacity + 1)], is_present)
         elif isinstance(value_type, types.BagType):
             inner = declared.carries if isinstance(declared, Network) else declared.of
-            if value_type.element_type.is_numbered and 1 << value_type.element_type.bits < MAX_VALUES:
-                slots: list[list[Fact]] = [[] for _ in range(1 + (1 << value_type.element_type.bits))]
-                for value in value_type.element_type.values():
-                    slots[1 + value_type.element_type.pack(value)] = [
-                        self._value_fact(inner, value_type.element_type, value_type.element_type.index(value), prefix)
-                    ]
+            element_type = value_type.element_type
+            if element_type.is_numbered and 1 << element_type.bits < MAX_VALUES:
+                slots: list[list[Fact]] = [[] for _ in range(1 + (1 << element_type.bits))]
+                for value in element_type.values():
+                    fact = self._value_fact(inner, element_type, element_type.index(value), prefix)
+                    slots[1 + element_type.pack(value)] = [fact]
                 for slot in leaves:
                     self._add(slot, 0, slots, is_present)
         elif value_type.size <= MAX_VALUES:
@@ -122,9 +109,8 @@ class _KeyBuilder:
         if isinstance(value_type, types.OptionalType) and index:
             return self._value_fact(declared.of, value_type.element_type, index - 1, ((path, "some"), nodes))
         if isinstance(value_type, types.RecordType):
-            for field, field_type, value in zip(
-                declared.fields.values(), value_type.types, value_type.at(index), strict=True
-            ):
+            fields = zip(declared.fields.values(), value_type.types, value_type.at(index), strict=True)
+            for field, field_type, value in fields:
                 path, nodes = self._value_fact(field, field_type, field_type.index(value), (path, nodes))
             return path, nodes
         return (path, index), nodes

@@ -88,9 +88,8 @@ class NormalTerms(Terms):
                 a, b = b, a
             if _is_table(a):
                 if b.is_const:
-                    return self.or_(
-                        *(self.eq(a.args[0], self.int(k)) for k, item in enumerate(a.args[1:]) if item is b)
-                    )
+                    indices = [k for k, item in enumerate(a.args[1:]) if item is b]
+                    return self.or_(*(self.eq(a.args[0], self.int(k)) for k in indices))
                 if _is_table(b) and a.args[1:] == b.args[1:] and len(set(a.args[1:])) == len(a.args) - 1:
                     return self.eq(a.args[0], b.args[0])
             if (a.op is Op.CONCAT or b.op is Op.CONCAT) and a.low >= 0 and b.low >= 0:

@@ -137,11 +137,10 @@ class SymmetryProver:
 
     def _preserves(self, predicate: Predicate, renamed: Cells, cache: dict[Expr, Expr]) -> bool:
         error, value = self._normalize(predicate.error), self._normalize(predicate.value)
-        return self._matcher.are_equal(
-            [(error, self._terms.rebuild(predicate.error, renamed, cache))]
-        ) and self._matcher.are_equal(
-            [(value, self._terms.rebuild(predicate.value, renamed, cache))], self._terms.not_(error)
-        )
+        if not self._matcher.are_equal([(error, self._terms.rebuild(predicate.error, renamed, cache))]):
+            return False
+        image = self._terms.rebuild(predicate.value, renamed, cache)
+        return self._matcher.are_equal([(value, image)], self._terms.not_(error))
 
     # Steps.
 
@@ -176,15 +175,9 @@ def _summarize(
 ) -> StepSummary:
     from conclave.search.symmetry.step_matching import StepSummary
 
-    observables = [
-        instance.guard,
-        instance.error,
-        instance.sends,
-        *([] if instance.advances is None else [instance.advances]),
-    ]
-    return StepSummary(
-        instance.rule, tuple(map(rebuild, observables)), message, after, (instance.rule, instance.arguments)
-    )
+    advances = [] if instance.advances is None else [instance.advances]
+    observables = tuple(map(rebuild, [instance.guard, instance.error, instance.sends, *advances]))
+    return StepSummary(instance.rule, observables, message, after, (instance.rule, instance.arguments))
 
 
 def _changed(cells: Cells, before: Cells) -> tuple[tuple[int, Expr], ...]:

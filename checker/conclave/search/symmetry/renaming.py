@@ -7,7 +7,7 @@ guess and need not be right, since ``proof.py`` decides whether the result is a 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import Any
 
 from conclave.compiler.expr import Expr, Terms
@@ -68,29 +68,19 @@ class Renaming:
             return self.leaves(declared.of, value_type, leaves)
         if isinstance(declared, Network):
             ends = [self.endpoint_index(declared, value_type.domain, k) for k in range(value_type.domain.size)]
-            return _permute_entries(
-                ends,
-                leaves,
-                lambda row: _permute_entries(
-                    ends, row, lambda link: self._link(declared.carries, value_type.element_type.element_type, link)
-                ),
-            )
+            rename_link = partial(self._link, declared.carries, value_type.element_type.element_type)
+            return _permute_entries(ends, leaves, lambda row: _permute_entries(ends, row, rename_link))
         if isinstance(value_type, types.MapType):
-            images = [self.image_index(declared.domain, value_type.domain, k) for k in range(value_type.domain.size)]
-            return _permute_entries(
-                images, leaves, lambda entry: self.leaves(declared.of, value_type.element_type, entry)
-            )
+            images = self._images(declared.domain, value_type.domain)
+            return _permute_entries(images, leaves, partial(self.leaves, declared.of, value_type.element_type))
         if isinstance(value_type, types.FifoType | types.BagType):
             return self._messages(declared.of, value_type, leaves)
         if isinstance(value_type, types.RecordType):
-            fields = zip(
-                declared.fields.values(), value_type.types, value_type.starts, value_type.starts[1:], strict=False
-            )
+            starts = value_type.starts
+            fields = zip(declared.fields.values(), value_type.types, starts, starts[1:], strict=False)
             return [leaf for field, field_type, a, b in fields for leaf in self.leaves(field, field_type, leaves[a:b])]
         if isinstance(value_type, types.SetType):
-            images = [
-                self.image_index(declared.of, value_type.element_type, k) for k in range(value_type.element_type.size)
-            ]
+            images = self._images(declared.of, value_type.element_type)
             if images == sorted(images):
                 return list(leaves)
             if isinstance(value_type, WideSetType):
@@ -98,7 +88,7 @@ class Renaming:
             bits = [(terms.extract(leaves[0], images.index(k), 1), 1) for k in range(len(images))]
             return [self._simplify(terms.concat(bits))]
         if value_type.is_scalar:
-            images = [self.image_index(declared, value_type, k) for k in range(value_type.size)]
+            images = self._images(declared, value_type)
             if images == sorted(images):
                 return list(leaves)
             low = value_type.leaves[0].low
@@ -116,21 +106,10 @@ class Renaming:
             return self.value(declared.of, value_type, value)
         if isinstance(declared, Network):
             ends = [self.endpoint_index(declared, value_type.domain, k) for k in range(value_type.domain.size)]
-            return _permute_values(
-                ends,
-                [
-                    _permute_values(
-                        ends,
-                        [
-                            self._concrete_messages(declared.carries, value_type.element_type.element_type, link)
-                            for link in row
-                        ],
-                    )
-                    for row in value
-                ],
-            )
+            rename_link = partial(self._concrete_messages, declared.carries, value_type.element_type.element_type)
+            return _permute_values(ends, [_permute_values(ends, list(map(rename_link, row))) for row in value])
         if isinstance(value_type, types.MapType):
-            images = [self.image_index(declared.domain, value_type.domain, k) for k in range(value_type.domain.size)]
+            images = self._images(declared.domain, value_type.domain)
             return _permute_values(images, [self.value(declared.of, value_type.element_type, entry) for entry in value])
         if isinstance(value_type, types.FifoType | types.BagType):
             return self._concrete_messages(declared.of, value_type, value)
@@ -138,14 +117,9 @@ class Renaming:
             fields = zip(declared.fields.values(), value_type.types, value, strict=True)
             return tuple(self.value(field, field_type, item) for field, field_type, item in fields)
         if isinstance(value_type, types.SetType):
-            return frozenset(
-                value_type.element_type.at(
-                    self.image_index(declared.of, value_type.element_type, value_type.element_type.index(element))
-                )
-                for element in value
-            )
+            return frozenset(self._image(declared.of, value_type.element_type, element) for element in value)
         if value_type.is_scalar:
-            return value_type.at(self.image_index(declared, value_type, value_type.index(value)))
+            return self._image(declared, value_type, value)
         if isinstance(value_type, types.OptionalType):
             return None if value is None else self.value(declared.of, value_type.element_type, value)
         raise UnsupportedType(str(value_type))
@@ -153,13 +127,16 @@ class Renaming:
     def _concrete_messages(self, declared: Any, value_type: Any, value: Any) -> Any:
         """Rename the concrete contents of a link, queue or bag."""
         if isinstance(value_type, SentSetType):
-            renamed = {
-                value_type.domain.at(self.image_index(declared, value_type.domain, value_type.domain.index(message)))
-                for message in value
-            }
+            renamed = {self._image(declared, value_type.domain, message) for message in value}
             return tuple(message for message in value_type.keys if message in renamed)
         elements = tuple(self.value(declared, value_type.element_type, element) for element in value)
         return value_type.canonical(elements) if isinstance(value_type, types.BagType) else elements
+
+    def _image(self, declared: Any, value_type: Any, value: Any) -> Any:
+        return value_type.at(self.image_index(declared, value_type, value_type.index(value)))
+
+    def _images(self, declared: Any, value_type: Any) -> list[int]:
+        return [self.image_index(declared, value_type, k) for k in range(value_type.size)]
 
     def image_index(self, declared: Any, value_type: Any, index: int) -> int:
         """Return the index of the image of the value at ``index`` of an enumerable type."""
@@ -169,14 +146,7 @@ class Renaming:
             return 0 if index == 0 else 1 + self.image_index(declared.of, value_type.element_type, index - 1)
         if isinstance(value_type, types.RecordType):
             fields = zip(declared.fields.values(), value_type.types, value_type.at(index), strict=True)
-            return int(
-                value_type.index(
-                    tuple(
-                        field_type.at(self.image_index(field, field_type, field_type.index(value)))
-                        for field, field_type, value in fields
-                    )
-                )
-            )
+            return int(value_type.index(tuple(self._image(*field) for field in fields)))
         if isinstance(value_type, types.IntType | types.BoolType | types.EnumType | types.CounterType | LiteralType):
             return index
         raise UnsupportedType(str(value_type))
@@ -187,11 +157,8 @@ class Renaming:
             return self.image_index(network.ends[0], value_type, index)
         if value_type.least != 0:
             raise UnsupportedType(str(value_type))
-        return (
-            self.permutation[index]
-            if index < len(self.permutation) and any(is_same_domain(end, self.node) for end in network.ends)
-            else index
-        )
+        is_node = index < len(self.permutation) and any(is_same_domain(end, self.node) for end in network.ends)
+        return self.permutation[index] if is_node else index
 
     def _link(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
         """Rename the symbolic contents of a link."""
@@ -199,10 +166,7 @@ class Renaming:
             return self._messages(declared, value_type, leaves)
         if not value_type.domain.is_numbered:
             raise UnsupportedType(str(value_type))
-        images = [
-            value_type.domain.at(self.image_index(declared, value_type.domain, value_type.domain.index(message)))
-            for message in value_type.keys
-        ]
+        images = [self._image(declared, value_type.domain, message) for message in value_type.keys]
         return _permute_entries([value_type.keys.index(message) for message in images], leaves, list)
 
     def _messages(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
@@ -236,9 +200,8 @@ class Renaming:
     def _packed(self, declared: Any, value_type: Type, packed: Expr) -> tuple[Expr, Expr]:
         """Return a packed element renamed, and repacked without renaming. They are identical if it holds no node."""
         terms, value = self.terms, unpack(self.terms, value_type, packed)
-        return pack(terms, Value(value_type, tuple(self.leaves(declared, value_type, value.leaves)))), pack(
-            terms, value
-        )
+        renamed = Value(value_type, tuple(self.leaves(declared, value_type, value.leaves)))
+        return pack(terms, renamed), pack(terms, value)
 
 
 @lru_cache(maxsize=4096)

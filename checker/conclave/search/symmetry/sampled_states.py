@@ -28,9 +28,7 @@ class SampledStates:
     def __init__(self, native: NativeSystem, node: Domain[Any], search: MemorySearch) -> None:
         self._native, self._node, self._search = native, node, search
         self._rule_start = np.array(native.system.rule_start)
-        self._predicates = [
-            expr for predicate in native.system.predicates for expr in (predicate.value, predicate.error)
-        ]
+        self._predicates = [expr for pred in native.system.predicates for expr in (pred.value, pred.error)]
         self._numbers = Random(0).sample(range(search.states), min(SAMPLE_SIZE, search.states))
 
     @cached_property
@@ -50,31 +48,22 @@ class SampledStates:
         (states, rules), (permuted_states, permuted_rules) = before, after
         if not np.array_equal(np.sort(rules), np.sort(permuted_rules)):
             return True
-        if self._predicates:
-            values, permuted_values = (
-                evaluate(self._predicates, self._native.layout.unpack(words)) for words in (state, permuted)
-            )
-            if values != permuted_values:
-                return True
-        expected = Counter(
-            (rule, self._renamed(renaming, target).tobytes()) for target, rule in zip(states, rules, strict=True)
-        )
-        return expected != Counter(
-            (rule, target.tobytes()) for target, rule in zip(permuted_states, permuted_rules, strict=True)
-        )
+        unpack = self._native.layout.unpack
+        if evaluate(self._predicates, unpack(state)) != evaluate(self._predicates, unpack(permuted)):
+            return True
+        expected = zip(rules, (self._renamed(renaming, target).tobytes() for target in states), strict=True)
+        actual = zip(permuted_rules, (target.tobytes() for target in permuted_states), strict=True)
+        return Counter(expected) != Counter(actual)
 
     def _renamed(self, renaming: Renaming, state: Words) -> Words:
         system, layout = self._native.system, self._native.layout
         declared = system.model.declared_variables
         values = system.decode(layout.unpack(state))
-        return layout.pack(
-            system.encode(
-                tuple(
-                    renaming.value(declared[name], value_type, value) if name in declared else value
-                    for (name, (value_type, _)), value in zip(system.places.items(), values, strict=True)
-                )
-            )
+        renamed = tuple(
+            renaming.value(declared[name], value_type, value) if name in declared else value
+            for (name, (value_type, _)), value in zip(system.places.items(), values, strict=True)
         )
+        return layout.pack(system.encode(renamed))
 
     def _successors(self, state: Words) -> tuple[Words, NDArray[np.int64]] | None:
         """Return the successors of a state and their rules, or None on a model error."""

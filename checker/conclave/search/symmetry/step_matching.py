@@ -62,14 +62,8 @@ class StepMatcher:
         unmatched = _by_link(rhs, [k for indices in candidates.values() for k in indices])
         for group in _by_link(lhs, [k for k in range(len(lhs)) if k not in matching]):
             steps = [lhs[k] for k in group]
-            partner = next(
-                (
-                    candidate
-                    for candidate in unmatched
-                    if self._groups_agree(steps, [rhs[k] for k in candidate], renamed)
-                ),
-                None,
-            )
+            partners = (other for other in unmatched if self._groups_agree(steps, [rhs[k] for k in other], renamed))
+            partner = next(partners, None)
             if partner is None:
                 return None
             unmatched.remove(partner)
