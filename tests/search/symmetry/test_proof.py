@@ -83,22 +83,25 @@ def test_random_models(part: int, is_spoiled: bool) -> None:
 
 
 def test_all_observables_of_an_instance_are_compared() -> None:
-    """Whoever gives instances something more to say has to have it compared, too."""
-    compared = {"rule", "guard", "checks", "fault", "updates", "sends", "raises"}
+    """A new field of ``Instance`` must be compared by the proof, or be listed here as irrelevant."""
+    compared = {"rule", "guard", "checks", "error", "updates", "sends", "advances"}
     names = {"label", "arguments", "message_code"}
-    told_to_pages = {"sent", "lowered"}  # by which a page plays the model, and nothing is proved
-    part_of_updates = {"unlowered"}  # the same step, before its counters are lowered
-    assert {field.name for field in fields(Instance)} == compared | names | told_to_pages | part_of_updates
+    for_reports = {"sent", "shifts", "log"}
+    part_of_updates = {"raw_updates"}  # the same step, before normalization
+    assert {field.name for field in fields(Instance)} == compared | names | for_reports | part_of_updates
     rest = {
         "model",
-        "lowering",
+        "normalizer",
         "rules",
         "blocks",
         "rule_start",
         "places",
         "compile_predicate",
         "horizon",
-        "beyond",
+        "cut_off",
+        "later_predicates",
+        "executions",
+        "terms",
         "_variable_cells",
     }
     asked = {"cells", "constants", "instances", "predicates", "start"}
