@@ -179,10 +179,10 @@ class Actors:
     """
 
     def __init__(self, runtimes: Sequence[Runtime]) -> None:
-        self._runtimes, self._cast = runtimes, runtimes[0].config
+        self._runtimes, self._config = runtimes, runtimes[0].config
 
     def __iter__(self) -> Iterator[Any]:
-        return (runtime.actor for runtime in self._runtimes[: self._cast.n] if runtime.actor is not None)
+        return (runtime.actor for runtime in self._runtimes[: self._config.n] if runtime.actor is not None)
 
     def __len__(self) -> int:
         return sum(1 for _ in self)
@@ -191,9 +191,9 @@ class Actors:
         return self._runtimes[number].actor
 
     def __getattr__(self, name: str) -> Any:
-        if name.startswith("_") or name not in self._cast.parties:
+        if name.startswith("_") or name not in self._config.parties:
             raise AttributeError(f"there is no party {name}; loop over the nodes: for actor in actors")
-        numbers = self._cast.values[name]
+        numbers = self._config.values[name]
         return self[numbers] if isinstance(numbers, int) else [self[k] for k in numbers]
 
     def everybody(self) -> list[Any]:

@@ -55,9 +55,8 @@ class HiddenStateAudit:
     def follow(self, moves: Sequence[tuple[LocalState, MoveOutcome]]) -> None:
         """Replay a run with one fresh live actor for each node and party."""
         with ROW_LOCK, capture_output(), ExitStack() as stack:
-            live = [
-                stack.enter_context(closing(self._behavior.replay(state))) for state in self._tables.numbering.initial
-            ]
+            initial = self._tables.numbering.initial
+            live = [stack.enter_context(closing(self._behavior.replay(state))) for state in initial]
             for local, outcome in moves:
                 self._compare(live[local.me], local, outcome)
 
@@ -146,10 +145,8 @@ class HiddenStateAudit:
         is_same = is_same and dict(got.ticks) == dict(expected.ticks) and bool(got.failure) == bool(expected.failure)
         step = self._behavior.step(local, expected.move.event)
         if is_same and got.after is not None and process.actor is not None:
-            is_same = (
-                got.options == expected.options
-                and (process.reads_detector or process.reads_clock) <= step.reads_environment
-            )
+            reads_environment = process.reads_detector or process.reads_clock
+            is_same = got.options == expected.options and reads_environment <= step.reads_environment
         if not is_same:
             raise self._mistake(process, local, f"act differently on {_describe_event(expected.move)}")
         if self._has_abstraction and got.after in self._predicate_rows and got.after is not None:
@@ -157,7 +154,7 @@ class HiddenStateAudit:
 
     def _index_predicate_rows(self) -> None:
         """Record for each state the (table, key) pairs of the predicate results that involve it."""
-        for k, table in enumerate(self._tables.questions if self._has_abstraction else ()):
+        for k, table in enumerate(self._tables.predicate_tables if self._has_abstraction else ()):
             for key in sorted(table.rows):
                 for local in self._tables.states_in(key):
                     self._predicate_rows.setdefault(local, []).append((k, key))
@@ -165,7 +162,7 @@ class HiddenStateAudit:
     def _compare_predicates(self, process: CheckedProcess, local: LocalState) -> None:
         tables, (k, key) = self._tables, self._random.choice(self._predicate_rows[local])
         processes = [process if peer is local else self._behavior.live(peer) for peer in tables.states_in(key)]
-        expected = tables.questions[k].rows[key]
+        expected = tables.predicate_tables[k].rows[key]
         try:
             is_same = tables.evaluate(tables.predicates[k], processes) == expected
         except ModelFault:
@@ -186,17 +183,13 @@ class HiddenStateAudit:
             before, now, shown = format_all_attributes(first), format_all_attributes(process), format_state(first)
         names = [name for name in before | now if before.get(name) != now.get(name) and name not in (*shown, "leader")]
         hint = f"; look at {', '.join(names[:6])}" if names else ""
-        return ModelMistake(
-            problem, f"state() has to return all that the future depends on{hint}", position_of(cls.state)
-        )
+        remedy = f"state() has to return all that the future depends on{hint}"
+        return ModelMistake(problem, remedy, position_of(cls.state))
 
 
 def _describe_event(move: ActorMove) -> str:
     event = move.event
     if isinstance(event.payload, InternedMessage):
         return f"the message {format_message(event.payload.value)}"
-    return (
-        f"the timer {format_message(event.payload)}"
-        if event.kind is EventKind.TIMEOUT
-        else f"a {event.kind.name.lower()}"
-    )
+    is_timeout = event.kind is EventKind.TIMEOUT
+    return f"the timer {format_message(event.payload)}" if is_timeout else f"a {event.kind.name.lower()}"

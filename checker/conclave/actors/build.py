@@ -6,7 +6,7 @@ import inspect
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import lru_cache, partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from conclave.actors.actor import Actor, has_local_is_rightful, overrides
 from conclave.actors.config import ActorConfig, config_of, declarations
@@ -46,6 +46,13 @@ _MAX_SHOWN_ATTRIBUTES = 10
 _FAULT_KINDS = {"crash": LookupKind.CRASH, "restart": LookupKind.RESTART}
 
 
+class _Property(NamedTuple):
+    name: str
+    mark: str
+    doc: str
+    predicate: GlobalPredicate
+
+
 class _ActorModelMeta(type):
     """Instantiating a model class creates a subclass that holds the tables of that configuration."""
 
@@ -53,9 +60,8 @@ class _ActorModelMeta(type):
         given = {name: value for name, value in parameters.items() if name != SIZES}
         values = _parameter_values(cls, parameters)
         old: Tables | None = getattr(cls, "_tables", None)
-        numbering = (
-            old.numbering if old is not None and values == cls._values else Numbering(_new_behavior(cls, values))
-        )
+        is_same = old is not None and values == cls._values
+        numbering = old.numbering if old and is_same else Numbering(_new_behavior(cls, values))
         return _bind(cls._root, numbering, values, given, parameters.get(SIZES))
 
 
@@ -68,17 +74,11 @@ def models_of(classes: tuple[type[Actor], ...]) -> list[type[Model]]:
 
 def model_class(cls: type[Actor]) -> type[Model]:
     """Create the model class that checks an actor class. Raise ``ModelMistake`` for an invalid declaration."""
-    body: dict[str, Any] = {
-        "__module__": cls.__module__,
-        "__doc__": cls.__doc__ or "",
-        "__qualname__": cls.__qualname__,
-    }
+    body: Any = {"__module__": cls.__module__, "__doc__": cls.__doc__ or "", "__qualname__": cls.__qualname__}
     declared = declarations(cls)
     properties = list(_properties(cls, [item for item in declared.values() if isinstance(item, Parties)]))
-    attrs: dict[str, Any] = {
-        name: _without_position(decl) if isinstance(decl, Parties) else decl for name, decl in declared.items()
-    }
-    attrs |= {name: _property_method(k, mark, doc) for k, (name, mark, doc, _) in enumerate(properties, 1)}
+    attrs: Any = {name: _without_position(d) if isinstance(d, Parties) else d for name, d in declared.items()}
+    attrs |= {prop.name: _property_method(k, prop) for k, prop in enumerate(properties, 1)}
     for name, attr in attrs.items():
         if hasattr(ActorSystem, name) and not (isinstance(attr, Parameter) and name in ActorSystem.declared_parameters):
             place = declared[name].position if name in declared else class_position(cls)
@@ -88,7 +88,7 @@ def model_class(cls: type[Actor]) -> type[Model]:
     if cls.claims is not None or (properties and not _mentions_leader(cls)):
         body["claims"] = cls.claims or ()
     model: Any = _ActorModelMeta(cls.__name__, (ActorSystem,), body | attrs)
-    model._root, model._kind, model._asked = model, cls, [predicate for *_, predicate in properties]
+    model._root, model._actor_class, model._predicates = model, cls, [prop.predicate for prop in properties]
     return model  # type: ignore[no-any-return]
 
 
@@ -106,8 +106,8 @@ def rebind(model: ActorSystem) -> ActorSystem:
     return _bind(model_type._root, Numbering(model._tables.behavior), model_type._values, given, None)
 
 
-def _properties(cls: type[Actor], parties: Iterable[Parties]) -> Iterator[tuple[str, str, str, GlobalPredicate]]:
-    """Yield name, mark, docstring and predicate of each property of a class and of its parties."""
+def _properties(cls: type[Actor], parties: Iterable[Parties]) -> Iterator[_Property]:
+    """Yield the properties of a class and of its parties."""
     names = set()
     for owner in dict.fromkeys([cls, *(party.actor for party in parties)]):
         for name in dict.fromkeys(name for base in reversed(owner.__mro__) for name in vars(base)):
@@ -125,19 +125,19 @@ def _properties(cls: type[Actor], parties: Iterable[Parties]) -> Iterator[tuple[
             title = f"{owner.__name__.lower()}_{name}" if name in names else name
             names.add(name)
             predicate = predicate_of(function, owner, owner is not cls, all if marks[0] == INVARIANT else any)
-            yield title, marks[0], inspect.getdoc(function) or "", predicate
+            yield _Property(title, marks[0], inspect.getdoc(function) or "", predicate)
 
 
-def _property_method(index: int, mark: str, doc: str) -> Callable[[ActorSystem], bool]:
+def _property_method(index: int, prop: _Property) -> Callable[[ActorSystem], bool]:
     def holds(self: ActorSystem) -> bool:
         return self._answer(index, 0)
 
     def fails(self: ActorSystem) -> bool:
         return not self._answer(index, 0)
 
-    holds.__doc__ = fails.__doc__ = doc
+    holds.__doc__ = fails.__doc__ = prop.doc
     setattr(holds, NEGATION, fails)
-    return put_mark(holds, mark, True)
+    return put_mark(holds, prop.mark, True)
 
 
 def _mentions_leader(cls: type[Actor]) -> bool:
@@ -157,22 +157,18 @@ def _parameter_values(model_type: Any, parameters: Mapping[str, Any]) -> dict[st
             values[name] = (value,) * values["n"]
     if values["hangs"]:
         raise UsageError("hangs= needs a model, in which rules say may_hang=True; an actor pauses as a whole: pauses=")
-    if (
-        values["losses"] == values["duplicates"] == UNLIMITED
-        and values["order"] is ANY
-        and (values["room"] or values["delays"])
-    ):
+    is_monotonic = values["losses"] == values["duplicates"] == UNLIMITED and values["order"] is ANY
+    if is_monotonic and (values["room"] or values["delays"]):
         raise UsageError("links that lose, duplicate and reorder without bound need neither room= nor delays=")
     return values
 
 
 def _new_behavior(model_type: Any, values: dict[str, Any]) -> Behavior:
-    config = config_of(model_type._kind, values)
+    config = config_of(model_type._actor_class, values)
     for cls in dict.fromkeys(config.classes):
         check_predicates(cls)
-    return Behavior(
-        config, [bool(values["crashes"])] * config.n + [bool(limit) for _, limit in _party_crash_limits(config)]
-    )
+    party_may_crash = [bool(limit) for _, limit in _party_crash_limits(config)]
+    return Behavior(config, [bool(values["crashes"])] * config.n + party_may_crash)
 
 
 def _party_crash_limits(config: ActorConfig) -> list[tuple[int, int]]:
@@ -187,8 +183,8 @@ def _party_crash_limits(config: ActorConfig) -> list[tuple[int, int]]:
 def _bind(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[str, Any], sizes: Any) -> ActorSystem:
     sizes = dict(sizes or {})
     sizes.setdefault("net", _initial_capacity(numbering, values))
-    config, cls = numbering.behavior.config, root._kind
-    predicates = [(partial(rightful, config.n), config.n), *((predicate, 1) for predicate in root._asked)]
+    config, cls = numbering.behavior.config, root._actor_class
+    predicates = [(partial(rightful, config.n), config.n), *((predicate, 1) for predicate in root._predicates)]
     tables = Tables(numbering, sizes.get(TABLES.name, INITIAL_SIZE), predicates)
     shape = tables.shape
     constants = {
@@ -198,8 +194,9 @@ def _bind(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[s
         "initial": [numbering.numbers[local] for local in numbering.initial],
         "size": config.size,
         "states": shape.states,
-        **{name: getattr(tables, name) for name in ("steps", "views", "pairs", "prefixes", "questions", "clock")},
-        **{name: tuple(getattr(tables, name)) for name in ("radices", "posts", "folds", "awaited", "watched")},
+        **{name: getattr(tables, name) for name in ("steps", "views", "pairs", "prefixes", "predicate_tables")},
+        **{name: getattr(tables, name) for name in ("clock", "posts", "folds", "awaited", "watched")},
+        "radices": tuple(tables.radices),
         "ticking": tuple(timer in shape.timed for timer in range(shape.timers)),
         "waiting": tuple(timer in shape.untimed for timer in range(shape.timers)),
         "has_bound": any(overrides(member_class, "is_within") for member_class in config.classes),
@@ -235,9 +232,8 @@ def _types(tables: Tables) -> dict[str, NumberedType]:
 
     def defaults(number: int) -> dict[str, str]:
         """Return the initial attributes of an actor that has many; only deviations from them are shown."""
-        first = next(
-            (local for local in numbering.states if local.me == numbering.states[number].me and local.is_running), None
-        )
+        me = numbering.states[number].me
+        first = next((local for local in numbering.states if local.me == me and local.is_running), None)
         return {} if first is None or len(behavior.parts(first)) <= _MAX_SHOWN_ATTRIBUTES else behavior.parts(first)
 
     def state(number: int) -> str:
@@ -260,10 +256,11 @@ def _types(tables: Tables) -> dict[str, NumberedType]:
     def timer(number: int) -> str:
         return format_message(numbering.timers[number]) if number < len(numbering.timers) else "none"
 
+    def hidden(count: int) -> NumberedType:
+        return NumberedType(0, max(count - 1, 0), str, is_shown=False)
+
     return {
-        **{
-            kind.name: NumberedType(0, max(shape.max_outcomes[kind] - 1, 0), str, is_shown=False) for kind in LookupKind
-        },
+        **{kind.name: hidden(shape.max_outcomes[kind]) for kind in LookupKind},
         "members": NumberedType(0, config.size - 1, lambda i: str(i) if i < config.n else config.names[i]),
         "states": NumberedType(0, shape.states - 1, state, changes),
         "messages": NumberedType(0, shape.messages - 1, message),

@@ -94,12 +94,10 @@ def _check_handlers(cls: type[Actor]) -> None:
             continue
         header = f"{'async ' if name == 'run' else ''}def {name}({', '.join(['self', *arguments])})"
         position = class_position(cls) if method.__code__.co_filename.startswith("<") else position_of(method)
-        if inspect.iscoroutinefunction(inspect.unwrap(method)) != (name == "run") or inspect.isgeneratorfunction(
-            method
-        ):
-            raise ModelMistake(
-                f"only run may wait, and it must be async: {name} does not fit", f"write {header}", position
-            )
+        is_async = inspect.iscoroutinefunction(inspect.unwrap(method))
+        if is_async != (name == "run") or inspect.isgeneratorfunction(method):
+            problem = f"only run may wait, and it must be async: {name} does not fit"
+            raise ModelMistake(problem, f"write {header}", position)
         try:
             inspect.signature(method, follow_wrapped=False).bind("self", *arguments)
         except TypeError:

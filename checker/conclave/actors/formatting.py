@@ -32,9 +32,8 @@ def format_value(value: Any, depth: int = _MAX_DEPTH) -> str:
     if callable(value) and hasattr(value, "__qualname__"):
         return str(value.__qualname__)
     is_record = _is_plain_object(value) or dataclasses.is_dataclass(cls)
-    if not is_record and (
-        hasattr(cls, "_fields") or not isinstance(value, tuple | list | deque | set | frozenset | dict)
-    ):
+    is_collection = isinstance(value, tuple | list | deque | set | frozenset | dict) and not hasattr(cls, "_fields")
+    if not is_record and not is_collection:
         try:
             return re.sub(r" at 0x[0-9a-f]+", "", repr(value))
         except Exception:
@@ -42,16 +41,11 @@ def format_value(value: Any, depth: int = _MAX_DEPTH) -> str:
     if depth == 0:
         return "..."
     if is_record:
-        fields = (
-            f"{_unmangle(name)}={format_value(item, depth - 1)}" for name, item in _user_attributes(value).items()
-        )
+        fields = (f"{_unmangle(name)}={format_value(v, depth - 1)}" for name, v in _user_attributes(value).items())
         return f"{cls.__name__}({', '.join(fields)})"
     if isinstance(value, dict):
-        return (
-            "{"
-            + ", ".join(f"{format_value(key, depth - 1)}: {format_value(v, depth - 1)}" for key, v in value.items())
-            + "}"
-        )
+        entries = (f"{format_value(key, depth - 1)}: {format_value(v, depth - 1)}" for key, v in value.items())
+        return "{" + ", ".join(entries) + "}"
     parts = [format_value(item, depth - 1) for item in value]
     if isinstance(value, set | frozenset):
         return "{" + ", ".join(sorted(parts, key=lambda text: (len(text), text))) + "}"

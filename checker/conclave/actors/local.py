@@ -106,7 +106,7 @@ class Behavior:
     def __init__(self, config: ActorConfig, may_crash: Sequence[bool]) -> None:
         self.config, self.may_crash = config, may_crash
         self.shared = SharedData(set(config.classes))
-        self.watch = CallMonitor(self.shared)
+        self.monitor = CallMonitor(self.shared)
         self.tracer = LineTracer(set(config.classes))
         self.states: dict[Hashable, LocalState] = {}
         self.work = 0
@@ -143,7 +143,8 @@ class Behavior:
         moves, reads_detector, reads_clock = [ActorMove(event)], False, False
         for move in moves:
             with closing(self.replay(local)) as process:
-                self._check_replay(local, process)
+                if self.key(process) != local.key:
+                    raise self.hidden_state_error(local, "gets into another state when its steps are repeated")
                 output.seek(0), output.truncate()
                 outcome = self.take(local, process, move, output)._replace(lines=self.tracer.new_lines())
                 reads_detector |= process.reads_detector
@@ -158,10 +159,8 @@ class Behavior:
                 problem = f"one step of {self.config.names[local.me]} can go in more than {MAX_OUTCOMES} ways"
                 raise ModelMistake(problem, "choose among fewer options", self.shared.position_of_name("choose"))
         self._steps += 1
-        if (
-            self._steps <= _EAGER_CHECK_STEPS * (self.shared.size < 2000)
-            or self.work - self._checked_at > 4 * self.shared.size
-        ):
+        is_early = self._steps <= _EAGER_CHECK_STEPS and self.shared.size < 2000
+        if is_early or self.work - self._checked_at > 4 * self.shared.size:
             self._checked_at = self.work
             self.shared.check()
         crashes = tuple(cut for cut in cuts.values() if cut.after is not None)
@@ -177,7 +176,7 @@ class Behavior:
         """Execute a move on a live actor that is in state ``local``. ``output`` captures what it prints."""
         failure, lines, is_within = None, list[str](), True
         try:
-            call = call_sandboxed, self.watch, self._take, process, move
+            call = call_sandboxed, self.monitor, self._take, process, move
             is_within = call_sandboxed(*call[1:]) if output is None else self.tracer.traced(*call)
         except StepTimeout as error:
             raise self._timeout_error(error) from None
@@ -194,15 +193,8 @@ class Behavior:
             return MoveOutcome(move, None, output=tuple(shown), failure=failure)
         sent = tuple((target, self._intern_message(value, local.me)) for target, value in process.sent)
         ticks = tuple((name, left) for name, left in process.ticks.items() if left or local.timers.get(name))
-        return MoveOutcome(
-            move,
-            self._intern_state(process, local, move),
-            sent,
-            ticks,
-            tuple(shown),
-            None,
-            tuple(len(options) for _, options in process.chosen),
-        )
+        counts = tuple(len(options) for _, options in process.chosen)
+        return MoveOutcome(move, self._intern_state(process, local, move), sent, ticks, tuple(shown), options=counts)
 
     def _take(self, process: CheckedProcess, move: ActorMove) -> bool:
         process.take(move, records_disk=self.may_crash[process.me])
@@ -213,9 +205,8 @@ class Behavior:
         state_of(actor)
         sys.setprofile(None)  # the user's code is done
         self.bound_has_result[type(actor)] = is_within is not None or self.bound_has_result.get(type(actor), False)
-        if leader is not None and (
-            not isinstance(leader, int) or isinstance(leader, bool) or not 0 <= leader < actor.n
-        ):
+        is_node = isinstance(leader, int) and not isinstance(leader, bool) and 0 <= leader < actor.n
+        if leader is not None and not is_node:
             remedy = "set it to the number of the node that leads, or to None; give anything else another name"
             raise ModelMistake(f"self.leader is {format_value(leader)}", remedy, self._position("leader", process.me))
         if not isinstance(term, int) or not 0 <= term < 1 << 31:
@@ -251,7 +242,7 @@ class Behavior:
         """Call a read-only method, such as an invariant. An exception becomes a ``ModelFault``."""
         try:
             with capture_output():
-                return call_sandboxed(self.watch, function, *arguments)
+                return call_sandboxed(self.monitor, function, *arguments)
         except StepTimeout as error:
             raise self._timeout_error(error) from None
         except (ModelMistake, ModelFault):
@@ -261,9 +252,8 @@ class Behavior:
 
     def awaits(self, local: LocalState, timer: Hashable, cause: LocalState | tuple[int, int, InternedMessage]) -> bool:
         """Return whether a timer is held back by another actor's state, or by a (source, target, message)."""
-        if timer not in local.timers or (
-            isinstance(cause, LocalState) and (cause.me == local.me or not cause.is_running)
-        ):
+        is_ignored = isinstance(cause, LocalState) and (cause.me == local.me or not cause.is_running)
+        if timer not in local.timers or is_ignored:
             return False
         if (local, timer, cause) not in self._awaits:
             actor: Any = self.live(local).actor
@@ -312,16 +302,11 @@ class Behavior:
         try:
             key = Snapshot({}).freeze(value)
         except UnreadableState as error:
-            raise ModelMistake(
-                f"a message holds {error.description}", "send plain data", self._position("send", sender)
-            ) from None
+            position = self._position("send", sender)
+            raise ModelMistake(f"a message holds {error.description}", "send plain data", position) from None
         return self._messages.setdefault(key, InternedMessage(value))
 
     # Errors
-
-    def _check_replay(self, local: LocalState, process: CheckedProcess) -> None:
-        if self.key(process) != local.key:
-            raise self.hidden_state_error(local, "gets into another state when its steps are repeated")
 
     def hidden_state_error(self, local: LocalState, symptom: str) -> ModelMistake:
         """Return the error for a nondeterministic actor. Changed shared data is reported first."""

@@ -46,12 +46,12 @@ class Numbered(Domain[int]):
         return resolved
 
 
-def _outcome_domain(sort: int) -> Numbered:
-    return Numbered(LookupKind(sort).name)
+def _outcome_domain(kind: int) -> Numbered:
+    return Numbered(LookupKind(kind).name)
 
 
 class ActorSystem(Election):
-    """For each timer, whether it may be set with ticks."""
+    """The nodes and parties of an actor class, with their timers and links."""
 
     __conclave_tables__ = True
 
@@ -74,7 +74,7 @@ class ActorSystem(Election):
         _views: ClassVar[Table]
         _pairs: ClassVar[Table]
         _prefixes: ClassVar[Table]
-        _questions: ClassVar[tuple[Table, ...]]
+        _predicate_tables: ClassVar[tuple[Table, ...]]
         _size: ClassVar[int]
         _clock: ClassVar[int]
         _states: ClassVar[int]
@@ -82,13 +82,13 @@ class ActorSystem(Election):
         _posts: ClassVar[tuple[tuple[int, ...], ...]]
         _folds: ClassVar[tuple[bool, ...]]
         _ticking: ClassVar[tuple[bool, ...]]
-        """By timer, whether it may be set with ticks."""
+        """For each timer, whether it may be set with ticks."""
         _waiting: ClassVar[tuple[bool, ...]]
-        """By timer, whether it may be set without."""
+        """For each timer, whether it may be set without ticks."""
         _awaited: ClassVar[tuple[tuple[tuple[tuple[int, int, int, int], ...], ...], ...]]
-        """By actor and timer, what it may wait for: the field of the view, a source, a target and a message."""
+        """For each actor and timer, the messages that may hold it back: (view field, source, target, message)."""
         _watched: ClassVar[tuple[tuple[tuple[int, ...], ...], ...]]
-        """By actor and timer, the other actors that it may wait for."""
+        """For each actor and timer, the other actors that may hold it back."""
         _has_bound: ClassVar[bool]
         _is_rightful_alone: ClassVar[bool]
         _has_rightful: ClassVar[bool]
@@ -176,11 +176,9 @@ class ActorSystem(Election):
         if i < self.n:
             when(self.crashes == UNLIMITED or self.crashes_left > 0)
         else:
-            when(self._party_crashes[i - self.n] != 0)
-            when(
-                self._party_crashes[i - self.n] == UNLIMITED
-                or self.party_crashes_left[self._party_kinds[i - self.n]] > 0
-            )
+            limit = self._party_crashes[i - self.n]
+            when(limit != 0)
+            when(limit == UNLIMITED or self.party_crashes_left[self._party_kinds[i - self.n]] > 0)
 
     def _go_down(self, i: int) -> None:
         if i < self.n:
@@ -194,33 +192,33 @@ class ActorSystem(Election):
 
     # Execution of a step
 
-    def _start(self, i: int, sort: int, way: int) -> None:
+    def _start(self, i: int, kind: int, way: int) -> None:
         when(self._view(i, RUNNING) == 0)
-        self._take(i, sort, 0, 0, way)
+        self._take(i, kind, 0, 0, way)
 
-    def _expire(self, i: int, sort: int, timer: int, way: int) -> None:
+    def _expire(self, i: int, kind: int, timer: int, way: int) -> None:
         when(not self._is_held(i, timer))
-        self._take(i, sort, timer, 0, way)
+        self._take(i, kind, timer, 0, way)
 
-    def _key(self, i: int, sort: int, payload: int, sender: int, way: int) -> int:
-        ticks, masks, payloads, members, ways, sorts = self._radices
-        key = self.actor[i] * ticks + (self._left(i, self._clock) if ticks > 1 and sort != CRASH else 0)
+    def _key(self, i: int, kind: int, payload: int, sender: int, way: int) -> int:
+        ticks, masks, payloads, members, ways, kinds = self._radices
+        key = self.actor[i] * ticks + (self._left(i, self._clock) if ticks > 1 and kind != CRASH else 0)
         suspected = 0
         for j in self.Member:
-            if masks > 1 and sort != CRASH and j != i:
+            if masks > 1 and kind != CRASH and j != i:
                 is_suspected = self.suspects(i, j) if i < self.n and j < self.n else not self.is_up(j)
                 suspected += 1 << j if is_suspected else 0
-        return ((((key * masks + suspected) * payloads + payload) * members + sender) * ways + way) * sorts + sort
+        return ((((key * masks + suspected) * payloads + payload) * members + sender) * ways + way) * kinds + kind
 
-    def _take(self, i: int, sort: int, payload: int, sender: int, way: int) -> None:
-        key = self._key(i, sort, payload, sender, way)
-        if self._clock >= 0 and sort != CRASH and self._view(i, TIMERS + self._clock) == TIMED:
+    def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
+        key = self._key(i, kind, payload, sender, way)
+        if self._clock >= 0 and kind != CRASH and self._view(i, TIMERS + self._clock) == TIMED:
             now = self.last_tick + 1 - self._left(i, self._clock)
             within(now <= self.last_tick)
         is_within = not self._has_bound or look_up(self._steps, key, WITHIN) == 1
         within(is_within)
         self.actor[i] = look_up(self._steps, key, AFTER)
-        if sort != CRASH:
+        if kind != CRASH:
             self._act(i, key)
         when(look_up(self._steps, key, ENABLED) == 1)  # last: a guard between two fields would look the row up twice
 
@@ -282,7 +280,7 @@ class ActorSystem(Election):
             if self._folds[i]:
                 key = look_up(self._prefixes, key, 0)
             key = key * self._states + self.actor[i]
-        return look_up(self._questions[predicate], key, field) == 1
+        return look_up(self._predicate_tables[predicate], key, field) == 1
 
     def is_leader(self, i: int) -> bool:
         return self._view(i, LEADER) == i + 1

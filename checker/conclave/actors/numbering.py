@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from enum import IntEnum
 from itertools import permutations
 from random import Random
+from typing import NamedTuple
 
 from conclave.actors.actor import overrides
 from conclave.actors.local import Behavior, EventOutcomes, LocalState, MoveOutcome
@@ -40,8 +41,14 @@ class LookupKind(IntEnum):
         return EventKind.START if self is LookupKind.RESTART else EventKind(self % 4)
 
 
-AwaitedMessage = tuple[int, int, int, int, int]
-"""(actor, timer, source, target, message number): a message that may keep the timer from expiring."""
+class AwaitedMessage(NamedTuple):
+    """A message that may keep an actor's timer from expiring. All fields are numbers."""
+
+    actor: int
+    timer: int
+    source: int
+    target: int
+    message: int
 
 
 @dataclass(frozen=True)
@@ -81,9 +88,8 @@ class Numbering:
         self.numbers: dict[LocalState | InternedMessage, int] = {}
         self.unbounded_reason = ""
         """The error text if an actor's state space counts as infinite."""
-        self._needs = TableShape(
-            1, 1, frozenset(), frozenset(), 1, (0,) * len(LookupKind), ((0,) * size,) * size, False
-        )
+        no_bursts = ((0,) * size,) * size
+        self._needs = TableShape(1, 1, frozenset(), frozenset(), 1, (0,) * len(LookupKind), no_bursts, False)
         self._sends: dict[tuple[int, int, InternedMessage], None] = {}
         self._shapes: dict[int, TableShape] = {}
         self.initial = [self._initial_state(local) for local in behavior.unstarted]
@@ -186,7 +192,7 @@ class Numbering:
         classes, needs = self.behavior.config.classes, self._needs
         if any(overrides(cls, "awaits_message") for cls in set(classes)):
             awaited = {
-                (local.me, self.timers.index(timer), source, target, self.numbers[message])
+                AwaitedMessage(local.me, self.timers.index(timer), source, target, self.numbers[message])
                 for local in states
                 for source, target, message in sends
                 for timer in (local.timers if local.me in (source, target) else ())
@@ -254,12 +260,9 @@ class Numbering:
                 states = last.states if states <= last.states else 8 * states
                 messages = last.messages if messages <= last.messages else 3 * messages
                 bursts = last.bursts if _covers(last.bursts, bursts) else _spread(bursts, len(self._shapes) > 1)
-            rounded = {
-                "states": _next_power_of_two(states),
-                "messages": _next_power_of_two(messages),
-                "ticks": _next_power_of_two(needs.ticks + 1) - 1,
-            }
-            self._shapes[generation] = replace(needs, bursts=bursts, **rounded)  # type: ignore[arg-type]
+            states, messages = _next_power_of_two(states), _next_power_of_two(messages)
+            ticks = _next_power_of_two(needs.ticks + 1) - 1
+            self._shapes[generation] = replace(needs, bursts=bursts, states=states, messages=messages, ticks=ticks)
         return self._shapes[generation]
 
 
@@ -274,6 +277,5 @@ def _covers(capacity: tuple[tuple[int, ...], ...], needs: tuple[tuple[int, ...],
 def _spread(bursts: tuple[tuple[int, ...], ...], to_all: bool) -> tuple[tuple[int, ...], ...]:
     """Give the largest burst to every link in use, or if ``to_all`` to every link between different actors."""
     peak = max(map(max, bursts))
-    return tuple(
-        tuple(peak * bool(n or (to_all and i != j)) for j, n in enumerate(row)) for i, row in enumerate(bursts)
-    )
+    rows = enumerate(bursts)
+    return tuple(tuple(peak * bool(n or (to_all and i != j)) for j, n in enumerate(row)) for i, row in rows)

@@ -54,13 +54,12 @@ def truth_of(result: Any, predicate: Callable[..., Any]) -> bool:
 
 def check_predicates(cls: type) -> None:
     """Raise ``ModelMistake`` if a test inside of a predicate of a class ignores a condition."""
-    members = {name: inspect.getattr_static(cls, name) for name in dir(cls)}
-    functions = {name: getattr(member, "__func__", member) for name, member in members.items()}
-    functions = {
-        name: function
-        for name, function in functions.items()
-        if inspect.isfunction(function) and not is_checker_file(function.__code__.co_filename)
-    }
+    functions = {}
+    for name in dir(cls):
+        member = inspect.getattr_static(cls, name)
+        function = getattr(member, "__func__", member)
+        if inspect.isfunction(function) and not is_checker_file(function.__code__.co_filename):
+            functions[name] = function
     for name, function in functions.items():
         if name in PREDICATES or any(hasattr(function, mark) for mark in MARK_KINDS):
             _check_inner_tests(function, functions)
@@ -80,9 +79,7 @@ def _check_inner_tests(predicate: Any, methods: Mapping[str, Any]) -> None:
     for test in _tests_in(tree):
         if isinstance(test, ast.Attribute) and _is_method(test.attr, methods) and _is_actor(test.value, tree):
             problem, remedy = f"{ast.unparse(test)} is a method, and so always true", "call it"
-        elif isinstance(test, ast.GeneratorExp) or (
-            isinstance(test, ast.ListComp) and isinstance(test.elt, ast.Compare)
-        ):
+        elif isinstance(test, ast.GeneratorExp) or (type(test) is ast.ListComp and type(test.elt) is ast.Compare):
             problem, remedy = f"the truth of {ast.unparse(test)} ignores its elements", _FORGOT_ALL
         else:
             continue
@@ -144,15 +141,9 @@ def _is_all_truths(collection: Any) -> bool:
 @lru_cache(maxsize=256)
 def _returning_lines(code: CodeType) -> frozenset[int]:
     """Return the lines that may return something other than None."""
-    return frozenset(
-        instruction.positions.lineno or code.co_firstlineno
-        for before, instruction in pairwise(dis.get_instructions(code))
-        if instruction.positions is not None
-        and (
-            (instruction.opname == "RETURN_CONST" and instruction.argval is not None)
-            or (
-                instruction.opname == "RETURN_VALUE"
-                and (instruction.is_jump_target or before.opname != "LOAD_CONST" or before.argval is not None)
-            )
-        )
-    )
+    lines = set()
+    for before, op in pairwise(dis.get_instructions(code)):
+        is_none = not op.is_jump_target and before.opname == "LOAD_CONST" and before.argval is None
+        if (op.opname == "RETURN_CONST" and op.argval is not None) or (op.opname == "RETURN_VALUE" and not is_none):
+            lines.add((op.positions and op.positions.lineno) or code.co_firstlineno)
+    return frozenset(lines)

@@ -188,7 +188,7 @@ def disk_snapshot(disk: dict[Any, Any]) -> Hashable:
 
 def _unwatched(function: Any, *arguments: Any) -> Any:
     """Call Conclave's own code within a step without profiling and tracing, which would only slow it down."""
-    watch, tracer = sys.getprofile(), sys.gettrace()
+    monitor, tracer = sys.getprofile(), sys.gettrace()
     sys.setprofile(None)
     is_traced = isinstance(getattr(tracer, "__self__", None), LineTracer)
     if is_traced:
@@ -198,4 +198,4 @@ def _unwatched(function: Any, *arguments: Any) -> Any:
     finally:
         if is_traced:
             sys.settrace(tracer)
-        sys.setprofile(watch if callable(watch) else None)
+        sys.setprofile(monitor if callable(monitor) else None)

@@ -37,9 +37,8 @@ def confirm(trace: Trace) -> None:
     assert isinstance(trace.model, ActorSystem)
     moves = _moves(trace)
     loop = [] if trace.loop_start is None else [move for move in moves if move[0].number > trace.loop_start]
-    HiddenStateAudit(trace.model._tables).follow(
-        [(local, outcome) for _, local, outcome in moves + loop * (_LOOP_ITERATIONS - 1)]
-    )
+    moves += loop * (_LOOP_ITERATIONS - 1)
+    HiddenStateAudit(trace.model._tables).follow([(local, outcome) for _, local, outcome in moves])
 
 
 def classes_of(model: Model) -> list[type[Actor]]:
@@ -55,12 +54,8 @@ def prepared_step(model: Model, step: TraceStep) -> Iterator[Callable[[], object
     if result is None or result[1].move is None:
         yield lambda: None
         return
-    with (
-        ROW_LOCK,
-        capture_output(),
-        closing(model._tables.behavior.replay(result[0])) as process,
-        suppress(Exception, SystemExit),
-    ):
+    behavior = model._tables.behavior
+    with ROW_LOCK, capture_output(), closing(behavior.replay(result[0])) as process, suppress(Exception, SystemExit):
         yield partial(process.take, result[1].move)
 
 

@@ -63,9 +63,7 @@ class StepTimeout(BaseException):
 
 def user_position(frame: FrameType | None) -> Position | None:
     """Return the innermost line outside of the standard library and Conclave."""
-    while frame is not None and (
-        is_stdlib(frame.f_globals.get("__name__")) or is_checker_file(frame.f_code.co_filename)
-    ):
+    while frame and (is_stdlib(frame.f_globals.get("__name__")) or is_checker_file(frame.f_code.co_filename)):
         frame = frame.f_back
     return None if frame is None else Position(frame.f_code.co_filename, frame.f_lineno, 1)
 
@@ -97,13 +95,10 @@ class CallMonitor:
 
     def _on_new_code(self, frame: FrameType) -> None:
         code, module = frame.f_code, frame.f_globals.get("__name__") or ""
-        effect = (
-            _THREADS
-            if code in _WAITS
-            else _FORBIDDEN_MODULES.get(module.partition(".")[0]) or _FORBIDDEN_MODULES.get(module)
-        )
+        package = module.partition(".")[0]
+        effect = _THREADS if code in _WAITS else _FORBIDDEN_MODULES.get(package) or _FORBIDDEN_MODULES.get(module)
         if effect is not None and module != "asyncio.coroutines":  # that module only inspects objects
-            self._refuse(frame, f"{module.partition('.')[0]}.{code.co_qualname}", effect)
+            self._refuse(frame, f"{package}.{code.co_qualname}", effect)
         elif is_stdlib(module) or is_checker_file(code.co_filename):
             self._seen[id(code)] = code
         elif not _is_exempt(frame):

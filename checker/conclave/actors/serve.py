@@ -45,9 +45,8 @@ async def serve(
     """
     known = parameters_of(kind)
     for name in parameters.keys() - known.keys():
-        raise UsageError(
-            f"{kind.__name__} has no parameter {name}{did_you_mean(name, known)} (it has {', '.join(known)})"
-        )
+        hint = f"{did_you_mean(name, known)} (it has {', '.join(known)})"
+        raise UsageError(f"{kind.__name__} has no parameter {name}{hint}")
     values = {name: param.default for name, param in known.items()}
     for name, value in parameters.items():
         values[name] = known[name].parse(value) if isinstance(value, str) else known[name].accept(value)

@@ -112,8 +112,5 @@ class ConstantEvaluator:
         if rest or source is None or depth > 4 or not any(isinstance(part, ast.Name) for part in ast.walk(source)):
             return UNKNOWN  # a literal is an initial value, and never changing it may be the bug
         value = self._value(source, me, depth + 1)
-        return (
-            value
-            if isinstance(value, _PLAIN) and not isinstance(source, ast.Name) and not isinstance(value, Enum)
-            else UNKNOWN
-        )
+        is_plain = isinstance(value, _PLAIN) and not isinstance(value, Enum)
+        return value if is_plain and not isinstance(source, ast.Name) else UNKNOWN

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import inspect
 import math
+from collections import defaultdict
 from collections.abc import Callable, Sequence
 from functools import partial
 from itertools import accumulate
-from typing import Any
+from typing import Any, NamedTuple
 
 from conclave.actors.actor import Actors
 from conclave.actors.local import LocalState, MoveOutcome
@@ -31,6 +32,17 @@ OFF, UNTIMED, TIMED = range(3)
 GlobalPredicate = Callable[[Actors], Sequence[bool]]
 
 
+class Radices(NamedTuple):
+    """A key of ``Tables.steps`` is the number of a state, followed by digits with these radices."""
+
+    clock: int
+    suspected: int
+    payload: int
+    sender: int
+    outcome: int
+    kind: int
+
+
 class Tables:
     """The tables for one shape. ``predicates`` pairs each predicate on all actors with its number of results."""
 
@@ -45,17 +57,8 @@ class Tables:
         self.clock = clocks[0] if clocks else -1
         """The number of the timer that models the clock; -1 if none."""
         self._ticks = self.behavior.config.values["last_tick"] + 1
-        self.radices = (
-            self._ticks + 1 if clocks else 1,
-            masks,
-            max(shape.messages, shape.timers),
-            size,
-            max(*shape.max_outcomes, 1),
-            len(LookupKind),
-        )
-        """A key of ``steps`` is a state followed by the digits clock, suspected, message or timer, sender, outcome,
-        kind.
-        """
+        payloads, outcomes = max(shape.messages, shape.timers), max(*shape.max_outcomes, 1)
+        self.radices = Radices(self._ticks + 1 if clocks else 1, masks, payloads, size, outcomes, len(LookupKind))
         if shape.states * math.prod(self.radices) > 1 << WORD_BITS or 2 * state_bits > WORD_BITS:
             raise UsageError("these actors have too many states and messages to number their steps: use fewer nodes")
         first = TICKS + shape.timers
@@ -65,11 +68,10 @@ class Tables:
         messages = [(shape.messages - 1).bit_length()] * (max(row[-1] for row in self.posts) - first)
         self.steps = Table(self._step, [1, 1, state_bits, *ticks, *messages], "the actor raises an exception")
         self._awaited = sorted(shape.awaited)
-        fields = list(enumerate(self._awaited, TIMERS + shape.timers))
-        self.awaited = tuple(
-            tuple(tuple((k, *e[2:]) for k, e in fields if e[:2] == (i, timer)) for timer in range(shape.timers))
-            for i in range(size)
-        )
+        fields = defaultdict(list)
+        for field, awaited in enumerate(self._awaited, TIMERS + shape.timers):
+            fields[awaited.actor, awaited.timer].append((field, awaited.source, awaited.target, awaited.message))
+        self.awaited = tuple(tuple(tuple(fields[i, timer]) for timer in range(shape.timers)) for i in range(size))
         self.watched = tuple(
             tuple(tuple(j for j in range(size) if (i, timer, j) in shape.watched) for timer in range(shape.timers))
             for i in range(size)
@@ -82,7 +84,7 @@ class Tables:
         self._prefixes: list[int] = []
         self.prefixes = Table(self._prefix, [WORD_BITS // 2], "there are too many combinations of states")
         self.predicates = [predicate for predicate, _ in predicates]
-        self.questions = tuple(
+        self.predicate_tables = tuple(
             Table(partial(self._predicate_row, predicate), [1] * count, "it raises an exception")
             for predicate, count in predicates
         )
@@ -95,12 +97,11 @@ class Tables:
             digits.append(digit)
         number, choice, sender, payload, suspected, left = digits
         numbering, lookup = self.numbering, LookupKind(number)
-        payloads: Any = {EventKind.MESSAGE: numbering.messages, EventKind.TIMEOUT: numbering.timers}.get(
-            lookup.kind, [None]
-        )
+        payloads: Any = {EventKind.MESSAGE: numbering.messages, EventKind.TIMEOUT: numbering.timers}
         local = numbering.states[key]
         now = self._ticks - left if Clock.clock in local.timers and lookup is not LookupKind.CRASH else 0
-        outcomes = numbering.outcomes(local, lookup, ActorEvent(lookup.kind, payloads[payload], sender, suspected, now))
+        event = ActorEvent(lookup.kind, payloads.get(lookup.kind, [None])[payload], sender, suspected, now)
+        outcomes = numbering.outcomes(local, lookup, event)
         return local, outcomes[choice] if choice < len(outcomes) else None
 
     def _step(self, key: int) -> list[int]:
@@ -146,7 +147,7 @@ class Tables:
         return [len(self._prefixes) - 1]
 
     def states_in(self, key: int) -> list[LocalState]:
-        """Decode a key of ``questions`` into the state of each actor."""
+        """Decode a key of ``predicate_tables`` into the state of each actor."""
         states = []
         for is_folded in reversed(self.folds):
             key, number = divmod(key, self.shape.states)
@@ -170,15 +171,13 @@ def _folds(size: int, state_bits: int) -> tuple[bool, ...]:
     return tuple(folds)
 
 
-def predicate_of(
-    function: Any, owner: type, is_of_party: bool, combine: Callable[[list[Any]], bool]
-) -> GlobalPredicate:
+def predicate_of(function: Any, owner: type, is_party: bool, combine: Callable[[list[Any]], bool]) -> GlobalPredicate:
     """Wrap a property in any of its signatures. One that takes ``self`` applies to each running actor of its class."""
     names = list(inspect.signature(function).parameters)
 
     def predicate(actors: Actors) -> list[bool]:
         if names[:1] == ["self"]:
-            subjects = [actor for actor in actors.everybody() if type(actor) is owner] if is_of_party else actors
+            subjects = [actor for actor in actors.everybody() if type(actor) is owner] if is_party else actors
             results = [function(*(actor, actors)[: len(names)]) for actor in subjects]
         else:
             results = [function(owner, actors) if len(names) == 2 else function(actors)]

@@ -25,11 +25,8 @@ def unreached_lines(behavior: Behavior, has_faults: bool) -> tuple[UnreachedLine
     """Return the blocks that were never entered. This is meaningful only after a complete search."""
     if not behavior.tracer.is_complete:
         return ()
-    classes = [
-        _ClassCoverage(behavior, cls, has_faults)
-        for cls in dict.fromkeys(behavior.config.classes)
-        if user_functions(cls)
-    ]
+    user_classes = filter(user_functions, dict.fromkeys(behavior.config.classes))
+    classes = [_ClassCoverage(behavior, cls, has_faults) for cls in user_classes]
     executed = set[str]().union(*(source.executed for source in classes))
     while True:
         # Excluded code sends no messages and calls no methods, which excludes further code.
@@ -101,9 +98,8 @@ class _ClassCoverage:
 
     def _does_something(self, statement: ast.stmt) -> bool:
         is_literal = isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Constant)
-        return (
-            not is_literal and not isinstance(statement, ast.Pass) and not self._has_code.isdisjoint(_lines(statement))
-        )
+        is_trivial = is_literal or isinstance(statement, ast.Pass)
+        return not is_trivial and not self._has_code.isdisjoint(_lines(statement))
 
     def _has_run(self, block: Sequence[ast.stmt]) -> bool:
         return any(not self._ran.isdisjoint(_lines(statement)) for statement in block)
@@ -142,10 +138,8 @@ class _ClassCoverage:
                     self._visit(case.body, _symbols([case.pattern]), is_off)
                 return set(), is_fixed
             case ast.Try(body, handlers, orelse, final) | ast.TryStar(body, handlers, orelse, final):
-                needs_fault = [
-                    not self._has_faults and "TimeoutError" in _symbols([handler.type or ast.Pass()])
-                    for handler in handlers
-                ]
+                caught = [_symbols([handler.type or ast.Pass()]) for handler in handlers]
+                needs_fault = [not self._has_faults and "TimeoutError" in names for names in caught]
                 for block in (body, orelse, final):
                     self._visit(block, set())
                 for handler, is_off in zip(handlers, needs_fault, strict=True):
@@ -180,9 +174,8 @@ def _effects(roots: Sequence[ast.AST]) -> set[str]:
     for node in (node for root in roots for node in ast.walk(root)):
         if isinstance(node, ast.Call | ast.Return | ast.Assign):
             symbols |= {symbol for symbol in _symbols([node]) if symbol[:1].isupper()}
-            symbols |= {
-                part.value for part in ast.walk(node) if isinstance(part, ast.Constant) and isinstance(part.value, str)
-            }
+            constants = (part.value for part in ast.walk(node) if isinstance(part, ast.Constant))
+            symbols |= {value for value in constants if isinstance(value, str)}
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute):
             symbols.add(node.func.attr)
     return symbols

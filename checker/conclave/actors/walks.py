@@ -81,16 +81,11 @@ class ActorWalk:
             for timer, counts_ticks in local.timers.items():
                 if not self._ticks.get((me, timer)) and not self._is_held(local, timer):
                     (urgent if counts_ticks else untimed).append((me, ActorEvent(EventKind.TIMEOUT, timer)))
-        arrivals = [
-            (
-                target,
-                ActorEvent(
-                    EventKind.MESSAGE, self._random.choice(link) if self._values["order"] is ANY else link[0], source
-                ),
-            )
-            for (source, target), link in self._links.items()
-            if link and self._states[target].is_running
-        ]
+        arrivals = []
+        for (source, target), link in self._links.items():
+            if link and self._states[target].is_running:
+                message = self._random.choice(link) if self._values["order"] is ANY else link[0]
+                arrivals.append((target, ActorEvent(EventKind.MESSAGE, message, source)))
         may_tick = not urgent and any(self._ticks.values()) and (not arrivals or self._try_fault("delays", 0.2))
         events = urgent + arrivals + untimed
         if may_tick and (not events or self._random.random() < 0.7):

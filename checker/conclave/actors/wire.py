@@ -29,10 +29,8 @@ class Codec:
 
     def __init__(self, classes: Iterable[type]) -> None:
         bases = [base for cls in classes for base in cls.__mro__[:-1]]
-        namespaces = [
-            *map(vars, bases),
-            *(vars(sys.modules[base.__module__]) for base in bases if base.__module__ in sys.modules),
-        ]
+        modules = [sys.modules[base.__module__] for base in bases if base.__module__ in sys.modules]
+        namespaces = [*map(vars, bases), *map(vars, modules)]
         candidates = [item for space in reversed(namespaces) for item in space.values() if isinstance(item, type)]
         self._classes: dict[str, type] = {
             cls.__qualname__: cls
