@@ -33,7 +33,7 @@ def test_a_goal_of_all_fair_runs_has_probability_one(name: str) -> None:
             prospect = ReachabilityQuery(build_mdp(runs), runs.fairness, runs.graph.initial, holds)
             always = decide(runs, eventually(goal)).holds
             assert (prospect.probability()[0] == Value.exactly(1)) == always or (
-                prospect.steps.is_probabilistic and not always
+                prospect.mdp.is_probabilistic and not always
             )
 
 

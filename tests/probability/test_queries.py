@@ -115,7 +115,7 @@ def test_against_a_list_of_all_schedulers(table: Table) -> None:
         if value is not None and known is not None:
             assert value.low <= known.low <= value.high < value.low + Fraction(1, 10**9)
     distribution = prospect.distribution(average, weights)
-    assert (distribution is None) == (endless or not prospect.steps.is_probabilistic)
+    assert (distribution is None) == (endless or not prospect.mdp.is_probabilistic)
     if distribution is not None and len(reached(table)) <= 3:
         for k, (low, high) in enumerate(zip(distribution.worst[:2], distribution.best[:2], strict=False)):
             rows, over = within(table, k)

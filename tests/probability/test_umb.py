@@ -17,7 +17,7 @@ from .naive import Choice
 def test_branches_with_the_same_target_are_merged() -> None:
     table = [[Choice(-1, ((0, 0),))], [Choice(0, ((1, 2), (0, 0), (1, 1), (0, 0))), Choice(1, ((0, 1),))]]
     prospect, weights = prospect_of(table)
-    data = umb_archive(prospect.steps, prospect.initial, prospect.goal, {"w": weights})
+    data = umb_archive(prospect.mdp, prospect.initial, prospect.goal, {"w": weights})
     with tarfile.open(fileobj=io.BytesIO(data)) as archive:
         files = {name: file.read() for name in archive.getnames() if (file := archive.extractfile(name))}
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Sequence
 from itertools import combinations, islice
+from typing import NamedTuple
 
 from conclave.counterexamples.counterfactual import Counterfactual, Intervention
 from conclave.counterexamples.fault_events import FaultEvents
@@ -29,8 +30,12 @@ MAX_JOINT_FAULTS = 4
 MAX_ESSENTIAL_STEPS = 2
 """Number of essential loop steps to name."""
 
-_Hypothesis = tuple[str, tuple[Intervention, ...]]
-"""An explanation, and the interventions that must each prevent the violation for it to be true."""
+
+class _Hypothesis(NamedTuple):
+    """An explanation, and the interventions that must each prevent the violation for it to be true."""
+
+    text: str
+    tests: tuple[Intervention, ...]
 
 
 class BlameAnalysis:
@@ -46,11 +51,8 @@ class BlameAnalysis:
         causes = [[hypothesis] for hypothesis in self._link_hypotheses()]
         causes += [list(self._fault_hypotheses(step)) for step in self._fault_steps()]
         causes += [[hypothesis] for hypothesis in self._reordering_hypotheses()]
-        confirmed = (
-            [*self._unlucky_choices(), *self._confirmed(causes)]
-            or self._joint_faults()
-            or self._contributing_cause(causes)
-        )
+        confirmed = [*self._unlucky_choices(), *self._confirmed(causes)]
+        confirmed = confirmed or self._joint_faults() or self._contributing_cause(causes)
         return confirmed or self._essential_steps() or self._point_of_no_return()
 
     def _joint_faults(self) -> list[str]:
@@ -69,7 +71,7 @@ class BlameAnalysis:
         party = self.faults.crashed_or_restarted(fault)
         if party is not None and self.faults.is_down(fault.state, party):
             return self.faults.describe_downtime(party, fault.number)
-        return next((text for text, _ in self._fault_hypotheses(fault)), "")
+        return next((hypothesis.text for hypothesis in self._fault_hypotheses(fault)), "")
 
     def _contributing_cause(self, causes: Sequence[Sequence[_Hypothesis]]) -> list[str]:
         """Describe the first event without which the property could hold under some schedule or random outcome."""
@@ -105,20 +107,15 @@ class BlameAnalysis:
 
     def remaining_faults(self, reported: Collection[int]) -> list[str]:
         """Explain the faults that are not in ``reported`` and do not concern a party whose crash is."""
-        parties = [self.faults.crashed_or_restarted(step) for step in self.trace if step.number in reported]
-        remaining = [step for step in self._fault_steps() if step.number not in reported]
-        remaining = [
-            step
-            for step in remaining
-            if (party := self.faults.crashed_or_restarted(step)) is None or party not in parties
-        ]
+        party_of = self.faults.crashed_or_restarted
+        parties = {party_of(step) for step in self.trace if step.number in reported} - {None}
+        remaining = [s for s in self._fault_steps() if s.number not in reported and party_of(s) not in parties]
         return self._confirmed([list(self._fault_hypotheses(step)) for step in remaining])
 
     def _confirmed(self, causes: Sequence[Sequence[_Hypothesis]]) -> list[str]:
         """Return the first confirmed explanation of each cause, dropping those that another one contains."""
-        firsts = (
-            next((text for text, tests in cause if self.counterfactual.is_prevented_by(*tests)), "") for cause in causes
-        )
+        prevents = self.counterfactual.is_prevented_by
+        firsts = (next((text for text, tests in cause if prevents(*tests)), "") for cause in causes)
         texts = list(dict.fromkeys(filter(None, firsts)))
         return [s for s in texts if not any(s != t and re.search(rf"{re.escape(s)}\b", t) for t in texts)]
 
@@ -131,46 +128,42 @@ class BlameAnalysis:
         """Yield candidate explanations for a fault, most informative first."""
         faults, number = self.faults, step.number
         without = Intervention(without=frozenset({number}))
-        lost = [
-            arrow for arrow in faults.arrows if arrow.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)
-        ]
+        lost = [a for a in faults.arrows if a.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)]
         if step.rule.action is RuleAction.LOSE:
             for arrow in lost:
                 if arrow.end == number:
-                    yield faults.describe_loss(arrow), (without, _deliver_before(arrow, number, {number}))
+                    yield _Hypothesis(faults.describe_loss(arrow), (without, _deliver_before(arrow, number, {number})))
         elif step.rule.action is RuleAction.DUPLICATE:
-            yield from (
-                (faults.describe_reordering(copy), (without,)) for copy in faults.arrows if copy.duplicated_at == number
-            )
+            copies = (arrow for arrow in faults.arrows if arrow.duplicated_at == number)
+            yield from (_Hypothesis(faults.describe_reordering(copy), (without,)) for copy in copies)
         party = faults.crashed_or_restarted(step)
         if party is not None and faults.is_down(step.state, party):
             if self._is_leader_crash(step, party) and self._is_unnoticed(step, party):
-                yield f"{faults.describe_downtime(party, number)}, and no node notices", (without,)
+                yield _Hypothesis(f"{faults.describe_downtime(party, number)}, and no node notices", (without,))
             for arrow in reversed(lost):
                 if arrow.message.target == party and arrow.end == number:
-                    yield faults.describe_loss(arrow), (without, _deliver_before(arrow, number, set()))
+                    yield _Hypothesis(faults.describe_loss(arrow), (without, _deliver_before(arrow, number, set())))
                 elif arrow.message.target == party and self._is_loss_sufficient(step, party, arrow):
-                    yield faults.describe_loss(arrow), (without,)
-            yield faults.describe_downtime(party, number), (without,)
+                    yield _Hypothesis(faults.describe_loss(arrow), (without,))
+            yield _Hypothesis(faults.describe_downtime(party, number), (without,))
         elif party is not None:
-            crash = max(
-                (s.number for s in self.trace.steps[: number - 1] if faults.crashed_or_restarted(s) == party), default=0
-            )
-            yield faults.describe_downtime(party, number - 1), (without, Intervention(without=frozenset({crash})))
-            yield f"{faults.name(party)} restarts in step {number}", (without,)
+            earlier = self.trace.steps[: number - 1]
+            crash = max((s.number for s in earlier if faults.crashed_or_restarted(s) == party), default=0)
+            without_crash = Intervention(without=frozenset({crash}))
+            yield _Hypothesis(faults.describe_downtime(party, number - 1), (without, without_crash))
+            yield _Hypothesis(f"{faults.name(party)} restarts in step {number}", (without,))
         elif step.actor is not None and faults.is_paused(step.state, step.actor):
-            yield faults.describe_pause(step.actor, number), (without,)
-        yield from ((text, (without,)) for text in faults.describe_new_faults(step, step.before))
+            yield _Hypothesis(faults.describe_pause(step.actor, number), (without,))
+        yield from (_Hypothesis(text, (without,)) for text in faults.describe_new_faults(step, step.before))
         if step.rule.network is None:
-            yield f"in step {number}, {step.step} happens", (without,)
+            yield _Hypothesis(f"in step {number}, {step.step} happens", (without,))
 
     def _is_leader_crash(self, crash: TraceStep, party: Plain) -> bool:
         """Return whether the party is leader when it crashes, or is followed by a live node in the last state."""
         view, last = self.faults.query, self.trace.states[-1]
         survivors = (i for i in self.trace.nodes if i != party and view(last, "is_alive", i) is True)
-        return view(crash.before, "is_leader", party) is True or any(
-            view(last, "leader_of", i) == party for i in survivors
-        )
+        was_leader = view(crash.before, "is_leader", party) is True
+        return was_leader or any(view(last, "leader_of", i) == party for i in survivors)
 
     def _lost_anyway(self, crash: int, arrow: Arrow) -> Intervention:
         """Return an intervention that removes the crash but still loses the message."""
@@ -192,9 +185,8 @@ class BlameAnalysis:
     def _is_loss_sufficient(self, crash: TraceStep, party: Plain, arrow: Arrow) -> bool:
         """Return whether the party stays down until the message is lost, and that loss alone causes the violation."""
         assert arrow.end is not None
-        is_still_down = crash.number < arrow.end and all(
-            self.faults.is_down(state, party) for state in self.trace.states[crash.number : arrow.end + 1]
-        )
+        states = self.trace.states[crash.number : arrow.end + 1]
+        is_still_down = crash.number < arrow.end and all(self.faults.is_down(state, party) for state in states)
         return is_still_down and not self.counterfactual.is_prevented_by(self._lost_anyway(crash.number, arrow))
 
     def _link_hypotheses(self) -> Iterator[_Hypothesis]:
@@ -208,27 +200,23 @@ class BlameAnalysis:
             for state in islice(trace.model.initial_states(), MAX_INITIAL_STATES):
                 linked = not faults.is_unreachable(state, i, j)
                 if linked and [faults.is_unreachable(state, *pair) for pair in other_pairs] == cuts:
-                    yield faults.describe_partition(i, j, 0), (Intervention(initial=state),)
+                    yield _Hypothesis(faults.describe_partition(i, j, 0), (Intervention(initial=state),))
                     break
 
     def _reordering_hypotheses(self) -> Iterator[_Hypothesis]:
         for arrow in self.faults.arrows:
             if self.faults.overtaken(arrow) is not None:
-                yield self.faults.describe_reordering(arrow), (deliver_in_order(self.faults, arrow),)
+                yield _Hypothesis(self.faults.describe_reordering(arrow), (deliver_in_order(self.faults, arrow),))
 
     def _unlucky_choices(self) -> list[str]:
         """Describe the loop's random choices if other outcomes could satisfy the property, or else that time stops."""
         if not self._loop:
             return []
         luck = describe_random_choices(self.trace, self._loop)
-        clocks = describe_zeno(self.trace, self._loop)
-        return (
-            [luck]
-            if luck and self.counterfactual.can_recover_after(self._loop[0].number - 1)
-            else [clocks]
-            if clocks
-            else []
-        )
+        zeno = describe_zeno(self.trace, self._loop)
+        if luck and self.counterfactual.can_recover_after(self._loop[0].number - 1):
+            return [luck]
+        return [zeno] if zeno else []
 
 
 def deliver_in_order(faults: FaultEvents, arrow: Arrow) -> Intervention:
@@ -236,11 +224,9 @@ def deliver_in_order(faults: FaultEvents, arrow: Arrow) -> Intervention:
     if arrow.duplicated_at is not None:
         return Intervention(without=frozenset({arrow.duplicated_at}))
     earlier = faults.overtaken(arrow)
-    return (
-        Intervention()
-        if earlier is None or arrow.end is None
-        else Intervention(deliver_before={arrow.end: earlier.message})
-    )
+    if earlier is None or arrow.end is None:
+        return Intervention()
+    return Intervention(deliver_before={arrow.end: earlier.message})
 
 
 def _deliver_before(arrow: Arrow, number: int, without: set[int]) -> Intervention:

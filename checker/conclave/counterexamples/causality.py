@@ -91,15 +91,12 @@ class CausalGraph:
     def critical_writes(self, is_bad: Callable[[State], bool]) -> dict[int, list[StatePath]]:
         """Return, by step, the writes whose undoing makes the last state satisfy the property."""
         last = self.trace.states[-1]
-        critical = {
-            writer: [
-                cell
-                for cell, old in changed.items()
-                if cell[0] not in self.links and not is_bad(with_values(last, {cell: old}))
-            ]
-            for writer, changed in self._live_writes(len(self.trace) + 1).items()
-        }
-        return {writer: cells for writer, cells in critical.items() if cells}
+        critical: dict[int, list[StatePath]] = {}
+        for writer, changed in self._live_writes(len(self.trace) + 1).items():
+            for cell, old in changed.items():
+                if cell[0] not in self.links and not is_bad(with_values(last, {cell: old})):
+                    critical.setdefault(writer, []).append(cell)
+        return critical
 
     def backward_slice(self, steps: Iterable[int]) -> frozenset[int]:
         """Return the given steps and their transitive dependencies."""

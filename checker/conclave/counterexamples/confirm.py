@@ -12,7 +12,7 @@ from typing import Any
 from conclave.language.counters import ENABLED_STEPS, counter_values, map_counters
 from conclave.language.formula import Atom, Formula, atoms_of, steps_of
 from conclave.language.model import Model, State
-from conclave.language.rules import Fairness as Owed
+from conclave.language.rules import Fairness
 from conclave.language.steps import Argument, Step
 from conclave.language.types import Plain
 from conclave.liveness.graph.fairness import STRONG, WEAK, FairnessKind
@@ -28,9 +28,7 @@ class Observer:
     """Evaluates atoms, enabled steps and fairness groups with the interpreter."""
 
     def __init__(self, model: Model, growing: Collection[str] = ()) -> None:
-        """``growing`` names the counters that grow without bound, so a message that holds one cannot stay in
-        transit.
-        """
+        """``growing`` names the counters that grow forever; a message that holds one cannot stay in transit."""
         self.model = model
         self.growing = growing
         self.interpreter = Interpreter(model)
@@ -42,37 +40,31 @@ class Observer:
 
     def enabled(self, state: State) -> tuple[Step, ...]:
         """Return the enabled steps, including those that cross the horizon."""
-        steps = self._enabled.get(state)
-        if steps is None:
-            steps = self._enabled[state] = tuple(self.interpreter.enabled_steps(state))
-        return steps
+        if state not in self._enabled:
+            self._enabled[state] = tuple(self.interpreter.enabled_steps(state))
+        return self._enabled[state]
 
     def fairness_group(self, step: Step) -> int:
         """Return the index of a step's fairness constraint, or -1 if it has none."""
         rule = self._rules[step.rule]
-        grows = any(
-            counter.name in self.growing for a in step.arguments for counter, _ in counter_values(a.type, a.value)
-        )
+        counters = (counter for a in step.arguments for counter, _ in counter_values(a.type, a.value))
+        grows = any(counter.name in self.growing for counter in counters)
         group = rule.fairness_group(step.arguments)
-        if rule.fairness is Owed.NONE or (grows and group is None and rule.fairness is not Owed.STRONG):
+        if rule.fairness is Fairness.NONE or (grows and group is None and rule.fairness is not Fairness.STRONG):
             return -1
         key_names = {parameter.name for parameter in rule.parameters if not parameter.is_random}
         if rule.network is not None:
             key_names.update(rule.message_names)
-        key = group or (
-            step.rule,
-            tuple((a.name, self._without_growing(a)) for a in step.arguments if a.name in key_names),
-        )
+        arguments = ((a.name, self._without_growing(a)) for a in step.arguments if a.name in key_names)
+        key = group or (step.rule, tuple(arguments))
         if key not in self._groups:
             self._groups[key] = len(self.kinds)
-            self.kinds.append(STRONG if rule.fairness is Owed.STRONG else WEAK)
+            self.kinds.append(STRONG if rule.fairness is Fairness.STRONG else WEAK)
         return self._groups[key]
 
     def _without_growing(self, argument: Argument) -> Plain:
         """Return an argument's value with the growing counters set to 0."""
-        return map_counters(
-            argument.type, argument.value, lambda kind, number: 0 if kind.name in self.growing else number
-        )
+        return map_counters(argument.type, argument.value, lambda kind, n: 0 if kind.name in self.growing else n)
 
     def holds(self, atom: Atom, state: State) -> bool:
         return bool(self.interpreter.evaluate(atom_function(atom), state))

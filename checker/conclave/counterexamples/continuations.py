@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from graphlib import CycleError, TopologicalSorter
 
 import numpy as np
 
@@ -57,9 +58,8 @@ class Continuations:
         if len(self._seen) > self._budget:
             raise ReplayError("the run can go on in too many ways")
         if state not in self._cache:
-            results = (
-                self._interpreter.perform(state, step) for step in self._interpreter.steps(state, self._non_fault_rules)
-            )
+            steps = self._interpreter.steps(state, self._non_fault_rules)
+            results = (self._interpreter.perform(state, step) for step in steps)
             self._cache[state] = [outcome for outcome in results if outcome is not None]
         return self._cache[state]
 
@@ -76,18 +76,13 @@ class Continuations:
 
     def holds_in_all_ends(self, start: State, prop: Property) -> bool:
         """Return whether a property of quiescent or terminal states holds in all such reachable states."""
-        return all(
-            self._interpreter.evaluate(prop.function, state)
-            for state in self._reachable(start)
-            if self._is_in_scope(state, prop)
-        )
+        ends = (state for state in self._reachable(start) if self._is_in_scope(state, prop))
+        return all(self._interpreter.evaluate(prop.function, state) for state in ends)
 
     def holds_in_some_end(self, start: State, prop: Property) -> bool:
         """Return whether such a property holds in at least one of them."""
-        return any(
-            self._is_in_scope(state, prop) and self._interpreter.evaluate(prop.function, state)
-            for state in self._reachable(start)
-        )
+        ends = (state for state in self._reachable(start) if self._is_in_scope(state, prop))
+        return any(self._interpreter.evaluate(prop.function, state) for state in ends)
 
     def _is_in_scope(self, state: State, prop: Property) -> bool:
         """Return whether the property applies to a state. Raises ``ReplayError`` at a model error or the horizon."""
@@ -105,11 +100,7 @@ class Continuations:
             return False
         if isinstance(prop, Formula):
             return self.always_satisfy(run, Not(prop))
-        numbers = {state: number for number, state in enumerate(states)}
-        successors = [
-            [numbers[outcome.state] for outcome in self.outcomes(state) if outcome.state is not None]
-            for state in states
-        ]
+        successors = {s: [step.state for step in self.outcomes(s) if step.state is not None] for s in states}
         return _is_acyclic(successors) and not self.holds_in_some_end(run[-1].state, prop)
 
     def can_reach(self, start: State, formula: Formula) -> bool:
@@ -162,10 +153,8 @@ class Continuations:
     ) -> bool:
         """Model-check the formula on the fair runs of an explicit graph."""
         labels = {step: number for number, step in enumerate(dict.fromkeys(step for out in edges for step, _ in out))}
-        used, groups = (
-            [labels[step] for out in edges for step, _ in out],
-            [observer.fairness_group(step) for step in labels],
-        )
+        used = [labels[step] for out in edges for step, _ in out]
+        fairness = FairnessGroups.from_array([observer.fairness_group(step) for step in labels], observer.kinds)
         targets = [target for outgoing in edges for _, target in outgoing]
         graph = Graph.from_arrays(np.cumsum([0, *map(len, edges)]), targets, used, [0])
         atoms = {
@@ -173,23 +162,15 @@ class Continuations:
             for name, atom in atoms_of(formula).items()
         }
         steps = {name: np.array([observer.is_named(step, name) for step in labels]) for name in steps_of(formula)}
-        return check(
-            graph, formula, atoms, steps, FairnessGroups.from_array(groups, observer.kinds), finds_vacuity=False
-        ).holds
+        return check(graph, formula, atoms, steps, fairness, finds_vacuity=False).holds
 
 
-def _is_acyclic(successors: Sequence[Sequence[int]]) -> bool:
-    """Test a graph for cycles with Kahn's algorithm."""
-    in_degree = [0] * len(successors)
-    for target in (successor for targets in successors for successor in targets):
-        in_degree[target] += 1
-    sorted_states = [state for state, count in enumerate(in_degree) if not count]
-    for state in sorted_states:  # The list grows during the loop.
-        for target in successors[state]:
-            in_degree[target] -= 1
-            if not in_degree[target]:
-                sorted_states.append(target)
-    return len(sorted_states) == len(successors)
+def _is_acyclic(successors: dict[State, list[State]]) -> bool:
+    try:
+        TopologicalSorter(successors).prepare()
+    except CycleError:
+        return False
+    return True
 
 
 def _sufficient_goals(formula: Formula) -> Iterator[Formula]:

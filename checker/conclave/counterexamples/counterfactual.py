@@ -100,9 +100,7 @@ class Counterfactual:
     def may_hold(self, *interventions: Intervention) -> bool:
         """Return whether, after each of the interventions, some continuation provably satisfies the property."""
         try:
-            return all(
-                self._can_hold(self._normalized_run(self.replay_with(intervention))) for intervention in interventions
-            )
+            return all(self._can_hold(self._normalized_run(self.replay_with(i))) for i in interventions)
         except ConclaveError:
             return False
 
@@ -123,9 +121,8 @@ class Counterfactual:
         return reaches_goal or self._witness_search.can_be_satisfied(run, self.prop)
 
     def _prefix(self, length: int) -> list[RunPoint]:
-        return self._normalized_run(
-            self.replay_with(Intervention(without=frozenset(range(length + 1, len(self.trace) + 1))))
-        )
+        later = frozenset(range(length + 1, len(self.trace) + 1))
+        return self._normalized_run(self.replay_with(Intervention(without=later)))
 
     def _normalized_run(self, run: list[RunPoint] | None) -> list[RunPoint]:
         """Normalize the counters of a run. Raises ``ReplayError`` if the run ended in a model error."""

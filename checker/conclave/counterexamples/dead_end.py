@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from conclave.counterexamples.confirm import Observer
 from conclave.counterexamples.ltl_text import describe_false, describe_true
-from conclave.language.formula import And as Both
-from conclave.language.formula import Atom, Constant, CtlFormula, Formula, Implies, Not, Or, is_propositional
+from conclave.language.formula import And, Atom, Constant, CtlFormula, Formula, Implies, Not, Or, is_propositional
 from conclave.language.model import State
 from conclave.language.properties import ReportHints
 from conclave.runs.absolute_counters import with_absolute_counters
@@ -30,10 +29,9 @@ def confirm_dead_end(trace: Trace, formula: Formula) -> None:
     goal = reachability_goal(formula)
     if goal is None:
         match formula:
-            case CtlFormula(path="A", operator="G", operands=(invariant,)) if is_propositional(
-                invariant
-            ) and holds_in_state(observer, invariant, last):
-                raise ReplayError(f"the run that is to refute {formula} ends in a state where {invariant} holds")
+            case CtlFormula(path="A", operator="G", operands=(invariant,)) if is_propositional(invariant):
+                if holds_in_state(observer, invariant, last):
+                    raise ReplayError(f"the run that is to refute {formula} ends in a state where {invariant} holds")
         return
     seen = {last}
     stack = [last]
@@ -69,15 +67,10 @@ def explain_dead_end(trace: Trace, formula: Formula, wording: ReportHints) -> st
 def reachability_goal(formula: Formula) -> Formula | None:
     """Return ``p`` if the formula is ``AG EF p`` or ``AG (q -> EF p)`` with a propositional ``p``."""
     match formula:
-        case CtlFormula(
-            path="A",
-            operator="G",
-            operands=(
-                CtlFormula(path="E", operator="F", operands=(p,))
-                | Implies(_, CtlFormula(path="E", operator="F", operands=(p,))),
-            ),
-        ):
-            return p if is_propositional(p) else None
+        case CtlFormula(path="A", operator="G", operands=(Implies(_, body) | body,)):
+            match body:
+                case CtlFormula(path="E", operator="F", operands=(p,)) if is_propositional(p):
+                    return p
     return None
 
 
@@ -90,7 +83,7 @@ def holds_in_state(observer: Observer, formula: Formula, state: State) -> bool:
             return observer.holds(formula, state)
         case Not(operand):
             return not holds_in_state(observer, operand, state)
-        case Both(left, right):
+        case And(left, right):
             return holds_in_state(observer, left, state) and holds_in_state(observer, right, state)
         case Or(left, right):
             return holds_in_state(observer, left, state) or holds_in_state(observer, right, state)

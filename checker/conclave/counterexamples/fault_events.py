@@ -75,11 +75,9 @@ class FaultEvents:
         if arrow.duplicated_at is not None:
             return f"{self.describe_message(arrow.message)} is duplicated in step {arrow.duplicated_at}"
         earlier = self.overtaken(arrow)
-        return (
-            ""
-            if earlier is None
-            else f"{self.describe_message(arrow.message)} overtakes {self.describe_content(earlier.message)}"
-        )
+        if earlier is None:
+            return ""
+        return f"{self.describe_message(arrow.message)} overtakes {self.describe_content(earlier.message)}"
 
     def overtaken(self, arrow: Arrow) -> Arrow | None:
         """Return an earlier message on the same link that has not arrived when this one does."""
@@ -106,11 +104,8 @@ class FaultEvents:
 
     def wrongly_suspects(self, state: State | None, observer: Plain, node: Plain) -> bool:
         """Return whether ``observer`` suspects a node that is up and reachable."""
-        is_justified = (
-            self.is_down(state, node)
-            or self.is_unreachable(state, observer, node)
-            or self.is_unreachable(state, node, observer)
-        )
+        is_cut_off = self.is_unreachable(state, observer, node) or self.is_unreachable(state, node, observer)
+        is_justified = is_cut_off or self.is_down(state, node)
         return not is_justified and self.query(state, "suspects", observer, node) is True
 
     def crashed_or_restarted(self, step: TraceStep) -> Plain | None:
@@ -124,20 +119,17 @@ class FaultEvents:
         return f"{self.name(party)} is down {self._describe_interval(lambda state: self.is_down(state, party), number)}"
 
     def describe_pause(self, node: Plain, number: int) -> str:
-        return (
-            f"{self.name(node)} is paused {self._describe_interval(lambda state: self.is_paused(state, node), number)}"
-        )
+        when = self._describe_interval(lambda state: self.is_paused(state, node), number)
+        return f"{self.name(node)} is paused {when}"
 
     def describe_partition(self, source: Plain, target: Plain, number: int) -> str:
         state = self.trace.states[min(number, len(self.trace.states) - 1)]
         when = self._describe_interval(lambda other_state: self.is_unreachable(other_state, source, target), number)
         if self.is_unreachable(state, target, source):
             names = describe_parties(self.trace, (source, target))
-            return (
-                f"{names} do not reach each other {when}"
-                if when != _FROM_THE_START
-                else f"{names} never reach each other"
-            )
+            if when == _FROM_THE_START:
+                return f"{names} never reach each other"
+            return f"{names} do not reach each other {when}"
         return f"{self.name(source)} does not reach {self.name(target)} {when}"
 
     def describe_suspicion(self, observer: Plain, node: Plain, number: int) -> str:

@@ -39,20 +39,17 @@ def describe_failure(run: ObservedRun, formula: Formula) -> str:
         case LeadsTo(p, q) | Always(Implies(p, Eventually(q))) if is_propositional(p) and is_propositional(q):
             unanswered = zip(evaluate(run, p), evaluate(run, Eventually(q)), strict=True)
             position = next(k for k, (requested, answered) in enumerate(unanswered) if requested and not answered)
-            return (
-                f"{_describe_position(position)} {describe_true(p)}, but from then on at no moment {describe_true(q)}"
-            )
+            when = _describe_position(position)
+            return f"{when} {describe_true(p)}, but from then on at no moment {describe_true(q)}"
         case Always(p) if is_propositional(p):
             return f"{_describe_position(evaluate(run, p).index(False))} {describe_false(p)}"
     return f"'{formula}' does not hold of this run"
 
 
 def _never_from_loop_on(run: ObservedRun, p: Formula) -> str:
-    return (
-        f"from step {run.loop_start + 1} on, {describe_false(p)}"
-        if run.loop_start
-        else f"at no moment {describe_true(p)}"
-    )
+    if run.loop_start:
+        return f"from step {run.loop_start + 1} on, {describe_false(p)}"
+    return f"at no moment {describe_true(p)}"
 
 
 def describe_true(formula: Formula) -> str:

@@ -80,10 +80,7 @@ class _Minimizer:
         masks = self._masks[part]
         violating = np.zeros(self._graph.offsets.size - 1, np.bool_)
         violating[: masks.size] = masks >> np.uint64(bit) & np.uint64(1)
-        violating[: masks.size] &= _states_in_scope(self._graph, self._labels.checked_while_enabled(prop.scope))[
-            : masks.size
-        ]
-        return violating
+        return violating & _states_in_scope(self._graph, self._labels.checked_while_enabled(prop.scope))
 
 
 def _states_in_scope(graph: StateGraph, is_allowed: BoolArray) -> BoolArray:

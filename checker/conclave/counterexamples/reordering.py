@@ -127,8 +127,5 @@ def _keep_best(candidates: dict[tuple[tuple[int, ...], State, int], _Schedule], 
 
 def _cost_bound(schedule: _Schedule, totals: Sequence[int]) -> int:
     """Return a lower bound on the final cost: each other actor with steps left needs a switch."""
-    unfinished = sum(
-        done < total and actor != schedule.last
-        for actor, (done, total) in enumerate(zip(schedule.done, totals, strict=True))
-    )
-    return schedule.cost + unfinished
+    progress = enumerate(zip(schedule.done, totals, strict=True))
+    return schedule.cost + sum(done < total and actor != schedule.last for actor, (done, total) in progress)

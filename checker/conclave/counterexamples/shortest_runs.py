@@ -8,7 +8,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.liveness.graph.csr import GraphArrays
+from conclave.liveness.graph.csr import BoolArray, GraphArrays, Int32Array, Int64Array
 from conclave.liveness.graph.lasso import Path
 
 _BEAM_WIDTH = 20_000
@@ -24,9 +24,7 @@ _Key = tuple[int, int | None]
 """A state and the last actor: the key of the dynamic program."""
 
 
-def simplest_path(
-    graph: GraphArrays, is_goal: NDArray[np.bool_], is_fault: NDArray[np.bool_], actor: NDArray[np.int64]
-) -> Path | None:
+def simplest_path(graph: GraphArrays, is_goal: BoolArray, is_fault: BoolArray, actor: Int64Array) -> Path | None:
     """Return a path to a goal that minimizes length, faults and context switches in this order, or None.
 
     Ties go to early faults, whose effects are easier to follow. In very large graphs the switches may not be minimal.
@@ -42,7 +40,7 @@ def simplest_path(
     return _fewest_switches(graph, levels, depth, cost, is_fault, actor)
 
 
-def _edges(graph: GraphArrays, states: NDArray[Any]) -> tuple[NDArray[np.int64], NDArray[np.int64]]:
+def _edges(graph: GraphArrays, states: NDArray[Any]) -> tuple[Int64Array, Int64Array]:
     """Return the source and index of each edge that leaves the given states."""
     counts = graph.offsets[states + 1] - graph.offsets[states]
     sources = np.repeat(states, counts)
@@ -50,7 +48,7 @@ def _edges(graph: GraphArrays, states: NDArray[Any]) -> tuple[NDArray[np.int64],
     return sources, np.repeat(graph.offsets[states], counts) + ranks
 
 
-def _levels(graph: GraphArrays, is_goal: NDArray[np.bool_]) -> list[NDArray[np.int64]] | None:
+def _levels(graph: GraphArrays, is_goal: BoolArray) -> list[Int64Array] | None:
     """Return the BFS levels up to the first one that contains a goal."""
     seen = np.zeros(graph.offsets.size - 1, np.bool_)
     level = np.unique(np.asarray(graph.initial, np.int64))
@@ -67,12 +65,8 @@ def _levels(graph: GraphArrays, is_goal: NDArray[np.bool_]) -> list[NDArray[np.i
 
 
 def _fewest_faults(
-    graph: GraphArrays,
-    levels: list[NDArray[np.int64]],
-    depth: NDArray[np.int32],
-    is_goal: NDArray[np.bool_],
-    is_fault: NDArray[np.bool_],
-) -> NDArray[np.int32]:
+    graph: GraphArrays, levels: list[Int64Array], depth: Int32Array, is_goal: BoolArray, is_fault: BoolArray
+) -> Int32Array:
     """Return, for each state, the fewest faults on a shortest path to a goal, or ``_INFINITY``."""
     cost = np.full(graph.offsets.size - 1, _INFINITY, np.int32)
     last = levels[-1]
@@ -88,11 +82,11 @@ def _fewest_faults(
 
 def _fewest_switches(
     graph: GraphArrays,
-    levels: list[NDArray[np.int64]],
-    depth: NDArray[np.int32],
-    cost: NDArray[np.int32],
-    is_fault: NDArray[np.bool_],
-    actor: NDArray[np.int64],
+    levels: list[Int64Array],
+    depth: Int32Array,
+    cost: Int32Array,
+    is_fault: BoolArray,
+    actor: Int64Array,
 ) -> Path:
     """Among the paths with the fewest faults, return one with the fewest switches.
 
@@ -129,7 +123,7 @@ def _fewest_switches(
 
 
 def _optimal_edges(
-    graph: GraphArrays, depth: NDArray[np.int32], cost: NDArray[np.int32], is_fault: NDArray[np.bool_], state: int
+    graph: GraphArrays, depth: Int32Array, cost: Int32Array, is_fault: BoolArray, state: int
 ) -> Iterator[tuple[int, int]]:
     """Yield the label and target of each edge that continues a shortest path with the fewest faults."""
     for edge in range(int(graph.offsets[state]), int(graph.offsets[state + 1])):

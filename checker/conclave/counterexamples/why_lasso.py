@@ -26,11 +26,8 @@ MAX_NAMED_STEPS = 3
 def explain_lasso(trace: Trace, run: ObservedRun, formula: Formula, wording: ReportHints) -> str:
     """Describe what repeats forever, how that violates the formula, and the states of the loop."""
     observer, denormalized = Observer(trace.model, loop_growth(trace)), with_absolute_counters(trace)
-    behavior = (
-        _describe_end(trace, observer)
-        if trace.loop_start == len(trace)
-        else _describe_loop(trace, observer, denormalized)
-    )
+    has_ended = trace.loop_start == len(trace)
+    behavior = _describe_end(trace, observer) if has_ended else _describe_loop(trace, observer, denormalized)
     problem = wording.otherwise or describe_failure(run, formula)
     details = f": {_describe_loop_states(denormalized, run, formula, wording)}" if wording.told_by is not None else ""
     return f"{behavior}, and {problem}{details}"
@@ -105,16 +102,10 @@ def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace) -> str
     connective = "and" if last == first + 1 else "to"
     subject = f"step {first} repeats" if first == last else f"steps {first} {connective} {last} repeat"
     is_explained = describe_random_choices(trace, loop) or describe_zeno(trace, loop)
-    remarks = [
-        *filter(
-            None,
-            (
-                _describe_faults(loop),
-                _describe_starved_steps(denormalized, loop, observer),
-                _describe_ignored_message(denormalized),
-            ),
-        )
-    ] or ([] if is_explained else [_describe_loop_rules(trace, loop)])
+    starved = _describe_starved_steps(denormalized, loop, observer)
+    remarks = [text for text in (_describe_faults(loop), starved, _describe_ignored_message(denormalized)) if text]
+    if not remarks and not is_explained:
+        remarks = [_describe_loop_rules(trace, loop)]
     return f"{subject} forever" + (f" ({'; '.join(remarks)})" if remarks else "")
 
 

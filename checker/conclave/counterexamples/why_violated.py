@@ -39,17 +39,14 @@ def explain_violation(
         return "", trace
     counterfactual = Counterfactual(trace, prop, model, cache)
     causes = CausalGraph(trace) if len(trace) <= MAX_ANALYZED_STEPS else None
-    critical = (
-        causes.critical_writes(counterfactual.is_bad) if causes is not None and isinstance(prop, Property) else {}
-    )
-    if causes is None or not critical:
-        return _sentence(BlameAnalysis(FaultEvents(trace), counterfactual).explanations()[:_MAX_REASONS]), trace
-    irrelevant = frozenset(step.number for step in trace) - causes.backward_slice(critical)
-    if irrelevant and counterfactual.is_violated_without(irrelevant):
-        trace = replace(trace, aside=irrelevant)
-    if not counterfactual.is_invariant:
-        return _sentence(BlameAnalysis(FaultEvents(trace), counterfactual).explanations()[:_MAX_REASONS]), trace
-    return _InvariantExplainer(trace, causes, counterfactual).explain(critical), trace
+    critical = causes.critical_writes(counterfactual.is_bad) if causes and isinstance(prop, Property) else {}
+    if causes and critical:
+        irrelevant = frozenset(step.number for step in trace) - causes.backward_slice(critical)
+        if irrelevant and counterfactual.is_violated_without(irrelevant):
+            trace = replace(trace, aside=irrelevant)
+        if counterfactual.is_invariant:
+            return _InvariantExplainer(trace, causes, counterfactual).explain(critical), trace
+    return _sentence(BlameAnalysis(FaultEvents(trace), counterfactual).explanations()[:_MAX_REASONS]), trace
 
 
 @dataclass(frozen=True)
@@ -81,12 +78,9 @@ class _InvariantExplainer:
         for step in events[:_MAX_EVENTS]:
             cells = critical[step.number]
             event = self._describe_event(step, cells)
-            clauses.append(
-                f"{event}{self._because_clause(step, cells, event)}{self._describe_unknown_leaders(step, events)}"
-            )
-        faults = BlameAnalysis(self.faults, self.counterfactual).remaining_faults(
-            {*self._blamed, *(step.number for step in events)}
-        )
+            clauses.append(event + self._because_clause(step, cells, event) + self._unknown_leaders(step, events))
+        reported = {*self._blamed, *(step.number for step in events)}
+        faults = BlameAnalysis(self.faults, self.counterfactual).remaining_faults(reported)
         return _sentence([*faults[:_MAX_REASONS], *clauses])
 
     # Events
@@ -107,9 +101,8 @@ class _InvariantExplainer:
                 return f"{self.faults.name(party)} restarts in step {step.number}"
             trigger = ", when it restarts"
         elif step.received is not None and step.actor is not None:
-            trigger = (
-                f", after {self.faults.describe_content(step.received)} from {self.faults.name(step.received.source)}"
-            )
+            sender = self.faults.name(step.received.source)
+            trigger = f", after {self.faults.describe_content(step.received)} from {sender}"
         if change:
             return f"{change} from step {step.number} on{trigger}"
         return f"in step {step.number}, {self._describe_value(step, cells[0], 'becomes')}{trigger}"
@@ -149,16 +142,15 @@ class _InvariantExplainer:
         value = value_type.show(value_at(step.state, cell))
         return printable(f"{name} {verb} {'empty' if value in ('<>', '{}') else value}")
 
-    def _describe_unknown_leaders(self, step: TraceStep, events: list[TraceStep]) -> str:
+    def _unknown_leaders(self, step: TraceStep, events: list[TraceStep]) -> str:
         """Name the earlier leaders whose election is not in the new leader's causal past."""
         if not self._new_leaders(step):
             return ""
         actor_steps = [event.number for event in self.trace.steps[: step.number] if event.actor == step.actor]
         past = self.causes.causal_past(step.number) | self.causes.backward_slice(actor_steps)
         earlier = [event for event in events if event.number < step.number and event.number not in past]
-        names = [
-            self.faults.name(i) for event in earlier for i in self._new_leaders(event) if self._leads(step.state, i)
-        ]
+        leaders = [i for event in earlier for i in self._new_leaders(event) if self._leads(step.state, i)]
+        names = [self.faults.name(i) for i in leaders]
         return f", and has not heard that {' and '.join(names)} leads" if names else ""
 
     # Causes
@@ -166,12 +158,8 @@ class _InvariantExplainer:
     def _because_clause(self, step: TraceStep, cells: list[StatePath], event: str) -> str:
         """Return a clause with the most surprising confirmed causes of a step, to follow the text ``event``."""
         needed = self.causes.backward_slice([step.number])
-        candidates = [
-            c
-            for dep in self.causes.dependencies
-            if dep.dependent in needed
-            for c in self._candidate_causes(dep, needed)
-        ]
+        dependencies = (dep for dep in self.causes.dependencies if dep.dependent in needed)
+        candidates = [cause for dep in dependencies for cause in self._candidate_causes(dep, needed)]
         texts: list[str] = []
         for reason in sorted(candidates, key=lambda c: c.rank):
             is_new = reason.text not in texts and reason.text not in self._mentioned
@@ -180,13 +168,10 @@ class _InvariantExplainer:
                 self._blamed |= reason.intervention.without | reason.intervention.frozen.keys()
         self._mentioned.update(texts)
         self._used |= needed
-        subject = next(
-            (f"{name} " for i in self.trace.nodes if event.startswith(f"{(name := self.faults.name(i))} ")), ""
-        )
+        subjects = (f"{self.faults.name(i)} " for i in self.trace.nodes)
+        subject = next(filter(event.startswith, subjects), "")
         use_pronoun = subject and step.received is None  # With a message, "it" could mean the sender.
-        phrases = [
-            f"it {text.removeprefix(subject)}" if use_pronoun and text.startswith(subject) else text for text in texts
-        ]
+        phrases = [f"it {t.removeprefix(subject)}" if use_pronoun and t.startswith(subject) else t for t in texts]
         joined = (", and " if "," in phrases[0] else " and ").join(phrases) if phrases else ""
         return f", because {joined}" if phrases else ""
 
@@ -226,11 +211,8 @@ class _InvariantExplainer:
     def _reset_causes(self, step: TraceStep, cell: StatePath, needed: frozenset[int]) -> Iterator[_CandidateCause]:
         """Yield a cause if the step expires a timer or resets a cell to its initial value."""
         assert step.state is not None
-        party, value, undo = (
-            self.faults.crashed_or_restarted(step),
-            value_at(step.state, cell),
-            Intervention(frozen={step.number: (cell,)}),
-        )
+        party, value = self.faults.crashed_or_restarted(step), value_at(step.state, cell)
+        undo = Intervention(frozen={step.number: (cell,)})
         if step.rule.timing is Timing.TICK:
             if value == 0:
                 yield _CandidateCause(3, f"{self._resolve_path(cell)[0]} runs out in step {step.number}", undo)
@@ -244,9 +226,7 @@ class _InvariantExplainer:
     def _volatile_state_cause(self, crash: TraceStep, party: Plain, needed: frozenset[int]) -> _CandidateCause:
         """Describe the state that a party loses in a crash and that the needed steps depend on."""
         assert crash.state is not None
-        cells = [
-            dep.cells[0] for dep in self.causes.dependencies if dep.source == crash.number and dep.dependent in needed
-        ]
+        cells = [d.cells[0] for d in self.causes.dependencies if d.source == crash.number and d.dependent in needed]
         lost = [cell for cell in cells if value_at(crash.state, cell) == value_at(self.trace.initial, cell)]
         names = [self._resolve_path(cell)[0].removesuffix(f"[{self.faults.short_name(party)}]") for cell in lost]
         variables = join_with_and(list(dict.fromkeys(names)))
@@ -254,9 +234,7 @@ class _InvariantExplainer:
         return _CandidateCause(0, text, Intervention(frozen={crash.number: tuple(lost)}))
 
     def _was_used(self, cell: StatePath, number: int, needed: frozenset[int]) -> bool:
-        """Return whether step ``number``, by another actor, overwrites a value that an already explained event relied
-        on.
-        """
+        """Return whether step ``number``, by another actor, overwrites a value that an explained event relied on."""
         writers = [
             step.number
             for step in self.trace.steps[: number - 1]

@@ -84,12 +84,16 @@ class CtlChecker:
         for _ in range(MAX_SWEEPS):
             if not call(sweep_backward, self.graph.offsets, self.graph.targets, self.graph.states, through, marked):
                 return marked
-        return reach_backward(*self.graph.transposed, through, marked)
+        queue = np.empty(marked.size, np.int32)
+        call(search_backward, *self.graph.transposed, through, marked, queue, marked.size)
+        return marked
 
     def exists_globally(self, inside: BoolArray) -> BoolArray:
-        """Return the states that satisfy ``EG inside``."""
-        offsets, sources = self.graph.transposed
-        return greatest_fixpoint(self.graph.offsets, self.graph.targets, offsets, sources, inside)
+        """Return the states that satisfy ``EG inside``, by repeatedly removing those that have no successor left."""
+        graph, kept = self.graph, inside.copy()
+        out_degree, queue = np.zeros(kept.size, np.int32), np.empty(kept.size, np.int32)
+        call(remove_dead_ends, graph.offsets, graph.targets, kept.size, *graph.transposed, kept, out_degree, queue)
+        return kept
 
     def counterexample(self, formula: Formula) -> Path | None:
         """Return a run to a state that refutes ``formula``, or None if it holds in all initial states.
@@ -118,26 +122,3 @@ def has_successor(offsets: Int64Array, targets: UInt32Array, goal: BoolArray) ->
     marked = np.zeros(goal.size, np.bool_)
     call(mark_predecessors, offsets, targets, goal.size, goal, marked)
     return marked
-
-
-def reach_backward(offsets: Int64Array, sources: UInt32Array, through: BoolArray, goal: BoolArray) -> BoolArray:
-    """Return the states that reach ``goal`` via states in ``through``, given the transposed graph."""
-    marked, allowed = np.array(goal, np.bool_), np.ascontiguousarray(through, np.bool_)
-    queue = np.empty(marked.size, np.int32)
-    call(search_backward, offsets, sources, allowed, marked, queue, marked.size)
-    return marked
-
-
-def greatest_fixpoint(
-    offsets: Int64Array,
-    targets: UInt32Array,
-    reverse_offsets: Int64Array,
-    reverse_sources: UInt32Array,
-    inside: BoolArray,
-) -> BoolArray:
-    """Compute ``EG inside`` by repeatedly removing the states that have no successor left."""
-    kept = inside.copy()
-    out_degree, queue = np.zeros(kept.size, np.int32), np.empty(kept.size, np.int32)
-    reverse = (reverse_offsets, reverse_sources)
-    call(remove_dead_ends, offsets, targets, kept.size, *reverse, kept, out_degree, queue)
-    return kept

@@ -46,13 +46,13 @@ class TemporalResult:
 
 def check(
     graph: GraphArrays,
-    claim: FormulaLike,
+    formula: FormulaLike,
     atoms: Mapping[str, BoolArray] | None = None,
     steps: Mapping[str, BoolArray] | None = None,
     fairness: FairnessGroups | None = None,
     finds_vacuity: bool = True,
     free_memory: int | None = None,
-    rewrite: Callable[[Formula], Formula] = lambda claim: claim,
+    rewrite: Callable[[Formula], Formula] = lambda formula: formula,
 ) -> TemporalResult:
     """Decide an LTL formula on all fair runs, or a CTL formula in all initial states.
 
@@ -67,19 +67,14 @@ def check(
     """
     csr = Graph.wrap(graph)
     checker = TemporalChecker(csr, Valuation(atoms or {}, steps or {}), fairness or _no_fairness(csr), free_memory)
-    original = as_formula(claim)
+    original = as_formula(formula)
     uses_ctl, rewritten = is_ctl(original), rewrite(original)
     checker.valuation.validate(csr, rewritten)
     checker.fairness.validate(csr)
-    lasso = path = None
-    if uses_ctl:
-        path = checker.ctl.counterexample(rewritten)
-    else:
-        lasso = checker.counterexample(rewritten)
+    path = checker.ctl.counterexample(rewritten) if uses_ctl else None
+    lasso = None if uses_ctl else checker.counterexample(rewritten)
     holds = lasso is None and path is None
-    vacuous = None
-    if holds and finds_vacuity:
-        vacuous = find_vacuity(original, lambda part: checker.holds(rewrite(part)))
+    vacuous = find_vacuity(original, lambda part: checker.holds(rewrite(part))) if holds and finds_vacuity else None
     return TemporalResult(holds, lasso, path, vacuous)
 
 

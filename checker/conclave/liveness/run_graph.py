@@ -18,7 +18,7 @@ from conclave.compiler.system import CutOffStep, Predicate
 from conclave.language.counters import counter_types
 from conclave.language.formula import Atom, Eventually, Formula, is_ctl, is_reachability_only
 from conclave.language.model import State
-from conclave.language.rules import Fairness as Owed
+from conclave.language.rules import Fairness
 from conclave.language.steps import Step
 from conclave.language.types import CounterType, FifoLeaf
 from conclave.liveness.decide import TemporalChecker, TemporalResult, check
@@ -142,15 +142,13 @@ class RunGraph:
         is_plain = not is_ltl and is_reachability_only(formula)
         if self.sink is None:
             return self.ltl_graph if is_ltl else self.reachability_graph if is_plain else self.ctl_graph
-        kind = "linear" if is_ltl else "plain" if is_plain else "branching"
+        kind = "ltl" if is_ltl else "reachability" if is_plain else "ctl"
         if kind not in self._sink_variants:
             graph = self.sink.graph
-            variant = (
-                without_stuttering(graph, self.fairness)
-                if is_plain
-                else with_stuttering(graph, self.fairness, copies=is_ltl)
-            )
-            self._sink_variants[kind] = variant
+            if is_plain:
+                self._sink_variants[kind] = without_stuttering(graph, self.fairness)
+            else:
+                self._sink_variants[kind] = with_stuttering(graph, self.fairness, copies=is_ltl)
         return self._sink_variants[kind]
 
     def extend_valuation(self, formula: Formula, valuation: Valuation) -> Valuation:
@@ -217,15 +215,8 @@ class RunGraph:
     def decide(self, formula: Formula, valuation: Valuation) -> TemporalResult:
         """Decide ``formula``, given a valuation from ``extend_valuation``."""
         view = self.graph_for(formula)
-        return check(
-            view.graph,
-            formula,
-            valuation.atoms,
-            valuation.steps,
-            view.fairness,
-            free_memory=self.free_memory,
-            rewrite=self.weaken,
-        )
+        atoms, steps, memory = valuation.atoms, valuation.steps, self.free_memory
+        return check(view.graph, formula, atoms, steps, view.fairness, free_memory=memory, rewrite=self.weaken)
 
     @cached_property
     def all_end_at_horizon(self) -> bool:
@@ -251,7 +242,7 @@ class RunGraph:
     def decode_path(self, initial: int, steps: Steps) -> tuple[State, list[Step]]:
         """Return the initial state and the model's steps for a path, omitting stuttering and cut-off steps."""
         exploration, number = self.exploration, initial
-        variant = self._sink_variants.get("linear") or self.ltl_graph
+        variant = self._sink_variants.get("ltl") or self.ltl_graph
         decoded = []
         for label, target in steps:
             if label != STUTTER and label < self.labels.steps:
@@ -264,18 +255,17 @@ class RunGraph:
         """Return whether a counterexample enters the sink state."""
         return self.sink is not None and self.sink.graph.states - 1 in lasso.states
 
-    def lasso(self, decode_lasso: Lasso) -> tuple[State, list[Step], int]:
+    def lasso(self, lasso: Lasso) -> tuple[State, list[Step], int]:
         """Return the initial state, the model's steps and the prefix length for a lasso."""
-        initial, steps = self.decode_path(decode_lasso.initial, (*decode_lasso.prefix, *decode_lasso.loop))
-        return initial, steps, len(steps) if decode_lasso.stutters else len(decode_lasso.prefix)
+        initial, steps = self.decode_path(lasso.initial, (*lasso.prefix, *lasso.loop))
+        return initial, steps, len(steps) if lasso.stutters else len(lasso.prefix)
 
 
 def _is_acyclic(graph: GraphArrays, first_horizon: int) -> bool:
     """Return whether the graph is acyclic, ignoring the edges of horizon pseudo-rules."""
     offsets, targets = graph.offsets, graph.targets
-    if offsets.size > 8 * _CYCLE_PROBE_STATES and _has_long_cycle(
-        offsets, targets, _CYCLE_PROBE_STATES
-    ):  # most cyclic graphs have an early cycle
+    # Most cyclic graphs have an early cycle.
+    if offsets.size > 8 * _CYCLE_PROBE_STATES and _has_long_cycle(offsets, targets, _CYCLE_PROBE_STATES):
         return False
     if (horizon_edges := np.flatnonzero(graph.labels >= first_horizon)).size:
         offsets, targets = offsets - np.searchsorted(horizon_edges, offsets), np.delete(targets, horizon_edges)
@@ -292,8 +282,7 @@ def _has_long_cycle(offsets: NDArray[np.int64], targets: NDArray[np.uint32], fir
     """Return whether the ``first`` states contain a cycle other than a self-loop."""
     region = np.zeros(offsets.size - 1, np.int32)
     region[first:] = -1
-    _, _, bounds = find_sccs(offsets, targets, region, np.arange(first))
-    return bounds.size - 1 < first
+    return find_sccs(offsets, targets, region, np.arange(first)).bounds.size - 1 < first
 
 
 def memory_after_graph(states: int, transitions: int, used: int, memory: int) -> int:
@@ -343,9 +332,9 @@ def _fifo_heads(exploration: Exploration) -> dict[int | None, Expr]:
     heads: dict[int | None, Expr] = {}
     for block in (*system.blocks, *(step.block for step in system.cut_off)):
         rule = system.rules[block.rule]
-        if block.queue is None or rule.fairness is Owed.NONE:
+        if block.queue is None or rule.fairness is Fairness.NONE:
             continue
-        if rule.fairness is Owed.STRONG or block.queue in replaced:
+        if rule.fairness is Fairness.STRONG or block.queue in replaced:
             leaf = system.cells[block.queue].leaf
             assert isinstance(leaf, FifoLeaf) and rule.network is not None
             head = terms.item(terms.fifo_cell(block.queue, leaf.bits, leaf.capacity), terms.int(0))

@@ -4,17 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from conclave.language.formula import (
-    AG,
-    Always,
-    And,
-    Constant,
-    CtlFormula,
-    Formula,
-    Implies,
-    LeadsTo,
-    is_ctl,
-)
+from conclave.language.formula import AG, Always, And, Constant, CtlFormula, Formula, Implies, LeadsTo, is_ctl
 
 Decide = Callable[[Formula], bool]
 """Returns whether a formula holds."""

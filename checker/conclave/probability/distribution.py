@@ -75,18 +75,16 @@ def _fixed_point_cdf(
     arrays = *mdp.arrays, weights, states
     cdf: list[list[Fraction]] = []
     budget = 16 * BRANCH_BUDGET  # zero-cost cycles need repeated sweeps
-    while len(cdf) < min(MAX_LISTED_COST, BRANCH_BUDGET // (weights.size + SWEEP_OVERHEAD)) and not (
-        cdf and _reaches_quantile(cdf[-1][0])
-    ):
+    max_listed = min(MAX_LISTED_COST, BRANCH_BUDGET // (weights.size + SWEEP_OVERHEAD))
+    while len(cdf) < max_listed and not (cdf and _reaches_quantile(cdf[-1][0])):
         rows[:, :-1] = rows[:, 1:]
         rows[:, -1, GOAL] = SCALE
         pair = []
         for is_max, extreme in ((0, np.min), (1, np.max)):
             if is_max:  # the minimum is a good starting point
                 np.maximum(rows[1, -1], rows[0, -1], out=rows[1, -1])
-            while budget > 0 and call(
-                bellman_sweep, *arrays, is_max, 0, states, span * states, SCALE, rows[is_max].reshape(-1)
-            ):
+            window = rows[is_max].reshape(-1)
+            while budget > 0 and call(bellman_sweep, *arrays, is_max, 0, states, span * states, SCALE, window):
                 check_deadlines()
                 budget -= weights.size + 4 * SWEEP_OVERHEAD
             pair.append(Fraction(int(extreme(rows[is_max, -1, initial])), SCALE))
@@ -123,9 +121,8 @@ class _Survival:
         if self.prefix[-1] <= 1 - QUANTILE_LEVEL:
             return next(k for k, p in enumerate(self.prefix) if p <= 1 - QUANTILE_LEVEL)
         last = range(len(self.prefix) - self.period, len(self.prefix))
-        return min(
-            k + self.period * math.ceil(_logarithm((1 - QUANTILE_LEVEL) / self.prefix[k]) / self.decay) for k in last
-        )
+        tail = 1 - QUANTILE_LEVEL
+        return min(k + self.period * math.ceil(_logarithm(tail / self.prefix[k]) / self.decay) for k in last)
 
 
 def _rational_cdf(

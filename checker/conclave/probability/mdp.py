@@ -109,9 +109,7 @@ def build_mdp(runs: RunGraph) -> ModelMdp:
     idle = idle_states(graph.offsets, graph.labels, runs.fairness.group_of_label)
     stuttering = np.union1d(idle, np.flatnonzero(graph.terminal))
     label = choice_of_label.size
-    offsets, targets, labels = append_edges(
-        graph.offsets, graph.targets, graph.labels, stuttering, stuttering.astype(np.uint32), label, graph.states
-    )
+    offsets, targets, labels = append_edges(graph, stuttering, stuttering.astype(np.uint32), label, graph.states)
     transitions = np.insert(np.arange(graph.transitions), graph.offsets[stuttering + 1], -1)
     chosen = np.append(choice_of_label, np.int32(len(rules)))[labels]
     starts_choice = np.zeros(targets.size, np.bool_)

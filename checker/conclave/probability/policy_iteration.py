@@ -99,9 +99,7 @@ def solve_scc(rows: Mapping[int, Sequence[Row]], maximize: bool, poll: Callable[
         for state, choices in rows.items():
             poll()
             if len(choices) > 1:
-                q_values = [
-                    constant + sum(p * values[target] for target, p in factors.items()) for constant, factors in choices
-                ]
+                q_values = [base + sum(p * values[target] for target, p in terms.items()) for base, terms in choices]
                 if best(q_values) != values[state]:
                     policy[state], is_optimal = choices[q_values.index(best(q_values))], False
         if is_optimal:
@@ -169,8 +167,6 @@ def _eliminate(rows: Mapping[int, Row], poll: Callable[[], None]) -> dict[int, R
 def _solve_dense(
     constants: Mapping[int, Rational], factors: Mapping[int, Mapping[int, Rational]]
 ) -> dict[int, Rational]:
-    matrix = fmpq_mat(
-        [[(state == column) - row.get(column, ZERO) for column in factors] for state, row in factors.items()]
-    )
-    solution = matrix.solve(fmpq_mat([[constants[state]] for state in factors]))
+    matrix = [[(state == column) - row.get(column, ZERO) for column in factors] for state, row in factors.items()]
+    solution = fmpq_mat(matrix).solve(fmpq_mat([[constants[state]] for state in factors]))
     return dict(zip(factors, solution.entries(), strict=True))

@@ -39,7 +39,7 @@ class ReachabilityQuery:
         solver: MdpSolver | None = None,
     ) -> None:
         """``growing`` lists the fairness constraints of runs that take certain transitions infinitely often."""
-        self.steps, self.initial, self.goal = mdp, initial, goal
+        self.mdp, self.initial, self.goal = mdp, initial, goal
         self.solver = solver or MdpSolver(lambda message: None)
         region = np.where(goal, np.int32(-1), np.int32(0))
         tree = breadth_first(mdp.branches[mdp.choices], mdp.targets, region, initial[~goal[initial]])
@@ -67,7 +67,7 @@ class ReachabilityQuery:
 
     def _max_probability(self, target: BoolArray, absorbing: BoolArray) -> tuple[Value, Solution]:
         """Maximize the probability of reaching ``target`` before ``absorbing``."""
-        quotient = collapse(self.steps, self.before_goal, absorbing, self.components, target)
+        quotient = collapse(self.mdp, self.before_goal, absorbing, self.components, target)
         return self.solver.value(quotient, np.zeros(quotient.targets.size, np.uint32), True, self.initial, trap_value=1)
 
     def average(self, counter: str, costs: NDArray[Any], has_maximum: bool = True) -> tuple[Average, Path | None]:
@@ -83,8 +83,8 @@ class ReachabilityQuery:
         high, worst = self.solver.value(quotient, weights, True, self.initial, minimum=best)
         if low == high:
             return Average(counter, low, high), None
-        weights, threshold = self.steps.weights(costs), ceil(high.low)
-        return Average(counter, low, high), witness_run(self.steps, worst, self.initial, self.goal, weights, threshold)
+        weights, threshold = self.mdp.weights(costs), ceil(high.low)
+        return Average(counter, low, high), witness_run(self.mdp, worst, self.initial, self.goal, weights, threshold)
 
     @cached_property
     def almost_sure(self) -> ReachabilityQuery | None:
@@ -94,10 +94,9 @@ class ReachabilityQuery:
             return None
         number = solution.mdp.state_map
         is_sure = (number >= 0) & (solution.values == solution.scale)[number]
-        mdp = restrict_to(self.steps, is_sure, self.goal)
-        return ReachabilityQuery(
-            mdp, FairnessGroups.none(0), self.initial[is_sure[self.initial]], self.goal, solver=self.solver
-        )
+        mdp = restrict_to(self.mdp, is_sure, self.goal)
+        initial = self.initial[is_sure[self.initial]]
+        return ReachabilityQuery(mdp, FairnessGroups.none(0), initial, self.goal, solver=self.solver)
 
     def uniform_average(self, costs: NDArray[Any]) -> Value | None:
         """Return the expected cost under uniform choice of initial state and steps; None if runs may never arrive."""
@@ -109,47 +108,45 @@ class ReachabilityQuery:
 
     @cached_property
     def _uniform_chain(self) -> ReachabilityQuery:
-        return ReachabilityQuery(uniform_chain(self.steps), FairnessGroups.none(0), self.initial, self.goal)
+        return ReachabilityQuery(uniform_chain(self.mdp), FairnessGroups.none(0), self.initial, self.goal)
 
     def path_into_trap(self) -> Path:
         """Return a run of the worst-case scheduler into a trap."""
-        return witness_run(self.steps, self._max_failure[1], self.initial, self.traps)
+        return witness_run(self.mdp, self._max_failure[1], self.initial, self.traps)
 
     def distribution(self, average: Average, costs: NDArray[Any]) -> Distribution | None:
         """Return the distribution of the cost; None if its mean is unbounded or the model has no random choice."""
-        if average.most is None or not self.steps.is_probabilistic:
+        if average.most is None or not self.mdp.is_probabilistic:
             return None
         quotient, weights, _ = self._cost_quotient(costs)
         return cost_distribution(average.what, quotient, weights, quotient.state_map[self.initial], average.most.high)
 
     def may_take(self, transitions: BoolArray) -> bool:
         """Return whether any of these transitions is enabled before the goal."""
-        is_enabled = np.logical_or.reduceat(
-            self.steps.weights(transitions) > 0, self.steps.branches[self.steps.choices[:-1]]
-        )
+        mdp = self.mdp
+        is_enabled = np.logical_or.reduceat(mdp.weights(transitions) > 0, mdp.branches[mdp.choices[:-1]])
         return bool((is_enabled & self.before_goal).any())
 
     def costly_cycle_states(self, costs: NDArray[Any]) -> BoolArray:
         """Return the states in which a scheduler can incur cost without leaving their end component."""
-        mask = np.zeros(self.steps.states, np.bool_)
+        mask = np.zeros(self.mdp.states, np.bool_)
         if self.components.exist:
-            mask[
-                self.steps.sources[~self.steps.all_branches(self.steps.weights(costs) == 0) & self.components.stays]
-            ] = True
+            is_costly = ~self.mdp.all_branches(self.mdp.weights(costs) == 0)
+            mask[self.mdp.sources[is_costly & self.components.stays]] = True
         return mask
 
     def _cost_quotient(self, costs: NDArray[Any]) -> tuple[QuotientMdp, UInt32Array, bool]:
         """Collapse the zero-cost end components. Return the quotient, its weights, and whether cost is unbounded."""
-        weights = self.steps.weights(costs)
+        weights = self.mdp.weights(costs)
         quotient = self._plain_quotient
         if self.components.exist:
-            free = maximal_end_components(self.steps, self.before_goal, weights == 0)
-            quotient = collapse(self.steps, self.before_goal, self.goal, free)
+            free = maximal_end_components(self.mdp, self.before_goal, weights == 0)
+            quotient = collapse(self.mdp, self.before_goal, self.goal, free)
         return quotient, weights[quotient.origin], bool(self.costly_cycle_states(costs).any())
 
     @cached_property
     def _plain_quotient(self) -> QuotientMdp:
-        return collapse(self.steps, self.before_goal, self.goal, self.components)
+        return collapse(self.mdp, self.before_goal, self.goal, self.components)
 
 
 def uniform_chain(mdp: ModelMdp) -> ModelMdp:

@@ -69,9 +69,8 @@ def reward_names(counters: Iterable[str]) -> dict[str, str]:
     for counter in counters:
         name = re.sub(r"[^a-z0-9_]+", "_", counter.lower())[:40].strip("_")
         name = name if name[:1].isalpha() and name not in _KEYWORDS else f"count_{name}".rstrip("_")
-        names[counter] = next(
-            option for option in chain([name], (f"{name}_{k}" for k in count(2))) if option not in names.values()
-        )
+        options = chain([name], (f"{name}_{k}" for k in count(2)))
+        names[counter] = next(option for option in options if option not in names.values())
     return names
 
 

@@ -14,6 +14,7 @@ import math
 from collections.abc import Callable
 from dataclasses import dataclass
 from fractions import Fraction
+from functools import partial
 from typing import Any
 
 import numpy as np
@@ -99,21 +100,15 @@ class MdpSolver:
         result: Solution | None
 
         def initial_value(solution: Solution) -> Fraction:
-            return (
-                sum(map(solution.at, starts), Fraction(0)) / starts.size
-                if is_mean
-                else solution.at(solution.best_initial(starts))
-            )
+            if is_mean:
+                return sum(map(solution.at, starts), Fraction(0)) / starts.size
+            return solution.at(solution.best_initial(starts))
 
         def on_sweep(values: Int64Array, scale: int) -> None:
             self.lower_bound = max(self.lower_bound, Fraction(int(values[starts].min()), scale))
             self._report(f"iteration has come to {float(self.lower_bound):.6g}")
 
-        if (
-            minimum is not None
-            and minimum.is_exact
-            and is_fixpoint(mdp, weights, maximize, minimum.values, minimum.scale)
-        ):
+        if minimum and minimum.is_exact and is_fixpoint(mdp, weights, maximize, minimum.values, minimum.scale):
             result = Solution(mdp, weights, maximize, minimum.values, minimum.scale, True)
         else:
             result = _iterate(mdp, weights, maximize, trap_value, on_sweep)
@@ -132,14 +127,8 @@ def _iterate(
 ) -> Solution | None:
     if mdp.states <= MAX_EXACT_STATES or not mdp.fits_kernels:
         return None
-    result = iterate_values(
-        mdp,
-        weights,
-        maximize,
-        trap_value,
-        lambda guess, unit: _guess_exact(mdp, weights, maximize, guess, unit),
-        on_sweep,
-    )
+    guess = partial(_guess_exact, mdp, weights, maximize)
+    result = iterate_values(mdp, weights, maximize, trap_value, guess, on_sweep)
     if result is None:
         return None
     values, scale, exact = result
@@ -185,16 +174,9 @@ def residuals(mdp: QuotientMdp, weights: UInt32Array, values: ValueArray, scale:
 
 def is_fixpoint(mdp: QuotientMdp, weights: UInt32Array, maximize: bool, values: ValueArray, scale: int) -> bool:
     """Return whether ``values`` solves the Bellman equations. Without end components, the solution is unique."""
-    return not best_residuals(mdp, weights, maximize, values, scale).any()
-
-
-def best_residuals(
-    mdp: QuotientMdp, weights: UInt32Array, maximize: bool, values: ValueArray, scale: int
-) -> ValueArray:
-    """Return the largest or smallest residual of each state that has choices."""
     gaps = residuals(mdp, weights, values, scale)
     first = mdp.choices[:-1][np.diff(mdp.choices) > 0]
-    return (np.maximum if maximize else np.minimum).reduceat(gaps, first) if gaps.size else gaps
+    return not gaps.size or not (np.maximum if maximize else np.minimum).reduceat(gaps, first).any()
 
 
 # Rational reconstruction.

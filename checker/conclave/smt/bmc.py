@@ -51,9 +51,8 @@ class BoundedSearch:
         self._known_depth = effort.known_depth
         self._enumeration_goal = listed or (lambda: goal)
         self._can_enumerate = not effort.rounds_only and can_enumerate(goal)
-        self._max_conflicts = max_conflicts or (
-            sat.HARD_CONFLICTS if self._can_enumerate or effort.rounds_only else NO_LIMIT
-        )
+        has_fallback = self._can_enumerate or effort.rounds_only
+        self._max_conflicts = max_conflicts or (sat.HARD_CONFLICTS if has_fallback else NO_LIMIT)
         self._safe_depth = -1
         self._enumerated = 0
         rounds.clauses.solver.limits = limits
@@ -138,10 +137,4 @@ class BoundedSearch:
         return SymbolicResult(Outcome.HOLDS, reason, self._depth)
 
     def _unknown(self, reason: str, interrupted: bool = False) -> SymbolicResult:
-        return SymbolicResult(
-            Outcome.UNKNOWN,
-            reason,
-            self._depth,
-            listed=self._enumerated,
-            interrupted=interrupted,
-        )
+        return SymbolicResult(Outcome.UNKNOWN, reason, self._depth, listed=self._enumerated, interrupted=interrupted)

@@ -85,9 +85,8 @@ class _ModelComparison:
         for name, step in stored.steps.items():
             steps[_canonical_name(name)][0].append(self._translate(step))
         for instance in encoding.instances:
-            steps[_canonical_name(instance_name(self._goal, instance))][1].append(
-                encoding.relation(instance, self.after)
-            )
+            _, model_steps = steps[_canonical_name(instance_name(self._goal, instance))]
+            model_steps.append(encoding.relation(instance, self.after))
         inside = z3.And(self._translate(stored.invariant), self._typed, *self._fixed_after)
         for name, (stored_steps, model_steps) in steps.items():
             self._require_equivalent(name, z3.Or(stored_steps), z3.Or(model_steps), inside)
@@ -95,9 +94,8 @@ class _ModelComparison:
         horizon = [step.enabled for step in encoding.instances if encoding.system.rules[step.instance.rule] in HORIZONS]
         is_regular = z3.Not(z3.Or(self._goal.error, *horizon))
         good = self._translate(stored.good)
-        self._require_unsat(
-            "good", z3.And(self._typed, is_regular, good, self._goal.violated, not self._model_has_more)
-        )
+        is_violated = z3.And(self._typed, is_regular, good, self._goal.violated, not self._model_has_more)
+        self._require_unsat("good", is_violated)
         self._require_unsat("good", z3.And(inside, z3.Not(good)))
 
     def _require_equivalent(self, name: str, stored: Term, actual: Term, inside: Term) -> None:
@@ -152,15 +150,11 @@ class _ModelComparison:
 def _constants(system: TransitionSystem) -> dict[str, Term]:
     """Map the symbol that each constant cell would have as a variable to its value."""
     vector = state_vector(replace(system, constants={}))
-    return {
-        symbol(str(term)): value
-        for number, constant in system.constants.items()
-        for term, value in zip(
-            vector.cell_terms[number],
-            flatten(system.cells[number], literal(system.cells[number], constant)),
-            strict=True,
-        )
-    }
+    values: dict[str, Term] = {}
+    for number, constant in system.constants.items():
+        cell, names = system.cells[number], [symbol(str(term)) for term in vector.cell_terms[number]]
+        values.update(zip(names, flatten(cell, literal(cell, constant)), strict=True))
+    return values
 
 
 def _canonical_name(step: str) -> str:

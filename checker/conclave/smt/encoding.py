@@ -106,10 +106,8 @@ class Encoding:
         cached = self._step_substitutions.get(id(instance))
         if cached is None or cached[0] is not instance:
             changed = [self.now.terms[index] for index in instance.updates]
-            cached = self._step_substitutions[id(instance)] = (
-                instance,
-                Substitution(changed, list(instance.updates.values())),
-            )
+            substitution = Substitution(changed, list(instance.updates.values()))
+            cached = self._step_substitutions[id(instance)] = (instance, substitution)
         return cached[1](term)
 
     def step(self, index: int, cells: Sequence[Any]) -> Step:

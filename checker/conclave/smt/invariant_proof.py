@@ -52,19 +52,13 @@ def prove_by_enumeration(
             return None
         failure = levels.advance()
         if failure is not None:
-            return failure_result(goal.encoding, failure, levels.safe_depth, is_shortest=True).with_method(
-                "a list of the nearest states"
-            )
+            result = failure_result(goal.encoding, failure, levels.safe_depth, is_shortest=True)
+            return result.with_method("a list of the nearest states")
     parts, size = encode_state_set(goal.encoding, levels.batches, levels.rows)
     verify_inductive(goal, parts, limits)
     reason = f"every step keeps the set of all {format_count(len(levels))} reachable states"
-    return SymbolicResult(
-        Outcome.HOLDS,
-        f"{reason}, in a diagram of {format_count(size)} nodes",
-        levels.safe_depth,
-        invariant=tuple(parts),
-        listed=len(levels),
-    )
+    reason += f", in a diagram of {format_count(size)} nodes"
+    return SymbolicResult(Outcome.HOLDS, reason, levels.safe_depth, invariant=tuple(parts), listed=len(levels))
 
 
 # The decision diagram.

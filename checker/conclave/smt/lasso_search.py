@@ -70,7 +70,7 @@ class LassoSearch:
     def _assume_no_error(self) -> list[Term]:
         """Return assumptions that no step and no atom has a model error in any frame."""
         while len(self._error_free) <= self._unrolling.length:
-            self._error_free.append(self._unrolling.assumption(z3.Not(self._error), "flawless", len(self._error_free)))
+            self._error_free.append(self._unrolling.assumption(z3.Not(self._error), "no error", len(self._error_free)))
         return self._error_free
 
     def _conclude_exhausted(self) -> SymbolicResult:
@@ -81,29 +81,18 @@ class LassoSearch:
         for k in range(longest + 1):
             if k:
                 unrolling.extend()
-            if self._limits.is_sat(unrolling.solver, unrolling.assumption(self._error, "defect", k)):
+            if self._limits.is_sat(unrolling.solver, unrolling.assumption(self._error, "error", k)):
                 return self._unknown(f"after {k} steps a run comes to a fault of the model")
-        return SymbolicResult(
-            Outcome.HOLDS,
-            f"no run has more than {longest} steps, and all have been searched",
-            longest,
-        )
+        reason = f"no run has more than {longest} steps, and all have been searched"
+        return SymbolicResult(Outcome.HOLDS, reason, longest)
 
     def _counterexample(self, lasso: _LassoConstraints) -> SymbolicResult:
         model = self._unrolling.solver.model()
         initial, steps = self._unrolling.decode_run(model)
-        start = next(
-            (k for k, flag in enumerate(lasso.back_to) if z3.is_true(model.eval(flag, model_completion=True))),
-            len(steps),
-        )
-        return SymbolicResult(
-            Outcome.VIOLATED,
-            "a fair run violates it",
-            self._safe_depth if self._safe_depth >= 0 else None,
-            initial,
-            steps,
-            start,
-        )
+        closings = [z3.is_true(model.eval(flag, model_completion=True)) for flag in lasso.back_to]
+        start = closings.index(True) if any(closings) else len(steps)
+        depth = self._safe_depth if self._safe_depth >= 0 else None
+        return SymbolicResult(Outcome.VIOLATED, "a fair run violates it", depth, initial, steps, start)
 
     def _unknown(self, reason: str, interrupted: bool = False) -> SymbolicResult:
         depth = self._safe_depth if self._safe_depth >= 0 else None
@@ -119,7 +108,7 @@ class _LassoConstraints:
 
     def __init__(self, positions: UnrolledPositions, formula: Nnf) -> None:
         self._positions = positions
-        self._unrolling = positions.runs
+        self._unrolling = positions.unrolling
         self._last = self._unrolling.length
         self.flag = positions.flag("closed")
         self.back_to = [positions.flag(f"back to {k}") for k in range(self._last)]
@@ -172,12 +161,9 @@ class _LassoConstraints:
     def _taken_in_loop(self, group: FairInstances, a: int, frame: int) -> list[Term]:
         """Return the ways in which the loop can take the step that member ``a`` has in ``frame``."""
         check_deadlines()
+        selectors, same_message = self._unrolling.selectors, self._positions.same_message
         return [
-            z3.And(
-                self._in_loop[k],
-                self._unrolling.selectors[k][index],
-                self._positions.same_message(group, a, frame, b, k),
-            )
+            z3.And(self._in_loop[k], selectors[k][index], same_message(group, a, frame, b, k))
             for k in range(self._last)
             for b, index in enumerate(group.members)
         ]
@@ -185,14 +171,9 @@ class _LassoConstraints:
     def _disabled_at(self, group: FairInstances, a: int, k: int) -> Term:
         """Return the condition that the step that member ``a`` has in the last state is disabled at position ``k``."""
         check_deadlines()
-        return z3.And(
-            [
-                z3.Not(
-                    z3.And(self._positions.enabled(index, k), self._positions.same_message(group, a, self._last, b, k))
-                )
-                for b, index in enumerate(group.members)
-            ]
-        )
+        enabled, same_message = self._positions.enabled, self._positions.same_message
+        cases = (z3.And(enabled(i, k), same_message(group, a, self._last, b, k)) for b, i in enumerate(group.members))
+        return z3.And([z3.Not(case) for case in cases])
 
     # The formula.
 

@@ -155,12 +155,8 @@ def bit_at(position: Number, low: int, high: int) -> Number:
 
 def combine_masks(operator: Any, a: Number, b: Number, low: int, high: int) -> Number:
     """Apply a bitwise operator to two non-negative numbers."""
-    wide = _unsigned_bits(a, b)
-    return _build(
-        lambda width: _truncate(operator(rebase(a, 0, max(wide, width)), rebase(b, 0, max(wide, width))) - low, width),
-        low,
-        high,
-    )
+    wide = max(_unsigned_bits(a, b), width_of(low, high))
+    return _build(lambda width: _truncate(operator(rebase(a, 0, wide), rebase(b, 0, wide)) - low, width), low, high)
 
 
 def count_bits(a: Number, low: int, high: int) -> Number:

@@ -35,9 +35,8 @@ def instance_name(goal: SafetyGoal, instance: EncodedInstance) -> str:
     system = goal.encoding.system
     step = instance.instance
     name = f"{system.rules[step.rule].name}({', '.join(str(argument) for argument in step.arguments)})"
-    slots = [
-        i for i in goal.encoding.instances if i.instance.rule == step.rule and i.instance.arguments == step.arguments
-    ]
+    same_rule = (i for i in goal.encoding.instances if i.instance.rule == step.rule)
+    slots = [i for i in same_rule if i.instance.arguments == step.arguments]
     return name if len(slots) == 1 else f"{name} slot {next(k for k, slot in enumerate(slots) if slot is instance)}"
 
 
@@ -52,10 +51,8 @@ def obligations(goal: SafetyGoal, invariant: Term, after: StateVector) -> list[Z
     primed = encoding.at(invariant, after)
     result = [Z3Obligation("initiation", z3.And(encoding.initial, z3.Not(invariant)))]
     for instance in encoding.instances:
-        step = encoding.relation(instance, after)
-        result.append(
-            Z3Obligation(f"consecution of {instance_name(goal, instance)}", z3.And(invariant, step, z3.Not(primed)))
-        )
+        escapes = z3.And(invariant, encoding.relation(instance, after), z3.Not(primed))
+        result.append(Z3Obligation(f"consecution of {instance_name(goal, instance)}", escapes))
     result.append(Z3Obligation("safety", z3.And(invariant, goal.bad)))
     return result
 

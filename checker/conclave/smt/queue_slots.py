@@ -62,11 +62,7 @@ def pop(queue: SlotQueue) -> SlotQueue:
     if not queue.used:
         return queue
     zero = z3.BitVecVal(0, queue.bits or 1)
-    return SlotQueue(
-        queue.bits,
-        (*queue.used[1:], z3.BoolVal(False)),
-        (*queue.items[1:], zero) if queue.bits else (),
-    )
+    return SlotQueue(queue.bits, (*queue.used[1:], z3.BoolVal(False)), (*queue.items[1:], zero) if queue.bits else ())
 
 
 def select(condition: Term, a: SlotQueue, b: SlotQueue) -> SlotQueue:

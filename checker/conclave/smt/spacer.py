@@ -65,9 +65,7 @@ class Spacer:
         """Return the fixedpoint engine, the reachability relation and the query."""
         encoding, after = self._goal.encoding, self._goal.encoding.vector("'")
         now, primed = ([term.translate(context) for term in state.terms] for state in (encoding.now, after))
-        typed, initial, bad = (
-            term.translate(context) for term in (encoding.well_typed, encoding.initial, self._goal.bad)
-        )
+        typed, initial, bad = (t.translate(context) for t in (encoding.well_typed, encoding.initial, self._goal.bad))
         engine = z3.Fixedpoint(ctx=context)
         engine.set("engine", "spacer")
         engine.set("ctrl_c", False)

@@ -14,7 +14,6 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.symbolic_values import bool_leaves
-from conclave.compiler.system import TransitionSystem
 from conclave.language import types
 from conclave.language.data_types import UnionType
 from conclave.language.model import InitialKind, InitialValues
@@ -28,20 +27,9 @@ from conclave.smt.variables import StateVector
 
 def well_typed(state: StateVector) -> list[Term]:
     """Return the conjuncts of the type invariant."""
-    return [
-        term
-        for term in (simplified(part) for part in _variable_constraints(state.system, state))
-        if not z3.is_true(term)
-    ]
-
-
-def _variable_constraints(system: TransitionSystem, state: StateVector) -> list[Term]:
-    cells = state.all_values
-    return [
-        part
-        for declared, indices in system.places.values()
-        for part in type_constraints(declared, [cells[n] for n in indices])
-    ]
+    cells, variables = state.all_values, state.system.places.values()
+    parts = [part for type_, indices in variables for part in type_constraints(type_, [cells[n] for n in indices])]
+    return [term for term in map(simplified, parts) if not z3.is_true(term)]
 
 
 def type_constraints(type_: Type, leaves: Sequence[Translated]) -> list[Term]:
@@ -53,17 +41,11 @@ def type_constraints(type_: Type, leaves: Sequence[Translated]) -> list[Term]:
         return parts + _typed_union(type_, fields) if isinstance(type_, UnionType) else parts
     if isinstance(type_, types.MapType):
         width = len(type_.element_type.leaves)
-        return [
-            p
-            for k in range(len(type_.keys))
-            for p in type_constraints(type_.element_type, leaves[k * width : (k + 1) * width])
-        ]
+        elements = (leaves[k * width : (k + 1) * width] for k in range(len(type_.keys)))
+        return [part for element in elements for part in type_constraints(type_.element_type, element)]
     if isinstance(type_, types.OptionalType) and not type_.is_scalar:
-        blank = [
-            equals(leaf, value)
-            for leaf, value in zip(leaves[1:], type_.element_type.split(type_.element_type.first), strict=True)
-        ]
-        return [z3.Or(leaves[0], z3.And(blank)), *type_constraints(type_.element_type, leaves[1:])]
+        blank = _equals_all(type_.element_type.split(type_.element_type.first), leaves[1:])
+        return [z3.Or(leaves[0], blank), *type_constraints(type_.element_type, leaves[1:])]
     if isinstance(type_, types.BagType):
         return _typed_bag(type_, leaves)
     if isinstance(type_, types.FifoType):
@@ -129,9 +111,7 @@ def _typed_element(value_type: Type, packed: Number) -> list[Term]:
     scalars, shift = [], 0
     for bounds in value_type.scalar_leaves:  # widen the bounds to all that the bits can hold
         bits = numbers.extract(packed, shift, bounds.bits) if bounds.bits else numbers.constant(0)
-        scalars.append(
-            Number(bits.term, bounds.low, bounds.low + bits.high) if bounds.bits else numbers.constant(bounds.low)
-        )
+        scalars.append(Number(bits.term, bounds.low, bounds.low + bits.high))
         shift += bounds.bits
     lengths: list[Term] = []
 
@@ -141,17 +121,14 @@ def _typed_element(value_type: Type, packed: Number) -> list[Term]:
         return SlotQueue(leaf.bits, used, tuple(slot.term for slot in slots) if leaf.bits else ())
 
     pairs = zip(value_type.unflatten(scalars, queue), bool_leaves(value_type), strict=True)
-    return lengths + type_constraints(
-        value_type, [numbers.equal(leaf, numbers.constant(1)) if is_bool else leaf for leaf, is_bool in pairs]
-    )
+    leaves = [numbers.equal(leaf, numbers.constant(1)) if is_bool else leaf for leaf, is_bool in pairs]
+    return lengths + type_constraints(value_type, leaves)
 
 
 def equals(leaf: Translated, value: Any) -> Term:
     """Return the condition that ``leaf`` has the concrete ``value``."""
     if isinstance(leaf, SlotQueue):
-        constant = queue_slots.literal(leaf.bits, leaf.capacity, value)
-        pairs = zip((*leaf.used, *leaf.items), (*constant.used, *constant.items), strict=True)
-        return z3.And([x == y for x, y in pairs])
+        return _equal(leaf, queue_slots.literal(leaf.bits, leaf.capacity, value))
     if isinstance(leaf, Number):
         return numbers.equal(leaf, numbers.constant(value))
     return leaf if value else z3.Not(leaf)
@@ -170,7 +147,7 @@ def initial_conditions(state: StateVector) -> list[Term]:
             continue
         values = system.model.initial_values[name]
         parts.append(_initial(values, [cells[n] for n in indices]))
-    return [part for part in (simplified(part) for part in parts) if not z3.is_true(part)]
+    return [part for part in map(simplified, parts) if not z3.is_true(part)]
 
 
 def _initial(values: InitialValues, leaves: Sequence[Translated]) -> Term:

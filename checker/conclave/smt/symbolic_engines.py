@@ -106,8 +106,7 @@ class SymbolicEngines:
     ) -> SymbolicResult:
         """Run ``BoundedSearch`` on ``goal``."""
         return _run_limited(
-            effort,
-            lambda limits: BoundedSearch(goal, self.rounds(limits), limits, effort, listed).search(effort.depth),
+            effort, lambda limits: BoundedSearch(goal, self.rounds(limits), limits, effort, listed).search(effort.depth)
         )
 
     def decide_by_final_states(self, ends_well: Predicate, effort: Effort) -> SymbolicResult:

@@ -82,9 +82,7 @@ class SystemCircuit:
     def bits_of(self, cells: CellState) -> list[Literal]:
         """Convert cell values to state bits."""
         numbers = self.encoding.now.numbers(cells)
-        return [
-            number >> k & 1 for number, span in zip(numbers, self.bit_ranges, strict=True) for k in range(len(span))
-        ]
+        return [n >> k & 1 for n, span in zip(numbers, self.bit_ranges, strict=True) for k in range(len(span))]
 
     def cells(self, bits: Sequence[int]) -> CellState:
         """Convert state bits to cell values."""

@@ -14,8 +14,7 @@ import z3
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.system import Instance, Predicate
 from conclave.language.formula import Atom
-from conclave.language.rules import Fairness as Owed
-from conclave.language.rules import FairnessGroup
+from conclave.language.rules import Fairness, FairnessGroup
 from conclave.language.steps import Argument
 from conclave.smt import queue_slots
 from conclave.smt.encoding import EncodedInstance, Encoding
@@ -50,16 +49,15 @@ def fair_instances(encoding: Encoding) -> list[FairInstances]:
             continue
         random_names = {parameter.name for parameter in rule.parameters if parameter.is_random}
         chosen = tuple(a for a in encoded.instance.arguments if a.name not in random_names)
-        by_key.setdefault(
-            rule.fairness_group(encoded.instance.arguments) or (encoded.instance.rule, chosen), []
-        ).append(index)
+        key = rule.fairness_group(encoded.instance.arguments) or (encoded.instance.rule, chosen)
+        by_key.setdefault(key, []).append(index)
     groups = []
     for members in by_key.values():
         check_deadlines()
         rule = system.rules[encoding.instances[members[0]].instance.rule]
         by_message = rule.per is FairnessGroup.STEP
         codes = tuple(_message_code(encoding, encoding.instances[k]) if by_message else constant(0) for k in members)
-        groups.append(FairInstances(rule.fairness is Owed.STRONG, tuple(members), codes))
+        groups.append(FairInstances(rule.fairness is Fairness.STRONG, tuple(members), codes))
     return groups
 
 
@@ -79,7 +77,7 @@ class UnrolledPositions:
     """The positions of an unrolling. ``matches`` interprets step names."""
 
     def __init__(self, unrolling: Unrolling, matches: StepMatcher) -> None:
-        self.runs = unrolling
+        self.unrolling = unrolling
         self.fair_groups = fair_instances(unrolling.encoding)
         self._matches = matches
         self._fresh = count()
@@ -93,7 +91,8 @@ class UnrolledPositions:
 
     def enabled(self, instance: int, frame: int) -> Term:
         """Return the flag for ``instance`` being enabled in ``frame``."""
-        return self._cached_flag(("enabled", instance, frame), self.runs.encoding.instances[instance].enabled, frame)
+        guard = self.unrolling.encoding.instances[instance].enabled
+        return self._cached_flag(("enabled", instance, frame), guard, frame)
 
     def same_message(self, group: FairInstances, a: int, frame: int, b: int, other_frame: int) -> Term:
         """Return the condition that member ``a`` in ``frame`` takes the same message as ``b`` in ``other_frame``."""
@@ -102,12 +101,12 @@ class UnrolledPositions:
 
     def holds(self, atom: Atom, frame: int) -> Term:
         """Return the flag for ``atom`` in ``frame``, which is meaningful only without a model error."""
-        value = self.runs.encoding.translator.truth(self.predicate(atom).value)
+        value = self.unrolling.encoding.translator.truth(self.predicate(atom).value)
         return self._cached_flag(("atom", atom, frame), value, frame)
 
     def predicate(self, atom: Atom) -> Predicate:
         if atom not in self._predicates:
-            compile_predicate = self.runs.encoding.system.compile_predicate
+            compile_predicate = self.unrolling.encoding.system.compile_predicate
             self._predicates[atom] = compile_predicate(atom.name, atom.predicate, atom.arguments)
         return self._predicates[atom]
 
@@ -115,29 +114,29 @@ class UnrolledPositions:
         """Return the flag for the step from ``frame`` matching the name ``text``."""
         key = ("step", text, frame)
         if key not in self._flags:
-            selectors = self.runs.selectors[frame]
+            selectors = self.unrolling.selectors[frame]
             cases = [z3.And(s, self._matches_at(text, k, frame)) for k, s in enumerate(selectors)]
             self._flags[key] = self.flag(text)
-            self.runs.solver.add(self._flags[key] == z3.Or(cases))
+            self.unrolling.solver.add(self._flags[key] == z3.Or(cases))
         return self._flags[key]
 
     def _matches_at(self, text: str, index: int, frame: int) -> Term:
         """Return the condition that instance ``index`` matches the name ``text`` in ``frame``."""
         check_deadlines()
-        system = self.runs.encoding.system
-        instance = self.runs.encoding.instances[index].instance
+        system = self.unrolling.encoding.system
+        instance = self.unrolling.encoding.instances[index].instance
         if (text, index) not in self._match_cache:
             self._match_cache[text, index] = self._matching_messages(text, system.rules[instance.rule].name, instance)
         matching = self._match_cache[text, index]
         if isinstance(matching, bool):
             return z3.BoolVal(matching)
         assert instance.message_code is not None
-        code = self._code(self.runs.encoding.translator.value(instance.message_code), frame)
+        code = self._code(self.unrolling.encoding.translator.value(instance.message_code), frame)
         return z3.Or([equal(code, constant(packed)) for packed in matching])
 
     def _matching_messages(self, text: str, rule: str, instance: Instance) -> bool | list[int]:
         """Return whether a name matches ``instance``, or, if that depends on the message, the matching codes."""
-        arguments, block = instance.arguments, self.runs.encoding.system.block_of(instance.label)
+        arguments, block = instance.arguments, self.unrolling.encoding.system.block_of(instance.label)
         is_match = self._matches(text, rule, arguments)
         if is_match or instance.message_code is None or block.message is None:
             return is_match
@@ -149,10 +148,10 @@ class UnrolledPositions:
         ]
 
     def _code(self, code: Number, frame: int) -> Number:
-        return code if code.term is None else Number(self.runs.at(code.term, frame), code.low, code.high)
+        return code if code.term is None else Number(self.unrolling.at(code.term, frame), code.low, code.high)
 
     def _cached_flag(self, key: Hashable, term: Term, frame: int) -> Term:
         if key not in self._flags:
-            self._flags[key] = self.flag("said")
-            self.runs.solver.add(self._flags[key] == self.runs.at(term, frame))
+            self._flags[key] = self.flag("fact")
+            self.unrolling.solver.add(self._flags[key] == self.unrolling.at(term, frame))
         return self._flags[key]

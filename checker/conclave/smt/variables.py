@@ -63,10 +63,7 @@ class StateVector:
 
     def read(self, model: Any) -> CellState:
         """Return the cell values in a Z3 model, constants included. Unconstrained variables are 0."""
-        cells: list[Any] = [self.system.constants.get(cell.number) for cell in self.system.cells]
-        for number, value in self.values.items():
-            cells[number] = _read(value, model)
-        return tuple(cells)
+        return self.cells(_read(term, model) for term in self.terms)
 
     def numbers(self, cells: Sequence[Any]) -> list[int]:
         """Convert cell values to the value of each Z3 constant, with Booleans as 0 or 1."""
@@ -98,19 +95,9 @@ class StateVector:
         return tuple(cells)
 
 
-def _read(value: Translated, model: Any) -> Any:
-    def number(term: Term) -> int:
-        return int(model.eval(term, model_completion=True).as_long())
-
-    def truth(term: Term) -> bool:
-        return bool(z3.is_true(model.eval(term, model_completion=True)))
-
-    if isinstance(value, SlotQueue):
-        count = sum(truth(used) for used in value.used)
-        return tuple(number(item) for item in value.items[:count]) if value.bits else (0,) * count
-    if isinstance(value, Number):
-        return value.low if value.term is None else value.low + number(value.term)
-    return int(truth(value))
+def _read(term: Term, model: Any) -> int:
+    value = model.eval(term, model_completion=True)
+    return int(z3.is_true(value) if z3.is_bool(term) else value.as_long())
 
 
 def state_vector(system: TransitionSystem, suffix: str = "") -> StateVector:
@@ -121,9 +108,8 @@ def state_vector(system: TransitionSystem, suffix: str = "") -> StateVector:
         leaf = cell.leaf
         if isinstance(leaf, FifoLeaf):
             used = tuple(z3.Bool(f"{cell.name}.used[{k}]{suffix}") for k in range(leaf.capacity))
-            items = tuple(
-                z3.BitVec(f"{cell.name}.item[{k}]{suffix}", leaf.bits) for k in range(leaf.capacity if leaf.bits else 0)
-            )
+            slots = range(leaf.capacity if leaf.bits else 0)
+            items = tuple(z3.BitVec(f"{cell.name}.item[{k}]{suffix}", leaf.bits) for k in slots)
             values[number] = SlotQueue(leaf.bits, used, items)
         elif cell.kind is Sort.BOOL:
             values[number] = z3.Bool(cell.name + suffix)

@@ -175,8 +175,7 @@ def test_cheapest_paths_in_wide_graphs() -> None:
         targets = rng.integers(0, states, states * degree)
         weights = rng.integers(0, 50, targets.size, np.uint32)
         graph = Graph.from_arrays(np.arange(states + 1) * degree, targets, np.zeros_like(targets), [0, 1])
-        arrays = graph.offsets, graph.targets, weights
-        distance, before, *nearest = dijkstra(*arrays, np.zeros(states, np.bool_), graph.initial)
+        distance, before, *nearest = dijkstra(graph, weights, np.zeros(states, np.bool_))
         assert nearest == [-1, -1]
         plain: nx.MultiDiGraph = nx.MultiDiGraph()
         plain.add_weighted_edges_from(zip(np.arange(targets.size) // degree, targets, weights.tolist(), strict=True))

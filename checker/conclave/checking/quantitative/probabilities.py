@@ -7,13 +7,12 @@ from dataclasses import dataclass, replace
 from decimal import ROUND_FLOOR
 from pathlib import Path
 from types import FunctionType
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.deadline import GaveUp
-from conclave.base.deadline import interruptible as until_deadline
+from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.replace_file import replace_file
 from conclave.checking.quantitative.message_bounds import election_goal, message_weights
@@ -53,25 +52,25 @@ def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) ->
     """
     request, rewards = runs.exploration.request, reward_structures(runs)
     solver, partial_results = MdpSolver(_progress_reporter(request)), list[tuple[str, str]]()
-    mdp, event = _reachability_problem(runs, until, solver)
+    query, event = _reachability_problem(runs, until, solver)
     if umb is not None:
-        replace_file(umb, umb_archive(mdp.steps, mdp.initial, mdp.goal, {c.name: c.weights for c in rewards}))
+        replace_file(umb, umb_archive(query.mdp, query.initial, query.goal, {c.name: c.weights for c in rewards}))
     current_cost = ""
     try:
-        with until_deadline(request.deadline):
-            p_min, p_max = mdp.probability()
+        with interruptible(request.deadline):
+            p_min, p_max = query.probability()
             partial_results += Chances(event, p_min, p_max).summary.items()
-            certain, averages = mdp if p_min.low == 1 else mdp.almost_sure, []
+            certain, averages = query if p_min.low == 1 else query.almost_sure, []
             for reward in rewards:
                 if certain is None:
                     break
                 current_cost = reward.name
-                averages.append(_expected_cost(runs, certain, reward, is_certain=certain is mdp))
+                averages.append(_expected_cost(runs, certain, reward, is_certain=certain is query))
                 partial_results = [*Chances(event, p_min, p_max, tuple(averages)).summary.items()]
             current_cost = ""
             if p_min.low < 1:
-                return Chances(event, p_min, p_max, tuple(averages), trap=_replay_path(runs, mdp.path_into_trap()))
-            distribution = mdp.distribution(averages[0], rewards[0].weights)
+                return Chances(event, p_min, p_max, tuple(averages), trap=_replay_path(runs, query.path_into_trap()))
+            distribution = query.distribution(averages[0], rewards[0].weights)
             return Chances(event, p_min, p_max, tuple(averages), distribution)
     except (GaveUp, KeyboardInterrupt):
         if current_cost and solver.lower_bound:
@@ -79,18 +78,18 @@ def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) ->
         raise Unfinished(", ".join(f"{name} {value}" for name, value in partial_results)) from None
 
 
-def _expected_cost(runs: RunGraph, mdp: ReachabilityQuery, reward: RewardStructure, is_certain: bool) -> Average:
-    """Compute an expected cost. ``is_certain``: all fair schedulers reach the goal, not only those of ``mdp``."""
+def _expected_cost(runs: RunGraph, query: ReachabilityQuery, reward: RewardStructure, is_certain: bool) -> Average:
+    """Compute an expected cost. ``is_certain``: all fair schedulers reach the goal, not only those of ``query``."""
     if not is_certain:
-        return replace(mdp.average(reward.name, reward.weights, has_maximum=False)[0], why_no_most=_MAY_MISS)
-    delay = explain_unbounded_time(runs, mdp) if reward.is_time else ""
-    average, path = mdp.average(reward.name, reward.weights, has_maximum=not delay)
+        return replace(query.average(reward.name, reward.weights, has_maximum=False)[0], why_no_most=_MAY_MISS)
+    delay = explain_unbounded_time(runs, query) if reward.is_time else ""
+    average, path = query.average(reward.name, reward.weights, has_maximum=not delay)
     if delay:
         return replace(average, why_no_most=delay)
     if path is not None:
         average = replace(average, trace=_replay_path(runs, path))
         if not _has_faults(runs.exploration.system):
-            average = replace(average, at_random=mdp.uniform_average(reward.weights))
+            average = replace(average, at_random=query.uniform_average(reward.weights))
     return average
 
 
@@ -114,15 +113,18 @@ def _has_faults(system: TransitionSystem) -> bool:
 def elects_almost_surely(runs: RunGraph) -> bool:
     """Return whether a leader is agreed on with probability 1; False if that cannot be determined."""
     try:
-        return not _reachability_problem(runs)[0].traps.any()
+        return not _reachability_problem(runs).query.traps.any()
     except (UsageError, ModelMistake, ModelFault, MemoryError):
         return False
 
 
-def _reachability_problem(
-    runs: RunGraph, until: str = "", solver: MdpSolver | None = None
-) -> tuple[ReachabilityQuery, str]:
-    """Return the reachability problem and the name of its goal. Raises the errors of ``compute_chances``."""
+class _Problem(NamedTuple):
+    query: ReachabilityQuery
+    goal_name: str
+
+
+def _reachability_problem(runs: RunGraph, until: str = "", solver: MdpSolver | None = None) -> _Problem:
+    """Build the problem of reaching the goal. Raise the errors of ``compute_chances``."""
     model = runs.exploration.model
     goal = _goal_atom(model, until) if until else election_goal(model)
     if goal is None:
@@ -132,16 +134,16 @@ def _reachability_problem(
     runs.evaluate([goal])
     if runs.values(goal).error_state >= 0:
         raise ModelFault(f"in some state it cannot be told whether {goal.name}")
-    mdp = ReachabilityQuery(
-        build_mdp(runs), runs.fairness, runs.graph.initial, runs.values(goal).holds, runs.growth_cases(), solver
-    )
+    is_goal = runs.values(goal).holds
+    mdp = build_mdp(runs)
+    query = ReachabilityQuery(mdp, runs.fairness, runs.graph.initial, is_goal, runs.growth_cases(), solver)
     horizon = runs.exploration.system.horizon
-    if horizon and mdp.may_take(runs.labels.horizon()[runs.graph.labels]):
+    if horizon and query.may_take(runs.labels.horizon()[runs.graph.labels]):
         raise UsageError(
             f"a run may come to the horizon ({' and '.join(horizon)}), and probabilities beyond it are not known; "
             "choose larger bounds, or a model without"
         )
-    return mdp, goal.name if until else DEFAULT_GOAL
+    return _Problem(query, goal.name if until else DEFAULT_GOAL)
 
 
 def _goal_atom(model: Model, name: str) -> Atom:
@@ -199,7 +201,7 @@ def _is_tick(rule: Rule) -> bool:
     return rule.timing is Timing.TICK and rule.kind is not RuleKind.FAULT
 
 
-def explain_unbounded_time(runs: RunGraph, mdp: ReachabilityQuery) -> str:
+def explain_unbounded_time(runs: RunGraph, query: ReachabilityQuery) -> str:
     """Return the reason why unbounded time may pass before the goal is reached, or "" if there is none.
 
     If no timer runs, time passes without a step, unless a prompt step is enabled. If timers are restarted infinitely
@@ -207,11 +209,10 @@ def explain_unbounded_time(runs: RunGraph, mdp: ReachabilityQuery) -> str:
     """
     rules = runs.exploration.model.rules
     ticks = _enabled_states(runs, [rule for rule in rules if _is_tick(rule)])
-    untimed = (
-        mdp.before_goal & ~ticks & ~_enabled_states(runs, [rule for rule in rules if rule.timing is Timing.PROMPT])
-    )
+    urgent = _enabled_states(runs, [rule for rule in rules if rule.timing is Timing.PROMPT])
+    untimed = query.before_goal & ~ticks & ~urgent
     tick = OR.join(rule.name for rule in rules if _is_tick(rule))
-    waiting = untimed | (mdp.costly_cycle_states(runs.step_mask(tick)[runs.graph.labels]) & ticks)
+    waiting = untimed | (query.costly_cycle_states(runs.step_mask(tick)[runs.graph.labels]) & ticks)
     slow = [rule for rule in rules if rule.kind is not RuleKind.FAULT and not _is_tick(rule)]
     names = [rule.name for rule in slow if (waiting & _enabled_states(runs, [rule])).any()] if waiting.any() else []
     if not names:

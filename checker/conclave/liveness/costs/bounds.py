@@ -14,7 +14,7 @@ from numpy.typing import ArrayLike
 
 from conclave.base.errors import UsageError
 from conclave.language.formula import TRUE
-from conclave.liveness.costs.extremes import SccCosts, dijkstra, nearest_heavy_edge, optimal_exit, scc_costs
+from conclave.liveness.costs.extremes import dijkstra, nearest_heavy_edge, optimal_exit, scc_costs
 from conclave.liveness.graph.csr import BoolArray, Graph, GraphArrays, Int32Array, Int64Array, UInt32Array
 from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.lasso import Lasso, Path, Steps
@@ -127,7 +127,7 @@ def _minimum_costs(
     graph: Graph, goal: BoolArray, weights: UInt32Array, unit: int = 1, step: int = 0
 ) -> tuple[Extremum, Extremum]:
     """Return the minimum costs to a goal and to a terminal state, by Dijkstra's algorithm."""
-    distance, parent_edge, *nearest = dijkstra(graph.offsets, graph.targets, weights, goal, graph.initial, unit, step)
+    distance, parent_edge, *nearest = dijkstra(graph, weights, goal, unit, step)
     minima = []
     for last in nearest:
         if last < 0:
@@ -153,35 +153,25 @@ class _CostAnalysis:
         self.fairness = fairness
         self.region = np.where(goal, np.int32(-1), np.int32(0)).astype(np.int32, copy=False)
         self.roots = graph.initial[~goal[graph.initial]]
-        self.component, self.order, self.scc_bounds = find_sccs(graph.offsets, graph.targets, self.region, self.roots)
-        self.costs: SccCosts = scc_costs(
-            graph.offsets,
-            graph.targets,
-            weights,
-            goal,
-            self.component,
-            self.order,
-            self.scc_bounds,
-        )
+        self.sccs = find_sccs(graph.offsets, graph.targets, self.region, self.roots)
+        self.component = self.sccs.component
+        self.costs = scc_costs(graph, weights, goal, self.sccs)
 
     def bounds(self) -> CostBounds:
-        most_to_goal, most_to_end, most, least_to_goal, least_to_end, heavy = self.costs
-        if heavy.any():
+        costs = self.costs
+        if costs.heavy.any():
             fewest_to_goal, fewest_to_end = _minimum_costs(self.graph, self.goal, self.weights)
         else:
-            fewest_to_goal = self.optimum(least_to_goal, maximize=False, ends=False)
-            fewest_to_end = self.optimum(least_to_end, maximize=False, ends=True)
-        return CostBounds(
-            self.maximum(most_to_goal, ends=False),
-            fewest_to_goal,
-            self.maximum(most_to_end, ends=True),
-            fewest_to_end,
-            self.maximum(most, ends=True, all_runs=True),
-        )
+            fewest_to_goal = self.optimum(costs.min_to_goal, maximize=False, ends=False)
+            fewest_to_end = self.optimum(costs.min_to_end, maximize=False, ends=True)
+        most_to_goal = self.maximum(costs.max_to_goal, ends=False)
+        most_to_end = self.maximum(costs.max_to_end, ends=True)
+        most = self.maximum(costs.max_any, ends=True, all_runs=True)
+        return CostBounds(most_to_goal, fewest_to_goal, most_to_end, fewest_to_end, most)
 
     def maximum(self, best: Int64Array, *, ends: bool, all_runs: bool = False) -> Extremum:
         """Return the maximum cost, or a cycle that makes it unbounded."""
-        heavy = self.costs[5] & (best >= 0)
+        heavy = self.costs.heavy & (best >= 0)
         if heavy.any():
             fair = self.fair_lasso() if all_runs and self.fairness is not None else None
             lasso = fair or self.positive_cycle(heavy)
@@ -220,29 +210,16 @@ class _CostAnalysis:
             scc = int(self.component[state])
             if anywhere and value == 0:
                 break
-            source, edge = optimal_exit(
-                graph.offsets,
-                graph.targets,
-                self.weights,
-                self.goal,
-                self.component,
-                self.order[self.scc_bounds[scc] : self.scc_bounds[scc + 1]],
-                best,
-                value,
-                to_goal,
-            )
+            source, edge = optimal_exit(graph, self.weights, self.goal, self.sccs, scc, best, value, to_goal)
             if source != state:
                 tree = breadth_first(graph.offsets, graph.targets, self.component, np.array([state], np.int64))
                 steps += path_along(graph, tree.path(source)).steps
             if edge < 0:
                 break
             state = int(graph.targets[edge])
-            value -= self.weight(edge)
+            value -= int(self.weights[edge]) if self.weights.size else 1
             steps.append((int(graph.labels[edge]), state))
         return Path(start, tuple(steps))
-
-    def weight(self, edge: int) -> int:
-        return int(self.weights[edge]) if self.weights.size else 1
 
     def path_tree(self) -> PathTree:
         """Return the shortest paths through the states before the goal."""
@@ -252,21 +229,11 @@ class _CostAnalysis:
         """Return a lasso, fair or not, whose loop has positive weight and lies in one of the ``heavy`` SCCs."""
         graph = self.graph
         tree = self.path_tree()
-        source, edge = nearest_heavy_edge(
-            graph.offsets,
-            graph.targets,
-            self.weights,
-            self.component,
-            heavy,
-            tree.depth,
-        )
+        source, edge = nearest_heavy_edge(graph, self.weights, self.component, heavy, tree.depth)
         prefix = path_along(graph, tree.path(source))
         target = int(graph.targets[edge])
         back = breadth_first(graph.offsets, graph.targets, self.component, np.array([target], np.int64))
-        loop: Steps = (
-            (int(graph.labels[edge]), target),
-            *path_along(graph, back.path(source)).steps,
-        )
+        loop: Steps = ((int(graph.labels[edge]), target), *path_along(graph, back.path(source)).steps)
         return Lasso(prefix.initial, prefix.steps, loop)
 
     def fair_lasso(self) -> Lasso | None:

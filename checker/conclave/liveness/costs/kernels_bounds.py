@@ -186,8 +186,8 @@ def run_dijkstra(
 
     An edge costs ``unit * weight + step``.
 
-    distance, parent_edge: outputs, initially -1. ``settled`` is initially 0. totals, vertices: the binary heap, with a
-    slot for each root and each edge.
+    distance, parent_edge: outputs, initially -1. ``settled`` is initially 0.
+    totals, vertices: the binary heap, with a slot for each root and each edge.
     nearest: receives the cheapest goal state and the cheapest terminal state.
     """
     heap_size = 0

@@ -209,7 +209,7 @@ def walk_to_nearest(
     queue: Ints,
     walk: Longs,
 ) -> int:
-    """The kernel of ``shortest_walk``. Fill ``walk`` backward and return its length. ``enabled_at`` starts at -1."""
+    """The kernel of ``LoopFinder.walk``. Fill ``walk`` backward, return its length. ``enabled_at`` starts at -1."""
     seeks_disabled = False
     for group in range(groups):
         seeks_disabled = seeks_disabled or disable[group] != 0

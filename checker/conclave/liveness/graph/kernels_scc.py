@@ -32,8 +32,8 @@ def tarjan(
 
     region: negative for the vertices to ignore.
     low: the low-links, initially 0.
-    component, order, bounds: outputs, as in ``find_sccs``. ``bounds`` needs one extra slot. pending, path, path_edge,
-    path_visit: stacks with a slot for each vertex.
+    component, order, bounds: outputs, as in ``Sccs``. ``bounds`` needs one extra slot.
+    pending, path, path_edge, path_visit: stacks with a slot for each vertex.
     """
     stack_size = 0
     finished = 0

@@ -15,8 +15,7 @@ from conclave.language.counters import counter_values, counters_in, map_counters
 from conclave.language.model import RuleAction
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import Scope, is_checked_if_enabled
-from conclave.language.rules import Fairness as Owed
-from conclave.language.rules import RuleKind
+from conclave.language.rules import Fairness, RuleKind
 from conclave.language.steps import Argument
 from conclave.language.types import CounterType, Plain
 from conclave.liveness.graph.csr import BoolArray, Int32Array
@@ -97,12 +96,12 @@ class Labels:
             if (group := rule.fairness_group(block.arguments)) is not None:
                 key = (group,)
             elif growing and self._carries_counter(growing, block, label, message):
-                if rule.fairness is not Owed.STRONG:
+                if rule.fairness is not Fairness.STRONG:
                     continue
                 key = (*key[:2], self._erase_counters(growing, block, label, message))
             if key not in groups:
                 groups[key] = len(kinds)
-                kinds.append(STRONG if rule.fairness is Owed.STRONG else WEAK)
+                kinds.append(STRONG if rule.fairness is Fairness.STRONG else WEAK)
             group_of_label[index] = groups[key]
         return FairnessGroups(group_of_label, tuple(kinds))
 
@@ -135,9 +134,8 @@ class Labels:
         assert block.message is not None
         message_type = block.message[1]
         packed = message if block.queue is not None else label - block.first
-        return map_counters(
-            message_type, message_type.unpack(packed), lambda kind, number: 0 if kind in kinds else number
-        )
+        value = message_type.unpack(packed)
+        return map_counters(message_type, value, lambda kind, number: 0 if kind in kinds else number)
 
     def actors(self) -> tuple[BoolArray, NDArray[np.int64]]:
         """Return, for each label, whether it is a fault, and the index of the acting node or -1."""
@@ -195,20 +193,16 @@ class Labels:
         if block.message is None or block.queue is not None:
             return block.arguments
         name, carried = block.message
-        return (
-            *block.arguments[:2],
-            Argument(name, carried, carried.unpack(label - block.first)),
-            *block.arguments[2:],
-        )
+        message = Argument(name, carried, carried.unpack(label - block.first))
+        return (*block.arguments[:2], message, *block.arguments[2:])
 
 
 def _renumber(
     used: NDArray[np.uint32], messages: NDArray[np.uint32] | None, labels: int, span: int
 ) -> tuple[NDArray[Any], NDArray[np.uint32]]:
     """Return the distinct (label, message) pairs as integer keys, and each transition's index among them."""
-    if messages is not None and labels * span <= min(
-        MAX_SPARSE_LABELS, 8 * used.size
-    ):  # a table is quicker than sorting
+    fits_table = labels * span <= min(MAX_SPARSE_LABELS, 8 * used.size)
+    if messages is not None and fits_table:  # a table is faster than sorting
         packed = used * np.uint32(span) + messages.astype(np.uint32, copy=False)
         occurring, number_of_key = _occurring(packed, labels * span), np.zeros(labels * span, np.uint32)
         number_of_key[occurring] = np.arange(occurring.size)

@@ -47,9 +47,8 @@ def initially_met_goal(graph: Graph, formula: Formula, valuation: Valuation) -> 
     """Return the goal of an eventuality if all initial states satisfy it, so that ``formula`` holds trivially."""
     match formula:
         case Eventually(goal) | Until(right=goal) | CtlFormula(operator="F", operands=(goal,)):
-            is_state_formula = not any(
-                isinstance(part, (StepAtom, LtlUnary, LtlBinary, CtlFormula)) for part in goal.walk()
-            )
+            temporal = (StepAtom, LtlUnary, LtlBinary, CtlFormula)
+            is_state_formula = not any(isinstance(part, temporal) for part in goal.walk())
             is_true = is_state_formula and evaluate_at(goal, valuation, np.asarray(graph.initial, np.int64), None).all()
             return goal if is_true else None
         case Implies(right=goal):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 import numpy as np
 
 from conclave.liveness.graph.csr import Int32Array, Int64Array, UInt32Array
@@ -9,17 +11,24 @@ from conclave.liveness.graph.kernel_calls import call
 from conclave.liveness.graph.kernels_scc import tarjan
 
 
-def find_sccs(
-    offsets: Int64Array, targets: UInt32Array, region: Int32Array, roots: Int64Array
-) -> tuple[Int32Array, Int32Array, Int32Array]:
-    """Find the SCCs that are reachable from ``roots``, in reverse topological order.
-
-    ``region`` defines the subgraph: a vertex exists if its entry is non-negative, and an edge if both ends have the
-    same entry. The result has three arrays:
+class Sccs(NamedTuple):
+    """A decomposition into SCCs, in reverse topological order.
 
     component: the SCC of each vertex, or -1 if it was not reached. Edges between SCCs lead to lower numbers.
     order: the reached vertices, grouped by SCC.
     bounds: SCC c is ``order[bounds[c]:bounds[c + 1]]``.
+    """
+
+    component: Int32Array
+    order: Int32Array
+    bounds: Int32Array
+
+
+def find_sccs(offsets: Int64Array, targets: UInt32Array, region: Int32Array, roots: Int64Array) -> Sccs:
+    """Find the SCCs that are reachable from ``roots``.
+
+    ``region`` defines the subgraph: a vertex exists if its entry is non-negative, and an edge if both ends have the
+    same entry.
     """
     vertices = offsets.size - 1
     component = np.full(vertices, -1, np.int32)
@@ -28,4 +37,4 @@ def find_sccs(
     path_edge = np.empty(vertices, np.int64)
     stacks = (pending, path, path_edge, path_visit)
     count = call(tarjan, offsets, targets, region, roots, roots.size, low, component, order, bounds, *stacks)
-    return component, order[: bounds[count]].copy(), bounds[: count + 1].copy()
+    return Sccs(component, order[: bounds[count]].copy(), bounds[: count + 1].copy())

@@ -31,11 +31,7 @@ class PathTree:
 
 
 def breadth_first(
-    offsets: Int64Array,
-    targets: UInt32Array,
-    region: Int32Array,
-    sources: Int64Array,
-    start: Int32Array | None = None,
+    offsets: Int64Array, targets: UInt32Array, region: Int32Array, sources: Int64Array, start: Int32Array | None = None
 ) -> PathTree:
     """Search from ``sources``, each within its region. ``start`` gives their initial depths, 0 by default."""
     if start is None:

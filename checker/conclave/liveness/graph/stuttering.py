@@ -63,9 +63,8 @@ def with_stuttering(graph: Graph, fairness: FairnessGroups, copies: bool) -> Stu
     if not idle.size:
         return plain
     new_targets = np.arange(states, states + idle.size, dtype=np.uint32) if copies else idle.astype(np.uint32)
-    arrays = append_edges(
-        graph.offsets, graph.targets, graph.labels, idle, new_targets, label, states + (idle.size if copies else 0)
-    )
+    total = states + (idle.size if copies else 0)
+    arrays = append_edges(graph, idle, new_targets, label, total)
     return StutteringGraph(Graph(*arrays, graph.initial), extended, idle, label, states, copies)
 
 
@@ -81,17 +80,11 @@ def idle_states(offsets: Int64Array, labels: UInt32Array, group_of_label: Int32A
 
 
 def append_edges(
-    offsets: Int64Array,
-    targets: UInt32Array,
-    labels: UInt32Array,
-    sources: Int64Array,
-    new_targets: UInt32Array,
-    label: int,
-    states: int,
+    graph: Graph, sources: Int64Array, new_targets: UInt32Array, label: int, states: int
 ) -> tuple[Int64Array, UInt32Array, UInt32Array]:
     """Return the offsets, targets and labels after appending one edge to each of the ascending ``sources``."""
     out_offsets = np.empty(states + 1, np.int64)
-    out_targets, out_labels = np.empty((2, targets.size + sources.size), np.uint32)
-    graph = (offsets, offsets.size - 1, targets, labels)
-    call(insert_edges, *graph, sources, sources.size, new_targets, label, states, out_offsets, out_targets, out_labels)
+    out_targets, out_labels = np.empty((2, graph.transitions + sources.size), np.uint32)
+    inputs = (graph.offsets, graph.states, graph.targets, graph.labels, sources)
+    call(insert_edges, *inputs, sources.size, new_targets, label, states, out_offsets, out_targets, out_labels)
     return out_offsets, out_targets, out_labels

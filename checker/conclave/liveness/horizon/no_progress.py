@@ -16,6 +16,7 @@ two. The caller continues beyond the horizon to find out whether the algorithm m
 from __future__ import annotations
 
 from functools import cached_property
+from typing import NamedTuple
 
 import numpy as np
 
@@ -29,6 +30,14 @@ from conclave.liveness.graph.valuation import Valuation
 from conclave.liveness.horizon.obligations import ProgressObligation
 from conclave.liveness.ltl.short_lassos import PathStages, path_along
 from conclave.liveness.run_graph import RunGraph
+
+
+class AttemptMasks(NamedTuple):
+    """The states from which every run to the horizon makes an attempt, attempts every cut rule, or makes two."""
+
+    once: BoolArray
+    every_rule: BoolArray
+    twice: BoolArray
 
 
 class NoProgressCandidates:
@@ -46,35 +55,34 @@ class NoProgressCandidates:
         self._is_cut = np.arange(runs.labels.count) >= runs.labels.steps
         self._is_sink = np.arange(graph.states) == graph.states - 1
 
-    def by_attempts(self) -> tuple[BoolArray, BoolArray, BoolArray]:
-        """Return three state masks: all candidates, those that attempt every cut rule, and those with two attempts."""
+    def by_attempts(self) -> AttemptMasks:
+        """Return the candidates, classified by their attempts."""
         hopeless, empty = self._hopeless, np.zeros(self._runs.graph.states, np.bool_)
         if not hopeless.transitions:
-            return empty, empty, empty
+            return AttemptMasks(empty, empty, empty)
         rules = self._runs.exploration.system.rules
         is_fault = np.array([rule.kind is RuleKind.FAULT for rule in rules])[self._rule_of]
         is_cut, masks = self._count_attempts(_subgraph(hopeless, ~is_fault[hopeless.labels]))
         if self._all_steps and (_reaches(hopeless, self._is_sink) & ~is_cut).any():  # only faults continue
-            masks = [np.where(is_cut, a, b) for a, b in zip(masks, self._count_attempts(hopeless)[1], strict=True)]
-        if not masks[0].any():
-            return empty, empty, empty
+            _, with_faults = self._count_attempts(hopeless)
+            masks = AttemptMasks(*(np.where(is_cut, a, b) for a, b in zip(masks, with_faults, strict=True)))
+        if not masks.once.any():
+            return AttemptMasks(empty, empty, empty)
         is_open = (self.depth >= 0) & (self._triggers if self._obligation.is_immediate else True)
-        once, every_rule, twice = (part[:-1] & is_open for part in masks)
-        return once, every_rule, twice
+        return AttemptMasks(*(mask[:-1] & is_open for mask in masks))
 
-    def _count_attempts(self, graph: Graph) -> tuple[BoolArray, list[BoolArray]]:
-        """Return the states of ``graph`` that reach the sink, and the three masks of ``by_attempts`` among them."""
+    def _count_attempts(self, graph: Graph) -> tuple[BoolArray, AttemptMasks]:
+        """Return the states of ``graph`` that reach the sink, and the attempts that they make."""
         reaches_sink = _reaches(graph, self._is_sink)
         cut_rules = np.unique(self._rule_of[graph.labels[self._is_cut[graph.labels]]])
         without_attempts = _subgraph(graph, (np.isin(self._rule_of, cut_rules) == self._is_cut)[graph.labels])
         no_attempt = _reaches(without_attempts, self._is_sink)
         by_all = reaches_sink & ~no_attempt
         for rule in cut_rules if by_all.any() and cut_rules.size > 1 else ():
-            by_all &= ~_reaches(
-                _subgraph(graph, ((self._rule_of == rule) == self._is_cut)[graph.labels]), self._is_sink
-            )
+            without_rule = _subgraph(graph, ((self._rule_of == rule) == self._is_cut)[graph.labels])
+            by_all &= ~_reaches(without_rule, self._is_sink)
         one_attempt = _reaches(without_attempts, no_attempt | has_successor(graph.offsets, graph.targets, no_attempt))
-        return reaches_sink, [reaches_sink & ~no_attempt, by_all, reaches_sink & ~one_attempt]
+        return reaches_sink, AttemptMasks(reaches_sink & ~no_attempt, by_all, reaches_sink & ~one_attempt)
 
     @cached_property
     def _rule_of(self) -> Int32Array:
@@ -96,9 +104,8 @@ class NoProgressCandidates:
 
     def _descendants(self, state: int) -> BoolArray:
         graph = self._hopeless
-        return (
-            breadth_first(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), np.array([state])).depth >= 0
-        )
+        region = np.zeros(graph.states, np.int32)
+        return breadth_first(graph.offsets, graph.targets, region, np.array([state])).depth >= 0
 
     @cached_property
     def _at_horizon(self) -> BoolArray:
@@ -131,9 +138,8 @@ class NoProgressCandidates:
         is_met = self._goal_states(self._obligation.met, self._full_graph)[:-1]
         roots = np.flatnonzero(self._triggers & ~is_met)
         region[is_met] = -1
-        return PathStages(
-            [to_trigger, breadth_first(graph.offsets, graph.targets, region, roots, to_trigger.depth[roots])]
-        )
+        from_trigger = breadth_first(graph.offsets, graph.targets, region, roots, to_trigger.depth[roots])
+        return PathStages([to_trigger, from_trigger])
 
     def _goal_states(self, goals: tuple[Formula, ...], graph: Graph) -> BoolArray:
         """Return the states that satisfy a goal predicate or enable a goal step."""

@@ -56,14 +56,14 @@ def _evaluate_steps(
     """Yield each step, the states that enable it, and its message code in each of them."""
     terms = Terms()
     batch: list[tuple[CutOffStep, list[Predicate]]] = []
-    for k, step in enumerate(steps):
+    for step in steps:
         code = code_of(step) or terms.int(0)
         bits = [terms.truth(terms.extract(code, bit, 1)) for bit in range(code.high.bit_length())]
         predicates = [Predicate("", part, (), terms.false) for part in (step.condition, *bits)]
         if batch and sum(len(batched) for _, batched in batch) + len(predicates) > PREDICATES_PER_PASS:
             yield from _evaluate_batch(batch, masks)
             batch = []
-        batch.append((steps[k], predicates))
+        batch.append((step, predicates))
     if batch:
         yield from _evaluate_batch(batch, masks)
 
@@ -96,9 +96,8 @@ class SinkGraph:
         targets = np.insert(graph.targets[kept], slots, graph.states)
         labels = np.insert(graph.labels[kept], slots, beyond.indices + np.uint32(first))
         offsets = offsets + np.searchsorted(beyond.states, np.arange(graph.states + 1))
-        return SinkGraph(
-            Graph.from_arrays(np.append(offsets, offsets[-1]), targets, labels, graph.initial), kept, slots
-        )
+        extended = Graph.from_arrays(np.append(offsets, offsets[-1]), targets, labels, graph.initial)
+        return SinkGraph(extended, kept, slots)
 
     def extend_states(self, values: BoolArray) -> BoolArray:
         """Extend a mask over the original states to the sink."""

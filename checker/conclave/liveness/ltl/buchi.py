@@ -12,7 +12,7 @@ PSTV 1995.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import reduce
 from itertools import islice, pairwise
 from operator import or_
@@ -189,10 +189,7 @@ def _minimize(rows: list[set[BuchiTransition]], sets: int) -> tuple[tuple[BuchiT
         if len(numbers) == len(set(block)):
             break
         block = refined
-    merged: dict[int, set[BuchiTransition]] = {}
-    for state, row in enumerate(live):
-        if state in useful:
-            merged[block[state]] = {BuchiTransition(t.positive, t.negative, block[t.target], t.accepts) for t in row}
+    merged = {block[s]: {replace(t, target=block[t.target]) for t in live[s]} for s in sorted(useful)}
     if 0 not in useful:
         return ()
     # Renumber the reachable blocks breadth first.
@@ -203,13 +200,8 @@ def _minimize(rows: list[set[BuchiTransition]], sets: int) -> tuple[tuple[BuchiT
             if transition.target not in new_number:
                 new_number[transition.target] = len(new_number)
                 order.append(transition.target)
-    return tuple(
-        tuple(
-            BuchiTransition(t.positive, t.negative, new_number[t.target], t.accepts)
-            for t in sorted(merged[old], key=repr)
-        )
-        for old in order
-    )
+    ordered = (sorted(merged[old], key=repr) for old in order)
+    return tuple(tuple(replace(t, target=new_number[t.target]) for t in row) for row in ordered)
 
 
 def _useful_states(rows: list[set[BuchiTransition]], sets: int) -> set[int]:

@@ -11,6 +11,7 @@ Lichtenstein, A. Pnueli, *Checking that finite state concurrent programs satisfy
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import NamedTuple
 
 import numpy as np
 
@@ -19,7 +20,7 @@ from conclave.liveness.graph.fairness import FairnessGroups, FairnessKind
 from conclave.liveness.graph.kernel_calls import call
 from conclave.liveness.graph.kernels_csr import SETTLED, trim_sources
 from conclave.liveness.graph.kernels_scc import classify_components
-from conclave.liveness.graph.scc import find_sccs
+from conclave.liveness.graph.scc import Sccs, find_sccs
 from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
 
 EMPTY = np.empty(0, np.int32)
@@ -58,18 +59,8 @@ class Arena:
         edge_acceptance: Int32Array = EMPTY,
         required: int = 0,
     ) -> Arena:
-        return Arena(
-            graph,
-            fairness,
-            graph.offsets,
-            graph.targets,
-            graph.labels,
-            EMPTY,
-            vertex_acceptance,
-            edge_acceptance,
-            required,
-            True,
-        )
+        arrays = graph.offsets, graph.targets, graph.labels
+        return Arena(graph, fairness, *arrays, EMPTY, vertex_acceptance, edge_acceptance, required, stutters=True)
 
     @property
     def vertices(self) -> int:
@@ -117,10 +108,10 @@ def _refine_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairScc
     vertices: list[Int32Array] = []
     sizes: list[Int64Array] = []
     while roots.size:
-        component, order, bounds = find_sccs(arena.offsets, arena.targets, region, roots)
-        region, roots, fair, fair_sizes = classify_sccs(arena, component, order, bounds)
-        vertices.append(fair)
-        sizes.append(fair_sizes)
+        classes = classify_sccs(arena, find_sccs(arena.offsets, arena.targets, region, roots))
+        region, roots = classes.next_region, classes.next_roots
+        vertices.append(classes.fair_vertices)
+        sizes.append(classes.fair_sizes)
     all_sizes = np.concatenate([np.zeros(1, np.int64), *sizes])
     return FairSccs(np.concatenate([EMPTY, *vertices]), np.cumsum(all_sizes))
 
@@ -141,14 +132,21 @@ def accepting_terminals(arena: Arena, region: Int32Array) -> Int64Array:
     return np.asarray(terminals[visited & arena.required == arena.required], np.int64)
 
 
-def classify_sccs(
-    arena: Arena, component: Int32Array, order: Int32Array, bounds: Int32Array
-) -> tuple[Int32Array, Int64Array, Int32Array, Int64Array]:
-    """Classify each SCC as fair, unfair or undecided.
+class SccClasses(NamedTuple):
+    """The fair SCCs of one decomposition, and the input of the next.
 
-    Return the regions and roots for the next decomposition, then the vertices and sizes of the fair SCCs. The regions
-    are the undecided SCCs without the states that enable a strongly fair group that is never taken.
+    The next regions are the undecided SCCs without the states that enable a strongly fair group that is never taken.
     """
+
+    next_region: Int32Array
+    next_roots: Int64Array
+    fair_vertices: Int32Array
+    fair_sizes: Int64Array
+
+
+def classify_sccs(arena: Arena, sccs: Sccs) -> SccClasses:
+    """Classify each SCC as fair, unfair or undecided."""
+    component, order, bounds = sccs
     weak = np.array([kind is FairnessKind.WEAK for kind in arena.fairness.kinds], np.bool_)
     groups, group_of_label = weak.size, arena.fairness.group_of_label
     next_region = EMPTY if weak.all() else np.full(arena.vertices, -1, np.int32)
@@ -166,4 +164,4 @@ def classify_sccs(
         *(*per_group, np.empty(groups, np.int32)),
         *(next_region, next_roots, fair, sizes, counts),
     )
-    return next_region, next_roots[: counts[0]].copy(), fair[:members].copy(), sizes[: counts[1]].copy()
+    return SccClasses(next_region, next_roots[: counts[0]].copy(), fair[:members].copy(), sizes[: counts[1]].copy())

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Iterable
 from dataclasses import dataclass
+from itertools import combinations
+from typing import NamedTuple
 
 import numpy as np
 
-from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array, UInt32Array
+from conclave.liveness.graph.csr import Int32Array, Int64Array, UInt32Array
 from conclave.liveness.graph.fairness import FairnessKind
 from conclave.liveness.graph.kernel_calls import call
 from conclave.liveness.graph.kernels_paths import copy_subgraph, walk_to_nearest
@@ -16,15 +19,26 @@ from conclave.liveness.ltl.emptiness import Arena
 Loop = list[int]
 """A sequence of edge indices of an SCC."""
 
-LoopProgress = tuple[int, int, frozenset[int], frozenset[int], frozenset[int]]
-"""A state of the exact search: the vertex, the acceptance sets still to visit, the weakly fair groups still to serve,
-and the strongly fair groups that were enabled and that were taken so far.
-"""
 
 MAX_EXACT_VISITS = 1_500
 MAX_LENGTH_TO_SHORTEN = 100
 
 MAX_EXACT_VERTICES = 200
+
+
+class LoopProgress(NamedTuple):
+    """A state of the exact search.
+
+    acceptance: the bit set of the acceptance sets that are still to be visited.
+    weak: the weakly fair groups that have always been enabled and never taken.
+    enabled, taken: the strongly fair groups that have been enabled, and that have been taken.
+    """
+
+    vertex: int
+    acceptance: int
+    weak: frozenset[int]
+    enabled: frozenset[int]
+    taken: frozenset[int]
 
 
 @dataclass(frozen=True)
@@ -42,69 +56,18 @@ class SccGraph:
     def extract(arena: Arena, vertices: Int32Array) -> SccGraph:
         local = np.full(arena.vertices, -1, np.int32)
         local[vertices] = np.arange(vertices.size, dtype=np.int32)
-        offsets, targets, labels, accepts = induced_subgraph(
-            arena.offsets, arena.targets, arena.labels, arena.edge_acceptance, vertices, local
-        )
+        max_edges = int((arena.offsets[vertices + 1] - arena.offsets[vertices]).sum())
+        offsets = np.empty(vertices.size + 1, np.int64)
+        targets, labels = np.empty((2, max_edges), np.uint32)
+        accepts = np.empty(max_edges if arena.edge_acceptance.size else 0, np.int32)
+        graph = (arena.offsets, arena.targets, arena.labels, arena.edge_acceptance, arena.edge_acceptance.size)
+        count = call(copy_subgraph, *graph, vertices, vertices.size, local, offsets, targets, labels, accepts)
+        targets, labels, accepts = targets[:count].copy(), labels[:count].copy(), accepts[:count].copy()
         acceptance = arena.vertex_acceptance[vertices] if arena.vertex_acceptance.size else arena.vertex_acceptance
         return SccGraph(vertices, offsets, targets, labels, accepts, acceptance)
 
     def source(self, edge: int) -> int:
         return int(np.searchsorted(self.offsets, edge, side="right")) - 1
-
-
-def induced_subgraph(
-    offsets: Int64Array,
-    targets: UInt32Array,
-    labels: UInt32Array,
-    acceptance: Int32Array,
-    members: Int32Array,
-    local: Int32Array,
-) -> tuple[Int64Array, UInt32Array, UInt32Array, Int32Array]:
-    """Return the offsets, targets, labels and acceptance of the edges between ``members``, in ``local`` numbers."""
-    max_edges = int((offsets[members + 1] - offsets[members]).sum())
-    starts = np.empty(members.size + 1, np.int64)
-    heads, tags = np.empty((2, max_edges), np.uint32)
-    accepts = np.empty(max_edges if acceptance.size else 0, np.int32)
-    graph = (offsets, targets, labels, acceptance, acceptance.size)
-    count = call(copy_subgraph, *graph, members, members.size, local, starts, heads, tags, accepts)
-    return starts, heads[:count].copy(), tags[:count].copy(), accepts[:count].copy()
-
-
-def shortest_walk(
-    offsets: Int64Array,
-    targets: UInt32Array,
-    labels: UInt32Array,
-    vertex_sets: Int32Array,
-    edge_sets: Int32Array,
-    states: Int32Array,
-    state_offsets: Int64Array,
-    state_labels: UInt32Array,
-    group_of_label: Int32Array,
-    start: int,
-    goal: int,
-    acceptance: int,
-    take: BoolArray,
-    disable: BoolArray,
-    parent_edge: Int64Array,
-    parent: Int32Array,
-    queue: Int32Array,
-    walk: Int64Array,
-) -> Int64Array:
-    """Return the edges of a shortest non-empty walk from ``start`` to any of the following goals.
-
-    goal: a vertex, or -1.
-    acceptance: a bit set of acceptance sets to visit.
-    take, disable: the groups to take, and the groups for which to reach a vertex that disables them.
-
-    The last four arrays are buffers with a slot per vertex, plus one in ``walk``. ``parent_edge`` must be all -1, and
-    is left so.
-    """
-    component = (offsets, targets, labels, vertex_sets, vertex_sets.size, edge_sets, edge_sets.size)
-    graph = (states, state_offsets, state_labels, group_of_label, group_of_label.size)
-    enabled_at = np.full(take.size, -1, np.int64)
-    goals = (start, goal, acceptance, take, disable, take.size, enabled_at)
-    length = call(walk_to_nearest, *component, *graph, *goals, parent_edge, parent, queue, walk)
-    return walk[:length][::-1]
 
 
 class LoopFinder:
@@ -117,21 +80,16 @@ class LoopFinder:
         self._enabled: dict[int, frozenset[int]] = {}
         self.strong = [kind is FairnessKind.STRONG for kind in arena.fairness.kinds]
         vertices = component.vertices
-        self.buffers = (
-            np.full(vertices.size, -1, np.int64),
-            np.empty(vertices.size, np.int32),
-            np.empty(vertices.size, np.int32),
-            np.empty(vertices.size + 1, np.int64),
-        )
+        self._parent_edge = np.full(vertices.size, -1, np.int64)  # each walk resets it to -1
+        self._parent, self._queue = np.empty((2, vertices.size), np.int32)
+        self._walk = np.empty(vertices.size + 1, np.int64)
         self.states = np.ascontiguousarray(arena.state_of[vertices] if arena.state_of.size else vertices, np.int32)
 
     def enabled(self, vertex: int) -> frozenset[int]:
         """Return the fairness groups that ``vertex`` enables."""
-        groups = self._enabled.get(vertex)
-        if groups is None:
-            groups = self.arena.fairness.enabled(self.arena.graph, int(self.states[vertex]))
-            self._enabled[vertex] = groups
-        return groups
+        if vertex not in self._enabled:
+            self._enabled[vertex] = self.arena.fairness.enabled(self.arena.graph, int(self.states[vertex]))
+        return self._enabled[vertex]
 
     def loop(self, start: int) -> Loop:
         """Return a short fair loop through ``start``."""
@@ -157,37 +115,23 @@ class LoopFinder:
         return sets
 
     def walk(
-        self,
-        start: int,
-        goal: int,
-        acceptance: int = 0,
-        take: set[int] | None = None,
-        disable: set[int] | None = None,
+        self, start: int, goal: int, acceptance: int = 0, take: Iterable[int] = (), disable: Iterable[int] = ()
     ) -> Loop:
-        """Call ``shortest_walk`` on this SCC."""
-        groups = self.arena.fairness.groups
-        masks = np.zeros((2, groups), np.bool_)
-        masks[0, list(take or ())] = True
-        masks[1, list(disable or ())] = True
-        component, graph = self.component, self.arena.graph
-        edges = shortest_walk(
-            component.offsets,
-            component.targets,
-            component.labels,
-            component.vertex_acceptance,
-            component.edge_acceptance,
-            self.states,
-            graph.offsets,
-            graph.labels,
-            self.arena.fairness.group_of_label,
-            start,
-            goal,
-            acceptance,
-            masks[0],
-            masks[1],
-            *self.buffers,
-        )
-        return [int(edge) for edge in edges]
+        """Return a shortest non-empty walk from ``start`` to any of the following goals.
+
+        goal: a vertex, or -1.
+        acceptance: a bit set of acceptance sets to visit.
+        take, disable: the groups to take, and the groups for which to reach a vertex that disables them.
+        """
+        scc, graph, fairness = self.component, self.arena.graph, self.arena.fairness
+        masks = np.zeros((2, fairness.groups), np.bool_)
+        masks[0, list(take)] = masks[1, list(disable)] = True
+        sets = (scc.vertex_acceptance, scc.vertex_acceptance.size, scc.edge_acceptance, scc.edge_acceptance.size)
+        groups = (self.states, graph.offsets, graph.labels, fairness.group_of_label, fairness.group_of_label.size)
+        goals = (start, goal, acceptance, *masks, fairness.groups, np.full(fairness.groups, -1, np.int64))
+        buffers = (self._parent_edge, self._parent, self._queue, self._walk)
+        length = call(walk_to_nearest, scc.offsets, scc.targets, scc.labels, *sets, *groups, *goals, *buffers)
+        return [int(edge) for edge in self._walk[:length][::-1]]
 
     def is_fair(self, loop: Loop) -> bool:
         """Return whether ``loop`` visits all acceptance sets and satisfies all fairness constraints."""
@@ -242,13 +186,9 @@ class LoopFinder:
         """Search breadth first for a shortest fair loop through ``start``. Give up after ``MAX_EXACT_VISITS``."""
         component = self.component
         enabled = self.enabled(start)
-        initial: LoopProgress = (
-            start,
-            self.arena.required & ~self.accepts(start, None),
-            frozenset(group for group in enabled if not self.strong[group]),
-            frozenset(group for group in enabled if self.strong[group]),
-            frozenset(),
-        )
+        strong = frozenset(group for group in enabled if self.strong[group])
+        acceptance = self.arena.required & ~self.accepts(start, None)
+        initial = LoopProgress(start, acceptance, enabled - strong, strong, frozenset())
         parents: dict[LoopProgress, tuple[LoopProgress, int] | None] = {initial: None}
         queue = deque([initial])
         while queue and len(parents) <= MAX_EXACT_VISITS:
@@ -257,15 +197,14 @@ class LoopFinder:
             for edge in range(int(component.offsets[vertex]), int(component.offsets[vertex + 1])):
                 target, group = int(component.targets[edge]), self.group(edge)
                 now_enabled = self.enabled(target)
-                after: LoopProgress = (
+                after = LoopProgress(
                     target,
                     missing & ~self.accepts(vertex, edge) & ~self.accepts(target, None),
                     (weak & now_enabled) - {group},
                     seen | frozenset(g for g in now_enabled if self.strong[g]),
                     taken | {group} if group >= 0 and self.strong[group] else taken,
                 )
-                done = target == start and not after[1] and not after[2] and after[3] <= after[4]
-                if done:
+                if target == start and not after.acceptance and not after.weak and after.enabled <= after.taken:
                     loop = [edge]
                     link = parents[progress]
                     while link is not None:
@@ -279,18 +218,10 @@ class LoopFinder:
 
     def remove_detours(self, loop: Loop) -> Loop:
         """Cut inner cycles out of ``loop``, longest first, as long as it stays fair."""
-        improved = True
-        while improved:
-            improved = False
-            visits = [self.component.source(edge) for edge in loop]
-            cycles = [
-                (j - i, i, j) for i in range(len(loop)) for j in range(i + 1, len(loop)) if visits[i] == visits[j]
-            ]
-            for _, i, j in sorted(cycles, reverse=True):
-                for shorter in (loop[i:j], loop[:i] + loop[j:]):
-                    if self.is_fair(shorter):
-                        loop, improved = shorter, True
-                        break
-                if improved:
-                    break
+        visits = [self.component.source(edge) for edge in loop]
+        cycles = [(j - i, i, j) for i, j in combinations(range(len(loop)), 2) if visits[i] == visits[j]]
+        for _, i, j in sorted(cycles, reverse=True):
+            for shorter in (loop[i:j], loop[:i] + loop[j:]):
+                if self.is_fair(shorter):
+                    return self.remove_detours(shorter)
         return loop

@@ -22,36 +22,28 @@ from conclave.liveness.run_graph import RunGraph
 
 
 def check_growing(
-    runs: RunGraph, resting: StutteringGraph, formula: Formula, valuation: Valuation
+    runs: RunGraph, variant: StutteringGraph, formula: Formula, valuation: Valuation
 ) -> TemporalResult | None:
     """Return a violation of an LTL formula by a run whose counters grow forever, or None.
 
     Each label is split by the set of counter types whose minimum the transition raises.
     """
-    graph, labels = resting.graph, resting.label + 1
+    graph, labels = variant.graph, variant.label + 1
     offsets = (runs.graph if runs.sink is None else runs.sink.graph).offsets
     for fair, raising in runs.growth_cases():
         growth, growth_of_label = np.zeros(graph.transitions, np.uint32), np.arange(labels << len(raising)) // labels
         steps = {name: np.tile(values, 1 << len(raising)) for name, values in valuation.steps.items()}
         goal = runs.weaken(formula)
         for k, grows in enumerate(raising):
-            growth |= np.insert(runs.extend_to_sink(grows), offsets[resting.idle + 1], False).astype(
-                np.uint32
-            ) << np.uint32(k)
-            step = StepAtom(f"lowest number {k} grows")
+            raises = np.insert(runs.extend_to_sink(grows), offsets[variant.idle + 1], False)
+            growth |= raises.astype(np.uint32) << np.uint32(k)
+            step = StepAtom(f"minimum {k} grows")
             steps[step.name] = growth_of_label >> k & 1 == 1
             goal |= Eventually(Always(~step))
         split = Graph(graph.offsets, graph.targets, graph.labels + np.uint32(labels) * growth, graph.initial)
         groups = np.tile(np.append(fair.group_of_label, np.int32(-1)), 1 << len(raising))
-        result = check(
-            split,
-            goal,
-            valuation.atoms,
-            steps,
-            FairnessGroups(groups, fair.kinds),
-            finds_vacuity=False,
-            free_memory=runs.free_memory,
-        )
+        fairness = FairnessGroups(groups, fair.kinds)
+        result = check(split, goal, valuation.atoms, steps, fairness, finds_vacuity=False, free_memory=runs.free_memory)
         if result.lasso is not None:
             return replace(result, lasso=_restore_labels(result.lasso, labels))
     return None

@@ -67,15 +67,10 @@ def observe(
     """Record the atoms of ``formula`` and the fairness groups at each position of ``lasso``."""
     positions = []
     for state, label in zip(lasso.states, lasso.labels, strict=True):
-        positions.append(
-            Position(
-                state,
-                frozenset(name for name in atoms_of(formula) if valuation.atoms[name][state]),
-                frozenset(name for name in steps_of(formula) if label != STUTTER and valuation.steps[name][label]),
-                fairness.enabled(graph, state),
-                frozenset({fairness.group(label)} - {-1}),
-            )
-        )
+        atoms = frozenset(name for name in atoms_of(formula) if valuation.atoms[name][state])
+        steps = frozenset(name for name in steps_of(formula) if label != STUTTER and valuation.steps[name][label])
+        taken = frozenset({fairness.group(label)} - {-1})
+        positions.append(Position(state, atoms, steps, fairness.enabled(graph, state), taken))
     return ObservedRun(tuple(positions), len(lasso.prefix), lasso.loop[-1][1])
 
 

@@ -68,9 +68,8 @@ def _conjunction(parts: Sequence[Nnf]) -> Formula:
 
 def _to_formula(state: Nnf) -> Formula:
     if isinstance(state, NnfAnd | NnfOr):
-        return _balanced_tree(
-            And if isinstance(state, NnfAnd) else Or, [*map(_to_formula, sorted_operands(state.parts))]
-        )
+        operands = [*map(_to_formula, sorted_operands(state.parts))]
+        return _balanced_tree(And if isinstance(state, NnfAnd) else Or, operands)
     if isinstance(state, Literal):
         return state.atom if state.positive else ~state.atom
     assert isinstance(state, NnfConstant)
@@ -80,6 +79,6 @@ def _to_formula(state: Nnf) -> Formula:
 def _balanced_tree(operator: type[And | Or], parts: Sequence[Formula]) -> Formula:
     """Join ``parts`` in a balanced tree, since a chain of thousands would overflow the stack."""
     half = len(parts) // 2
-    return (
-        operator(_balanced_tree(operator, parts[:half]), _balanced_tree(operator, parts[half:])) if half else parts[0]
-    )
+    if not half:
+        return parts[0]
+    return operator(_balanced_tree(operator, parts[:half]), _balanced_tree(operator, parts[half:]))

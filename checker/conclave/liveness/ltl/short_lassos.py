@@ -83,11 +83,7 @@ def chained_lasso(arenas: Sequence[Arena], fair: FairSccs, stages: PathStages, p
     return _assemble(prefix_arena, stages, int(members[start]), tuple(loop))
 
 
-def loops_in(
-    arena: Arena,
-    members: Int32Array,
-    distance: Int64Array,
-) -> list[tuple[int, Steps]]:
+def loops_in(arena: Arena, members: Int32Array, distance: Int64Array) -> list[tuple[int, Steps]]:
     """Return some fair loops of one SCC, each as the index of its entry in ``members`` and its steps."""
     first = int(members[0])
     if members.size == 1 and arena.offsets[first] == arena.offsets[first + 1]:

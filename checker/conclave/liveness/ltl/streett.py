@@ -165,10 +165,8 @@ class _SccEdges:
         self._states = arena.state_of[self._sources]
         labels = arena.labels[self.edges]
         self._labels = np.where(labels == NO_STEP, -1, labels.astype(np.int64))  # -1 is stuttering: no atom holds
-        self._valuation = Valuation(
-            valuation.atoms,
-            {name: np.append(values, False).astype(np.bool_) for name, values in valuation.steps.items()},
-        )
+        steps = {name: np.append(values, False).astype(np.bool_) for name, values in valuation.steps.items()}
+        self._valuation = Valuation(valuation.atoms, steps)
 
     def holds(self, formula: Formula) -> BoolArray:
         """Evaluate a non-temporal formula on each edge and its source state."""

@@ -77,9 +77,8 @@ class QuotientGraph(RunGraph):
         is_open = self.exploration.model.counting or self.sink is not None
         if not self.can_permute_labels or self.search.symmetry.group.nodes > MAX_PERMUTED_NODES or is_open:
             raise NeedsFullGraph  # growing counters change the fairness constraints
-        checker = _QuotientChecker(
-            self.ltl_graph.graph, valuation, self.ltl_graph.fairness, self.free_memory, runs=self
-        )
+        variant = self.ltl_graph
+        checker = _QuotientChecker(variant.graph, valuation, variant.fairness, self.free_memory, runs=self)
         lasso = checker.counterexample(formula)
         vacuous = find_vacuity(formula, checker.holds) if lasso is None else None
         return TemporalResult(lasso is None, lasso, vacuous=vacuous)
@@ -101,10 +100,10 @@ class QuotientGraph(RunGraph):
         states, labels = self.search.runs.lift(np.stack([self.search.quotient.state(number) for number in numbers]))
         return self.exploration.decode_path(states, labels)
 
-    def lasso(self, decode_lasso: Lasso) -> tuple[State, list[Step], int]:
-        assert isinstance(decode_lasso, QuotientLasso)
-        initial, steps = self.exploration.decode_path(decode_lasso.concrete_states, decode_lasso.concrete_labels)
-        return initial, steps, decode_lasso.prefix_length
+    def lasso(self, lasso: Lasso) -> tuple[State, list[Step], int]:
+        assert isinstance(lasso, QuotientLasso)
+        initial, steps = self.exploration.decode_path(lasso.concrete_states, lasso.concrete_labels)
+        return initial, steps, lasso.prefix_length
 
     def permutations(self, transitions: Int64Array) -> Permutations:
         """Return the permutation that each of these transitions of ``ltl_graph`` applies to the nodes."""
@@ -117,9 +116,8 @@ class QuotientGraph(RunGraph):
         address, threads = search.symmetry.names_step, self.exploration.request.threads
         inverses = weigh(search.quotient, address, offsets, (1 << 32) - 1, threads)
         if self.ltl_graph.graph.transitions > inverses.size:  # stuttering edges get the identity
-            inverses = np.insert(
-                inverses, offsets[self.ltl_graph.idle + 1], pack_names(range(search.symmetry.group.nodes))
-            )
+            identity = pack_names(range(search.symmetry.group.nodes))
+            inverses = np.insert(inverses, offsets[self.ltl_graph.idle + 1], identity)
         return inverses
 
     def permute_groups(self, perm: Permutation) -> Int64Array:
@@ -128,9 +126,8 @@ class QuotientGraph(RunGraph):
         label_image = np.arange(system.labels)
         for k, image in enumerate(self.search.prover.proved[perm].images):
             source, target = system.instances[k], system.instances[image]
-            messages = (
-                self._permute_messages(source.rule, perm) if source.message_code is not None else np.zeros(1, np.int64)
-            )
+            has_message = source.message_code is not None
+            messages = self._permute_messages(source.rule, perm) if has_message else np.zeros(1, np.int64)
             label_image[source.label : source.label + messages.size] = target.label + messages
         group_image = np.arange(self.fairness.groups)
         fair_labels = np.flatnonzero(group_of >= 0)
@@ -180,10 +177,8 @@ class _QuotientChecker(TemporalChecker):
         finite_steps, formula = split_finiteness_premise(formula)
         if finite_steps is not None:
             self.avoided = self.valuation.steps[finite_steps.name]
-            if (
-                not self.runs.formulas.is_invariant(finite_steps)
-                or (self.fairness.group_of_label[self.avoided] >= 0).any()
-            ):
+            is_fair = (self.fairness.group_of_label[self.avoided] >= 0).any()
+            if is_fair or not self.runs.formulas.is_invariant(finite_steps):
                 raise NeedsFullGraph
         for part in conjuncts(formula):
             shape = shape_of(part)

@@ -122,14 +122,14 @@ def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
 
 def lift_lasso(
     search: QuotientSearch,
-    linear: StutteringGraph,
+    ltl_graph: StutteringGraph,
     threads: ThreadAnalysis,
     fair: AnnotatedFairSccs,
     stages: PathStages,
 ) -> QuotientLasso:
     """Return a short concrete lasso into one of the fair SCCs, or raise ``TooLargeToUnfold``.
 
-    linear: the quotient graph with stuttering edges.
+    ltl_graph: the quotient graph with stuttering edges.
     """
     depth = stages.depth(np.arange(threads.arena.vertices, dtype=np.int32)).astype(np.int64)
     candidates: list[tuple[int, _Candidate]] = []
@@ -139,7 +139,7 @@ def lift_lasso(
         if depth[members].max() < 0:
             continue
         if scc is None:
-            is_copy = int(members[0]) >= linear.first  # the edge to a stuttering copy is not a step
+            is_copy = int(members[0]) >= ltl_graph.first  # the edge to a stuttering copy is not a step
             candidates.append((int(depth[members[0]]) - is_copy, _Candidate(int(members[0]))))
             continue
         if len([candidate for _, candidate in candidates if candidate.loop]) >= MAX_LOOPS_TRIED:
@@ -149,7 +149,7 @@ def lift_lasso(
             candidates += _find_candidates(unfolded, depth)
     if not candidates:
         raise TooLargeToUnfold
-    return _concretize(search, linear, threads, stages, min(candidates, key=lambda pair: pair[0])[1])
+    return _concretize(search, ltl_graph, threads, stages, min(candidates, key=lambda pair: pair[0])[1])
 
 
 def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> list[tuple[int, _Candidate]]:
@@ -168,10 +168,10 @@ def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> list[tuple[int
 
 
 def _concretize(
-    search: QuotientSearch, linear: StutteringGraph, threads: ThreadAnalysis, stages: PathStages, choice: _Candidate
+    search: QuotientSearch, ltl_graph: StutteringGraph, threads: ThreadAnalysis, stages: PathStages, choice: _Candidate
 ) -> QuotientLasso:
     """Replay a run of representatives as a run of the model."""
-    numbers = [linear.original(vertex) for vertex in stages.path(choice.entry)]
+    numbers = [ltl_graph.original(vertex) for vertex in stages.path(choice.entry)]
     if choice.unfolded is None and len(numbers) > 1 and numbers[-1] == numbers[-2]:
         numbers.pop()  # stuttering is not a step
     representatives = np.stack([search.quotient.state(number) for number in numbers])
@@ -193,11 +193,5 @@ def _concretize(
             index = int(np.flatnonzero(fits)[0])
             states.append(successors[index].copy())
             labels.append(int(options[index]))
-    return QuotientLasso(
-        initial=0,
-        prefix=(),
-        loop=((STUTTER, 0),),
-        concrete_states=np.stack(states),
-        concrete_labels=np.array(labels, np.uint32),
-        prefix_length=before,
-    )
+    run, taken = np.stack(states), np.array(labels, np.uint32)
+    return QuotientLasso(0, (), ((STUTTER, 0),), concrete_states=run, concrete_labels=taken, prefix_length=before)

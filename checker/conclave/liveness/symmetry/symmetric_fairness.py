@@ -30,7 +30,7 @@ from numpy.typing import NDArray
 
 from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array
 from conclave.liveness.graph.fairness import FairnessKind
-from conclave.liveness.graph.scc import find_sccs
+from conclave.liveness.graph.scc import Sccs, find_sccs
 from conclave.liveness.graph.shortest_paths import breadth_first
 from conclave.liveness.ltl.emptiness import Arena, FairSccs, accepting_terminals, trim_acyclic
 
@@ -86,8 +86,7 @@ class ThreadAnalysis:
             terminals = terminals[breadth_first(arena.offsets, arena.targets, region, roots).depth[terminals] >= 0]
         sccs: list[AnnotatedScc] = []
         while core_size != 0 and roots.size:
-            component, order, bounds = find_sccs(arena.offsets, arena.targets, region, roots)
-            fair, region = _CyclicSccs(self, component, order, bounds).classify()
+            fair, region = _CyclicSccs(self, find_sccs(arena.offsets, arena.targets, region, roots)).classify()
             sccs += fair
             roots = np.flatnonzero(region >= 0)
         sizes = [0, *[1] * terminals.size, *(scc.members.size for scc in sccs)]
@@ -102,7 +101,8 @@ class ThreadAnalysis:
 class _CyclicSccs:
     """The SCCs of a region that contain a cycle, renumbered from 0."""
 
-    def __init__(self, threads: ThreadAnalysis, component: Int32Array, order: Int32Array, bounds: Int32Array) -> None:
+    def __init__(self, threads: ThreadAnalysis, sccs: Sccs) -> None:
+        component, order, bounds = sccs
         self.threads, self.arena = threads, threads.arena
         sources = np.repeat(np.arange(self.arena.vertices), np.diff(self.arena.offsets))
         source_scc = component[sources]
@@ -184,10 +184,8 @@ class _CyclicSccs:
 
         def thread_index(vertices: Int64Array, items: Int64Array) -> Int64Array:
             """Return the flat (SCC, thread) index of each requirement, numbered as at its vertex."""
-            flat: Int64Array = (
-                component[vertices] * size + thread_of[component[vertices], to_root[frame_at[vertices], items]]
-            )
-            return flat
+            sccs = component[vertices]
+            return np.asarray(sccs * size + thread_of[sccs, to_root[frame_at[vertices], items]])
 
         # Count the (vertex, group) pairs that enable each thread, and mark the threads taken inside the SCC.
         group = fairness.group_of_label[arena.labels[self.edges]]
