@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from conclave import ANY
+from conclave import ANY, Param, Range, Var, rule, when
 from conclave.compiler.compile import compile_model
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.system import Predicate, TransitionSystem
@@ -20,7 +20,7 @@ from conclave.smt.bmc import BoundedSearch
 from conclave.smt.effort import Effort
 from conclave.smt.encoding import Encoding
 from conclave.smt.goal import SafetyGoal
-from conclave.smt.limits import Limits
+from conclave.smt.limits import ConflictLimitReached, Limits
 from conclave.smt.result import SymbolicResult
 from conclave.smt.rounds import RoundUnrolling
 from conclave.smt.sat import Z3Solver
@@ -165,3 +165,44 @@ def test_the_same_command_finds_the_same_run() -> None:
     runs = printed_with_any_hashes(ASK)
     assert len(runs) == 1
     assert "on_identity" in runs.pop()
+
+
+class Fork(Model):
+    """One branch takes four steps in a single round, then fails. The other takes one step in each round."""
+
+    rounds = Param(2)
+    fast = Var(Range(5))
+    slow = Var(Range(rounds + 1))
+
+    @rule(k=Range(4))
+    def sprint(self, k: int) -> None:
+        when(self.slow == 0 and self.fast == k)
+        self.fast = k + 1
+
+    @rule
+    def walk(self) -> None:
+        when(self.fast == 0 and self.slow < self.rounds)
+        self.slow = self.slow + 1
+
+    def is_safe(self) -> bool:
+        return self.fast < 4
+
+
+class HardSolver(Z3Solver):
+    def is_sat(self, assumptions):
+        if self.max_conflicts == sat.HARD_CONFLICTS:
+            raise ConflictLimitReached("hard")
+        return super().is_sat(assumptions)
+
+
+@pytest.mark.parametrize("length", [2, 3, 4])
+def test_enumerated_steps_do_not_count_as_checked_rounds(length: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The unrolling was extended for another property, and enumeration stops early, at any depth."""
+    system = compile_model(Fork(rounds=length))
+    predicate = system.compile_predicate("is safe", Fork.is_safe)
+    for max_states in range(1, 9):
+        monkeypatch.setattr(bmc, "MAX_ENUMERATED", max_states)
+        rounds = RoundUnrolling(SystemCircuit(Encoding(system)), HardSolver(Limits()))
+        while rounds.extend():
+            pass
+        assert search(rounds, predicate, Scope.ALWAYS, 20).outcome is Outcome.VIOLATED, max_states

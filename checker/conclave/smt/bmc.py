@@ -54,6 +54,8 @@ class BoundedSearch:
         has_fallback = self._can_enumerate or effort.rounds_only
         self._max_conflicts = max_conflicts or (sat.HARD_CONFLICTS if has_fallback else NO_LIMIT)
         self._safe_depth = -1
+        self._safe_rounds = -1
+        """Enumeration raises only ``_safe_depth``, which counts steps: k rounds can take far more than k steps."""
         self._enumerated = 0
         rounds.clauses.solver.limits = limits
 
@@ -88,10 +90,10 @@ class BoundedSearch:
         rounds, goal = self._rounds, self._goal
         failures = rounds.at_end(rounds.system.cone(goal.violated, goal.undefined, goal.error))
         bad = rounds.circuit.any_of(failures)
-        fresh = rounds.last_round_used if self._safe_depth == len(rounds) - 1 else []
+        fresh = rounds.last_round_used if self._safe_rounds == len(rounds) - 1 else []
         if not rounds.clauses.is_sat(bad, *fresh):
             rounds.clauses.add_clause(bad ^ 1, *[used ^ 1 for used in fresh])
-            self._safe_depth = max(self._safe_depth, len(rounds))
+            self._safe_rounds, self._safe_depth = len(rounds), max(self._safe_depth, len(rounds))
             return None
         for literal in failures:  # in order of priority
             if rounds.clauses.is_sat(literal):
@@ -104,7 +106,7 @@ class BoundedSearch:
 
     def _conclude(self, depth: int) -> SymbolicResult | None:
         """Return the final result if the search is complete or has reached ``depth``."""
-        if self._rounds.is_complete and self._safe_depth >= len(self._rounds):
+        if self._rounds.is_complete and self._safe_rounds >= len(self._rounds):
             return self._proved(f"no run has more than {len(self._rounds)} rounds, and all have been searched")
         if self._known_depth is not None and self._safe_depth >= self._known_depth:
             return self._proved(f"no state is more than {self._known_depth} steps away")
