@@ -147,3 +147,26 @@ def test_an_invariant_of_spacer_has_only_operators_of_the_standard():
     solver = z3.Solver()
     solver.add(found != term)
     assert solver.check() == z3.unsat
+
+
+def test_spacer_returns_nothing_when_its_budget_is_spent():
+    results = Counter()
+    for seed, system, reached in small_systems(range(cases(8))):
+        rng = random.Random(seed)
+        for predicate, scope in questions(system, reached, rng)[:2]:
+            spacer = Spacer(SymbolicEngines(system).goal(predicate, scope), Limits())
+            for digits in range(1, 5):
+                results[spacer.prove(rng.randrange(1, 10**digits)) is not None or spacer.is_refuted] += 1
+    assert results[True] and results[False]
+
+
+@pytest.mark.parametrize("message", ["unknown parameter 'x'", "Uninterpreted 'f' in <null>", "Overflow encountered"])
+def test_an_error_of_spacer_is_reported(message, monkeypatch):
+    def fail(*_):
+        raise z3.Z3Exception(message)
+
+    monkeypatch.setattr(z3.Fixedpoint, "query", fail)
+    system = compile_model(Lock())
+    always = system.compile_predicate("true", lambda model: True)
+    result = SymbolicEngines(system).check(always, Scope.ALWAYS, "pdr")
+    assert (result.outcome, result.reason) == (Outcome.UNKNOWN, f"Z3 gave up: {message}")

@@ -23,6 +23,8 @@ from conclave.smt.solvers import new_context, stoppable
 
 _DISABLED_TRANSFORMS = ("xform.slice", "xform.inline_linear", "xform.inline_eager")
 """These transformations would replace the relation whose invariant we need."""
+_BUDGET_SPENT = ("resource limit", "canceled")
+"""Parts of the messages with which Spacer raises at its resource limit. Some of Z3's solvers only say "canceled"."""
 
 
 class Spacer:
@@ -44,10 +46,10 @@ class Spacer:
         engine.set("rlimit", min(rlimit, NO_LIMIT))
         try:
             result = stoppable(lambda: engine.query(bad), context.interrupt)
-        except z3.Z3Exception as stopped:  # Spacer raises when it reaches the resource limit
-            if "memory" in str(stopped):
-                raise
-            return None
+        except z3.Z3Exception as error:
+            if any(text in str(error) for text in _BUDGET_SPENT):
+                return None
+            raise
         self.is_refuted = result == z3.sat
         if result != z3.unsat:
             return None
