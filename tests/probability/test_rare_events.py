@@ -226,3 +226,20 @@ def test_a_timeout_reports_the_progress() -> None:
     with patch.object(values, "MAX_EXACT_STATES", 0), patch.object(values, "exact_values", side_effect=GaveUp):
         run = check(Beats, k=9, options={"chances": True, "until": "elects"})
     assert run.chances is None and "known so far: probability 1, steps at least " in run.notes[-1]
+
+
+class PatientBeats(Beats):
+    """The scheduler decides whether one loss suffices, or only k in a row."""
+
+    @rule(patient=bool, lost=Weighted({True: Beats.loss, False: ...}))
+    def beat(self, patient: bool, lost: bool) -> None:
+        when(self.missed < self.k)
+        self.missed = (self.missed + 1 if patient else self.k) if lost else 0
+
+
+@pytest.mark.parametrize("period", [3, 9, *Random(0).sample(range(15, 400), 3), 10**5])
+def test_the_run_of_the_worst_scheduler_stays_short(period: int) -> None:
+    (average,) = chances(PatientBeats, "elects", k=2, loss=f"1/{period}").averages
+    expected = period + period**2
+    assert (average.least, average.most) == (Value.exactly(period), Value.exactly(expected))
+    assert len(average.trace) == (expected if expected <= 200 else 2)

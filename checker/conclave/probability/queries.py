@@ -73,8 +73,8 @@ class ReachabilityQuery:
     def average(self, counter: str, costs: NDArray[Any], has_maximum: bool = True) -> tuple[Average, Path | None]:
         """Return the minimum and maximum expected cost, given that every fair scheduler reaches the goal.
 
-        If they differ, also return a run of the worst-case scheduler that costs at least the expectation. Pass
-        ``has_maximum=False`` if the maximum is known to be infinite.
+        If they differ, also return a run of the worst-case scheduler that costs at least the expectation, if
+        that run is short. Pass ``has_maximum=False`` if the maximum is known to be infinite.
         """
         quotient, weights, is_unbounded = self._cost_quotient(costs)
         low, best = self.solver.value(quotient, weights, False, self.initial)
@@ -171,6 +171,8 @@ def restrict_to(mdp: ModelMdp, states: BoolArray, goal: BoolArray) -> ModelMdp:
 
 MAX_WITNESS_BRANCHES = 1 << 24
 """If the search would need more branches, the cost threshold of a witness is ignored."""
+MAX_WITNESS_STEPS = 200
+"""If meeting the threshold takes more steps, it is ignored: the run would mostly repeat itself."""
 
 
 def witness_run(
@@ -185,6 +187,8 @@ def witness_run(
 
     ``weights`` is indexed by the branches of ``mdp``. The run's steps are labeled with transition indices.
     """
+    if weights is not None and threshold > MAX_WITNESS_STEPS * int(weights.max(initial=0)):
+        return witness_run(mdp, solution, initial, until)
     quotient, chosen = solution.mdp, solution.scheduler()
     start = initial[quotient.state_map[initial] == solution.best_initial(quotient.state_map[initial])][:1]
     taken = np.repeat(quotient.stays, np.diff(mdp.branches))
@@ -205,6 +209,8 @@ def witness_run(
     ends = np.flatnonzero(until) * span + threshold
     ends = ends[tree.depth[ends] >= 0]
     path = tree.path(int(ends[np.argmin(tree.depth[ends])]))
+    if threshold and len(path) - 1 > MAX_WITNESS_STEPS:
+        return witness_run(mdp, solution, initial, until)
     run = []
     for source, target in pairwise(path):
         edge = offsets[source] + np.argmax(targets[offsets[source] : offsets[source + 1]] == target)
