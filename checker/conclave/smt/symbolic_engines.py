@@ -75,7 +75,10 @@ class SymbolicEngines:
             rounds.clauses.solver.close()
 
     def stays_within_bounds(self, effort: Effort) -> bool:
-        """Return whether the unrolled runs provably avoid the horizon. Return False if a limit is reached."""
+        """Return whether the unrolled runs provably avoid the horizon. Return False if a limit is reached.
+
+        Every step is optional, so each state along a run is also the last state of a shorter run.
+        """
         horizon = [i.instance.guard for i in self.encoding.instances if self.system.rules[i.instance.rule] in HORIZONS]
 
         def check_horizon(limits: Limits) -> SymbolicResult:

@@ -2,7 +2,13 @@
 
 from __future__ import annotations
 
-from conclave import Counter, Map, Model, Network, Range, Var, check, invariant, receive, rule, when
+import pytest
+
+from conclave import Counter, Map, Model, Network, Param, Range, Var, check, invariant, receive, rule, when, within
+from conclave.compiler.compile import compile_model
+from conclave.smt.effort import Effort
+from conclave.smt.limits import Limits
+from conclave.smt.symbolic_engines import SymbolicEngines
 
 
 class Tickets(Model):
@@ -36,3 +42,28 @@ def test_a_run_can_be_shown_with_absolute_counters() -> None:
     assert [str(step.step) for step in trace if step.rule.name == "on_ticket"] == [
         f"on_ticket(i=1, sender=0, ticket={number})" for number in (1, 2, 3)
     ]
+
+
+class Detour(Model):
+    """A chain of steps that fits into one round. A bound cuts off a step at only one position along it."""
+
+    position = Param(0)
+    at = Var(Range(5))
+
+    @rule(k=Range(4))
+    def advance(self, k: int) -> None:
+        when(self.at == k)
+        self.at = k + 1
+
+    @rule
+    def leave(self) -> None:
+        when(self.at == self.position)
+        within(self.at != self.position)
+
+
+@pytest.mark.parametrize("position", range(6))
+def test_the_horizon_is_noticed_in_the_middle_of_a_round(position: int) -> None:
+    engines = SymbolicEngines(compile_model(Detour(position=position)))
+    while engines.rounds(Limits()).extend():
+        pass
+    assert engines.stays_within_bounds(Effort()) == (position > 4)

@@ -26,7 +26,7 @@ def test_arrays_and_numbers() -> None:
 
 def test_other_arrays_are_refused() -> None:
     goal, found = np.array([False, True]), np.zeros(2, np.bool_)
-    with pytest.raises(TypeError, match="mark_before takes arrays of 4 bytes an element, not int64"):
+    with pytest.raises(TypeError, match="mark_predecessors takes arrays of 4 bytes an element, not int64"):
         call(mark_predecessors, OFFSETS, TARGETS.astype(np.int64), 2, goal, found)
     with pytest.raises(TypeError, match="of 1 bytes"):
         call(mark_predecessors, OFFSETS, TARGETS, 2, np.zeros(4, np.bool_)[::2], found)
@@ -44,7 +44,7 @@ def test_ctrl_c_does_not_wait_for_a_kernel(monkeypatch: pytest.MonkeyPatch) -> N
     answered, ended = threading.Event(), threading.Event()
 
     class Kernels:
-        def mark_before(self, *_: int) -> int:
+        def mark_predecessors(self, *_: int) -> int:
             os.kill(os.getpid(), signal.SIGINT)
             answered.wait(60)
             ended.set()
@@ -61,7 +61,7 @@ def test_ctrl_c_does_not_wait_for_a_kernel(monkeypatch: pytest.MonkeyPatch) -> N
 
 def test_an_error_in_the_thread_is_raised_in_the_caller(monkeypatch: pytest.MonkeyPatch) -> None:
     class Kernels:
-        def mark_before(self, *_: int) -> int:
+        def mark_predecessors(self, *_: int) -> int:
             raise MemoryError("none left")
 
     monkeypatch.setattr(kernel_calls, "MIN_BYTES_FOR_THREAD", 0)
