@@ -35,6 +35,12 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
             result = _add_missing_verdicts(request, name, call_on_large_stack(lambda: dispatch(request, name)))
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
         result = all_unknown(request, name, f"{problem}; give more with --seconds")
+    errors = result.violated.get(NO_MODEL_ERROR.name)
+    if errors is not None and errors.trace is not None:
+        from conclave.checking.hints.out_of_range import out_of_range_hint
+
+        if (hint := out_of_range_hint(errors.trace)) and hint not in result.notes:
+            result = replace(result, notes=(*result.notes, hint))
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
 
 

@@ -34,12 +34,13 @@ from conclave.compiler.symbolic_values import (
 )
 from conclave.compiler.tabulation import tabulate
 from conclave.frontend.core import Node
+from conclave.frontend.names import missing_member
 from conclave.frontend.source import is_foreign
 from conclave.language import types
 from conclave.language.counters import counters_in
 from conclave.language.data_types import ClassType, field_names, user_attributes
 from conclave.language.domains import Domain
-from conclave.language.model import Model, did_you_mean
+from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.party import OneParty
 
@@ -125,6 +126,9 @@ def _opaque_attribute(evaluator: Evaluator, constant: Opaque, name: str, node: N
 
 def _static_attribute(evaluator: Evaluator, base: Static, name: str, node: Node) -> Any:
     namespace = base.value
+    if isinstance(namespace, Model) and (parameters := evaluator.call_stack[0].function.parameters):
+        problem = f"{node.text} reads the model from outside of the predicate, where it has no state"
+        raise evaluator.refuse(problem, f"use the predicate's own parameter: write {parameters[0]}.{name}", node)
     is_fixed = inspect.ismodule(namespace) or isinstance(namespace, type) or type(namespace).__module__ == "logging"
     if not is_fixed or not hasattr(namespace, name):
         names = [name for name in dir(namespace) if not name.startswith("_")] if isinstance(namespace, type) else []
@@ -185,9 +189,7 @@ def _resolve_member(evaluator: Evaluator, base: SelfReference, name: str, node: 
         return places[name]
     if name in model.parameters:
         return evaluator.from_python(model.parameters[name], node)
-    names = [*places, *model.parameters, *(n for n in dir(type(model)) if n[0] != "_")]
-    problem = f"{type(model).__name__} has no {name}{did_you_mean(name, names)}"
-    raise evaluator.refuse(problem, "declare it in the body of the class", node)
+    raise missing_member(model, name, node)
 
 
 def _bind_descriptor(evaluator: Evaluator, value: Any, name: str, instance: Any, cls: type, node: Node) -> Any:

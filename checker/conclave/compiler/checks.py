@@ -21,9 +21,6 @@ from conclave.language.rules import when, within
 from conclave.language.source_positions import class_position, is_checker_file, is_environment_file
 from conclave.language.warnings import ModelWarning, warn
 
-MAX_REPORTED_MISTAKES = 50
-
-
 _CHECKED: WeakKeyDictionary[Model, dict[tuple[Any, bool], Any]] = WeakKeyDictionary()
 """Results of ``_check_function``, by model and function. Properties share many callees."""
 
@@ -93,20 +90,6 @@ def blame_model(model: Model) -> Iterator[None]:
         expression = expression_at(position)
         location = f", in {expression} (line {position.line} of {Path(position.file).name})" if expression else ""
         raise ModelMistake(mistake.problem + location, mistake.remedy, model_position) from None
-
-
-def combine_mistakes(mistakes: Iterable[ModelMistake]) -> ModelMistake:
-    """Return the first mistake with the others listed below it, one per source position."""
-    by_position: dict[Any, ModelMistake] = {}
-    for mistake in mistakes:
-        by_position.setdefault(mistake.position or mistake.problem, mistake)
-    first, *rest = by_position.values()
-    if not rest:
-        return first
-    lines = [f"also {mistake.text()}" for mistake in rest[: MAX_REPORTED_MISTAKES - 1]]
-    if len(rest) >= MAX_REPORTED_MISTAKES:
-        lines.append(f"and {len(rest) + 1 - MAX_REPORTED_MISTAKES} more")
-    return ModelMistake(first.problem, "\n    ".join([first.remedy, *lines]), first.position)
 
 
 def check_some_node_is_up(system: TransitionSystem) -> None:

@@ -122,6 +122,11 @@ def all_predicates(model: Model) -> Iterator[tuple[str, Callable[..., Any], tupl
     """Yield the name, function and extra arguments of every state predicate that a property may use."""
     for prop in state_properties(model):
         yield prop.name, prop.function, ()
+    yield from temporal_predicates(model)
+
+
+def temporal_predicates(model: Model) -> Iterator[tuple[str, Callable[..., Any], tuple[Any, ...]]]:
+    """Like ``all_predicates``, for the atoms of temporal properties only."""
     for temporal in temporal_properties(model):
         try:
             formulas = [temporal.formula(model), temporal.witness(model)]

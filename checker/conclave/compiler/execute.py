@@ -77,6 +77,8 @@ def execute_function(
         else:
             with deep_stack():
                 result = Executor(evaluator, frame).result()
+        if evaluator.mistakes is not None and function.refusals:
+            return NOTHING  # the result is unknown, and must not cause further mistakes
         if not has_type(result, BoolType) and is_predicate(evaluator, callee):
             check_result(evaluator, function, result)
         return (

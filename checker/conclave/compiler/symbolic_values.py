@@ -523,7 +523,9 @@ def describe(value: Any) -> str:
     if isinstance(value, Static) and isinstance(value.value, types.Type):
         return f"the type {value.value}"
     if isinstance(value, Static):
-        return getattr(value.value, "__name__", None) or repr(value.value)
+        has_repr = type(value.value).__repr__ is not object.__repr__
+        shown = repr(value.value) if has_repr else f"an object of class {type(value.value).__name__}"
+        return getattr(value.value, "__name__", None) or shown
     if isinstance(value, SelfReference):
         return "the model itself"
     if isinstance(value, NetworkReference):

@@ -4,12 +4,17 @@ from __future__ import annotations
 
 import ast
 import linecache
+import re
 import sys
 from collections.abc import Iterator
 
 from conclave.base.errors import ModelMistake
 from conclave.frontend.source import body_of, node_position
+from conclave.language.constructors import constructor_remedy
 from conclave.language.model import Model
+
+_INITIALIZER = re.compile(r"_*(post_)?(init|initial|initiali[sz]e|set_?up)(_state|_values)?_*", re.IGNORECASE)
+"""Names of methods that are meant to set the initial state."""
 
 
 def defined_twice(cls: type) -> Iterator[ModelMistake]:
@@ -39,6 +44,8 @@ def never_called(model: type[Model]) -> Iterator[ModelMistake]:
     for node, file in _unused_methods(model):
         if not any(isinstance(inner, ast.Return) and inner.value for inner in ast.walk(node)):
             remedy = "write @rule(...) or @receive(...) above it, or remove it"
+            if _INITIALIZER.fullmatch(node.name):
+                remedy = constructor_remedy(getattr(model, node.name), model)
             yield ModelMistake(f"{node.name} is no rule, and nothing calls it", remedy, node_position(node, file))
 
 

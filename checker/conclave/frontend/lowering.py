@@ -95,7 +95,7 @@ class _Lowering:
         return core.Refused(at, ModelMistake(problem, remedy, at.position))
 
     def unsupported(self, node: ast.AST) -> core.Refused:
-        return self.refuse(node, *REFUSED.get(type(node), (type(node).__name__, "see docs/language.md")))
+        return self.refuse(node, *REFUSED.get(type(node), (self.at(node).text, "see conclave help language")))
 
     def temporary(self, node: ast.AST) -> Local:
         return Local(self.at(node), f"%t{next(self.numbers)}")
@@ -159,8 +159,19 @@ class _Lowering:
         statements: list[Statement] = []
         for node in body:
             method = getattr(self, f"_{type(node).__name__}", None)
-            statements.extend(self.statement_of(self.unsupported(node)) if method is None else method(node))
+            statements.extend(self.refused_statement(node) if method is None else method(node))
         return tuple(statements)
+
+    def refused_statement(self, node: ast.stmt) -> Block:
+        """Lower an unsupported statement so that it counts as assigning its names, which later statements may read.
+
+        The blocks of ``try`` and ``with`` are never executed, but are kept for the static checks.
+        """
+        refused, at = self.unsupported(node), self.at(node)
+        names = core.Unpack(at, tuple(Local(at, name) for name in _bound_names([node])), None)
+        owners = [node, *getattr(node, "handlers", ())] if isinstance(node, ast.Try | ast.TryStar | ast.With) else []
+        inner = [part for owner in owners for part in ast.iter_child_nodes(owner) if isinstance(part, ast.stmt)]
+        return core.Assign(at, refused, names), core.If(at, Constant(at, False), self.block(inner), ())
 
     def statement_of(self, value: Expression) -> Block:
         return (core.Evaluate(value.at, value),)
@@ -456,7 +467,7 @@ def _bound_names(roots: Sequence[ast.AST]) -> Iterator[str]:
         elif isinstance(node, ast.comprehension):
             worklist += [node.iter, *node.ifs]
         elif not isinstance(node, ast.Lambda | ast.Constant):
-            if isinstance(node, ast.MatchAs | ast.MatchStar) and node.name is not None:
+            if isinstance(node, ast.MatchAs | ast.MatchStar | ast.ExceptHandler) and node.name is not None:
                 yield node.name
             worklist.extend(ast.iter_child_nodes(node))
 

@@ -17,12 +17,15 @@ from conclave.frontend.core import Attribute, Function, Local, Outer
 from conclave.frontend.foreign_calls import foreign_call
 from conclave.frontend.library import is_tabulated
 from conclave.frontend.source import is_foreign
+from conclave.language.crashes import Crashes
 from conclave.language.data_types import is_record_class
 from conclave.language.domains import Domain
 from conclave.language.model import Model, did_you_mean
 from conclave.language.source_positions import is_checker_file
 
 _UNDEFINED = object()
+_ALIVE_BY_WORD = {"up": True, "live": True, "crashed": False, "down": False, "dead": False, "failed": False}
+"""Words that authors try for ``alive`` or for its negation."""
 
 
 def name_mistakes(function: Function, model: Model, is_method: bool) -> Iterator[ModelMistake]:
@@ -68,17 +71,10 @@ def _is_foreign(callee: Any, model: Model) -> bool:
 def _attribute_mistakes(
     node: Attribute, function: Function, model: Model, self_name: str | None
 ) -> Iterator[ModelMistake]:
-    name, cls = node.name, type(model)
+    name = node.name
     if isinstance(node.base, Local) and node.base.name == self_name:
-        if not hasattr(cls, name) and name not in model.variables:
-            if any(name in vars(base).get("__annotations__", {}) for base in cls.__mro__):
-                problem = f"{name} is annotated, but not declared"
-                remedy = f"write {name} = Map(...), not {name}: Map(...), in the body of the class"
-            else:
-                candidates = [*model.variables, *model.parameters, *(n for n in dir(cls) if not n.startswith("_"))]
-                problem = f"{cls.__name__} has no {name}{did_you_mean(name, candidates)}"
-                remedy = f"declare it in the body of the class: {name} = Var(...) or Map(...)"
-            yield ModelMistake(problem, remedy, node.position)
+        if not hasattr(type(model), name) and name not in model.variables:
+            yield missing_member(model, name, node)
         return
     owner = _resolve(node.base, function) if isinstance(node.base, Outer) else None
     if isinstance(owner, type) and issubclass(owner, Enum) and not hasattr(owner, name):
@@ -88,6 +84,20 @@ def _attribute_mistakes(
     elif isinstance(owner, type) and issubclass(owner, Model) and isinstance(getattr(owner, name, None), Domain):
         problem = f"{node.text} is the declaration, not its value in this model"
         yield ModelMistake(problem, f"write self.{name}", node.position)
+
+
+def missing_member(model: Model, name: str, node: core.Node) -> ModelMistake:
+    """Return the mistake for ``self.name``, which the model does not have."""
+    cls, remedy = type(model), f"declare it in the body of the class: {name} = Var(...) or Map(...)"
+    if any(name in vars(base).get("__annotations__", {}) for base in cls.__mro__):
+        remedy = f"write {name} = Map(...), not {name}: Map(...), in the body of the class"
+        return ModelMistake(f"{name} is annotated, but not declared", remedy, node.position)
+    word = name.removeprefix("is_").removeprefix("has_")
+    if isinstance(model, Crashes) and word in _ALIVE_BY_WORD:
+        remedy = f"for whether node i is {word}, write {'' if _ALIVE_BY_WORD[word] else 'not '}self.alive[i]"
+        return ModelMistake(f"{cls.__name__} has no {name}", remedy, node.position)
+    candidates = [*model.variables, *model.parameters, *(member for member in dir(cls) if not member.startswith("_"))]
+    return ModelMistake(f"{cls.__name__} has no {name}{did_you_mean(name, candidates)}", remedy, node.position)
 
 
 def _undefined_name(node: Outer, function: Function, model: Model, self_name: str | None) -> ModelMistake:

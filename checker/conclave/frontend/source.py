@@ -303,6 +303,14 @@ def expression_at(position: Position) -> str:
     return next(map(ast.unparse, matches), "")
 
 
+def assignment_at(position: Position) -> ast.Assign | ast.AugAssign | None:
+    """Return the assignment that covers the line of a position, unless there are several."""
+    statements = _statements("".join(linecache.getlines(position.file)), position.file)
+    assignments = (node for node in statements if isinstance(node, ast.Assign | ast.AugAssign))
+    matches = [node for node in assignments if covers_line(node, position.line)]
+    return matches[0] if len(matches) == 1 else None
+
+
 def is_foreign(function: FunctionType, model: type) -> bool:
     """Return whether a function belongs to a library or to Conclave, and not to the model's author."""
     file = function.__code__.co_filename

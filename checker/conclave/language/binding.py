@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position, UsageError
@@ -13,6 +14,7 @@ from conclave.language.declarations import Declarations, declaration_position
 from conclave.language.domains import Domain
 from conclave.language.fault_bounds import with_budget
 from conclave.language.initial_values import InitialValues, declared_values, initial_values
+from conclave.language.mistakes import map_all
 from conclave.language.network import Links, Network
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
@@ -81,7 +83,7 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) 
         except Exception as error:
             raise as_mistake(error, "check_parameters", None) from None
         try:
-            values = {name: _initial_values(model, name, *initializers[name]) for name in model.variables}
+            values = dict(map_all(partial(_initial_values, model, initializers), model.variables))
             break
         except Overflow as overflow:
             sizes = {**sizes, overflow.size.name: 1 << overflow.needed.bit_length()}
@@ -116,6 +118,7 @@ def _bind_variables(model: BoundModel) -> _Initializers:
     variables: dict[str, Type] = {}
     networks: dict[str, Links] = {}
     initializers: _Initializers = {}
+    map_all(lambda name: model._resolve(model.declared_variables[name], name), model.declared_variables)
     for name, declaration in model.declared_variables.items():
         variables[name] = model._resolve(declaration, name)
         if variables[name].width > MAX_LEAVES:
@@ -154,11 +157,11 @@ def _bind_rules(model: BoundModel) -> None:
     vars(model)["rules"] = (*rules, tick_rule(tick, model.rule_names)) if model._timers else rules
 
 
-def _initial_values(model: BoundModel, name: str, initial: Any, position: Position | None) -> InitialValues:
-    """Return a variable's initial values; raise ``Overflow`` if they need a larger open size."""
-    variable_type = model.variables[name]
+def _initial_values(model: BoundModel, initializers: _Initializers, name: str) -> tuple[str, InitialValues]:
+    """Return a variable's name and initial values; raise ``Overflow`` if they need a larger open size."""
+    variable_type, (initial, position) = model.variables[name], initializers[name]
     try:
-        return (declared_values if isinstance(initial, Domain) else initial_values)(variable_type, initial, model)
+        return name, (declared_values if isinstance(initial, Domain) else initial_values)(variable_type, initial, model)
     except Exception as error:
         if isinstance(error, Overflow) and error.size.is_open:
             raise

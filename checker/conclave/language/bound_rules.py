@@ -14,6 +14,7 @@ from conclave.base.errors import ModelMistake, Position
 from conclave.language.counters import counters_in
 from conclave.language.domains import Domain, Uniform, as_domain, is_same_domain
 from conclave.language.marks import mark_value
+from conclave.language.mistakes import map_all
 from conclave.language.network import Links, Network
 from conclave.language.params import UNLIMITED
 from conclave.language.party import Parties
@@ -121,7 +122,7 @@ def bound_rules(
     resolve: maps a declaration to its concrete type.
     """
     nodes = _process_domains(cls) if names else []
-    rules = [_method_rule(cls, name, networks, resolve, model, nodes) for name in names]
+    rules = map_all(lambda name: _method_rule(cls, name, networks, resolve, model, nodes), names)
     for rule in rules:
         if rule.network is not None and rule.receivers is None:
             claimed = [sibling.receivers or () for sibling in rules if sibling.network == rule.network]

@@ -1,4 +1,4 @@
-"""Suggests declarations to replace an ``__init__`` that assigns to variables, which models must not have."""
+"""Suggests declarations to replace a constructor: an ``__init__``, ``init`` or ``setup`` that sets variables."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def constructor_remedy(method: Any, cls: type) -> str:
         (tree,) = ast.parse(textwrap.dedent(inspect.getsource(method))).body
     except (OSError, TypeError, SyntaxError, ValueError):
         return _GENERIC_REMEDY
-    if not isinstance(tree, ast.FunctionDef) or tree.name != "__init__" or len(tree.args.args) != 1:
+    if not isinstance(tree, ast.FunctionDef) or tree.name in ("__getattr__", "__new__") or len(tree.args.args) != 1:
         return _GENERIC_REMEDY
     values: dict[str, str] = {}
     elements: dict[str, list[str]] = {}
@@ -40,7 +40,7 @@ def constructor_remedy(method: Any, cls: type) -> str:
         if not isinstance(declared, domains.Domain) or initial is None or (name in values and name in elements):
             return _GENERIC_REMEDY
         edits.append(f"{name} with initial={'lambda self: ' * ('self.' in initial)}{initial}")
-    return f"remove __init__, and declare {', and '.join(edits)}" if edits else "remove __init__"
+    return f"remove {tree.name}" + (f", and declare {', and '.join(edits)}" if edits else "")
 
 
 def _map_initializer(declared: Any, elements: list[str]) -> str | None:

@@ -7,7 +7,7 @@ A predicate or its name is accepted wherever a formula is expected.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from types import FunctionType
 from typing import Any, NoReturn, TypeAlias, Union
@@ -285,11 +285,29 @@ def atom(
             "a lambda has no name for reports: write a method of the model, as in eventually(self.is_done), or "
             "atom(lambda m: ..., 'what it says'); in a loop, atom(lambda m, i=i: ..., f'what it says of {i}')"
         )
+    if not isinstance(arguments, Iterable) or not all(map(_is_hashable, arguments)):
+        frozen = _frozen(arguments if isinstance(arguments, list | tuple) else [arguments])
+        raise UsageError(f"the arguments of an atom are a tuple of immutable values: write arguments={frozen}")
     if isinstance(predicate, FunctionType):
         _check_arguments(predicate, len(arguments))
     if arguments and not name:
         readable += f"({', '.join(map(str, arguments))})"
     return Atom(readable, bind_loop_variables(predicate), tuple(map(bind_loop_variables, arguments)), otherwise)
+
+
+def _is_hashable(value: object) -> bool:
+    try:
+        hash(value)
+    except TypeError:
+        return False
+    return True
+
+
+def _frozen(value: Any) -> Any:
+    """Return the value with tuples in place of lists and dicts, and frozensets in place of sets."""
+    if isinstance(value, list | dict) or type(value) is tuple:
+        return tuple(map(_frozen, value.items() if isinstance(value, dict) else value))
+    return frozenset(value) if isinstance(value, set) else value
 
 
 def _check_arguments(predicate: FunctionType, given: int) -> None:

@@ -14,7 +14,7 @@ from functools import cached_property
 from itertools import islice, product
 from typing import Any
 
-from conclave.base.errors import ModelFault
+from conclave.base.errors import ModelFault, Position
 from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Overflow, Size
 
 Plain = Any
@@ -245,7 +245,7 @@ class IntType(ScalarType):
 
     def overflow(self, number: int) -> ModelFault:
         if not self.is_open:
-            return super().overflow(number)
+            return OutOfRange(number, self)
         size, needed = (Size(NEGATIVE_INT_SIZE), -number) if number < 0 else (Size(INT_SIZE), number + 1)
         return Overflow(f"{number} is outside the room that int has here", size, needed)
 
@@ -268,6 +268,20 @@ class IntType(ScalarType):
 
     def __str__(self) -> str:
         return "int" if self.is_open else f"Range({self.least}, {self.most + 1})"
+
+
+class OutOfRange(ModelFault):
+    """The model error of a number that does not fit into a ``Range``."""
+
+    def __init__(self, number: int, value_type: IntType, position: Position | None = None) -> None:
+        super().__init__(f"{number} is outside {value_type}", position)
+        self.number, self.type = number, value_type
+
+    def at(self, position: Position | None) -> OutOfRange:
+        return OutOfRange(self.number, self.type, position)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return OutOfRange, (self.number, self.type, self.position)
 
 
 @dataclass(frozen=True)

@@ -9,6 +9,7 @@ from typing import TypeVar
 
 from conclave.base.errors import UsageError
 from conclave.language.formula import Formula
+from conclave.language.mistakes import map_all
 from conclave.language.model import Model
 from conclave.language.properties import (
     NO_MODEL_ERROR,
@@ -66,13 +67,11 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
     }
     selected, left_out = [name for name in selected if name not in skipped], left_out | skipped
     formulas = []
-    for prop in temporal:
-        if prop.name in selected:
-            formula = prop.formula(model)
-            if isinstance(formula, LeftOut):
-                left_out[prop.name] = formula.reason
-            else:
-                formulas.append((prop, formula))
+    for prop, formula in map_all(lambda p: (p, p.formula(model)), [p for p in temporal if p.name in selected]):
+        if isinstance(formula, LeftOut):
+            left_out[prop.name] = formula.reason
+        else:
+            formulas.append((prop, formula))
     return PropertySelection(
         tuple(p for p in states if p.name in selected), tuple(formulas), NO_MODEL_ERROR.name in selected, left_out
     )

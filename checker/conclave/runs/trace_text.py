@@ -7,6 +7,7 @@ from enum import Enum
 from pathlib import Path
 
 from conclave.base.errors import Position
+from conclave.language.coordination import Coordination
 from conclave.language.data_types import ClassType, UnionType
 from conclave.language.model import InitialKind, Model, RuleAction, State
 from conclave.language.party import PartyType
@@ -101,19 +102,8 @@ def format_step(model: Model, step: TraceStep) -> str:
 
 def budget_names(model: Model) -> frozenset[str]:
     """Return the variables that only count the remaining faults, which reports omit."""
-    faults = (
-        "crashes",
-        "restarts",
-        "wrong_suspicions",
-        "partitions",
-        "broken_links",
-        "cut_links",
-        "hangs",
-        "pauses",
-        "drift",
-        "party_crashes",
-        "party_restarts",
-    )
+    faults = ["crashes", "restarts", "wrong_suspicions", "hangs", "pauses", "drift", "party_crashes", "party_restarts"]
+    faults += ["partitions", "broken_links", "cut_links", *(["cuts"] if isinstance(model, Coordination) else [])]
     shared = {f"{fault}_left" for fault in faults}
     per_link = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
     return frozenset((shared | per_link) & model.variables.keys())
