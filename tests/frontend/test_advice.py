@@ -130,6 +130,10 @@ def message_of(tmp_path, body, **options):
     return str(caught.value)
 
 
+def outcomes(result):
+    return {verdict.outcome.value for verdict in result.verdicts}
+
+
 def unmarked(body):
     return re.sub("[«»]", "", body)
 
@@ -146,7 +150,7 @@ def test_the_code_of_a_hint_leads_to_a_verdict(tmp_path, case):
     assert code in message.partition(": ")[2]
     assert re.match(r"\S+\.py:\d+:\d+: ", message) and "also " not in message
     result = check_body(tmp_path, pasted(body, re.sub(r"\.\.\.", lambda _: fillers.pop(0), code)))
-    assert {verdict.outcome.value for verdict in result.verdicts} == {"holds"}
+    assert outcomes(result) == {"holds"}
 
 
 HELPERS = [
@@ -231,8 +235,8 @@ def test_a_number_that_only_grows_is_named_and_both_remedies_work(tmp_path, decl
         return check_body(tmp_path, f"T = {number_type}\n{declaration}\n{STEP}{bound}\n    {statement}", engine=engine)
 
     (note,) = [note for note in run("Range(4)", engine=engine).notes if note.startswith(f"{name} cannot hold 4")]
-    assert run("Range(4)", re.search(r"write (within\(.*\)) before", note)[1]).violated == {}
-    assert run(re.search(r"Term = (\S+)", note)[1]).violated == {}
+    assert outcomes(run("Range(4)", re.search(r"write (within\(.*\)) before", note)[1])) == {"holds"}
+    assert outcomes(run(re.search(r"Term = (\S+)", note)[1])) == {"holds"}
 
 
 def test_a_number_that_also_falls_is_told_to_get_a_wider_range(tmp_path):
@@ -243,7 +247,7 @@ def test_a_number_that_also_falls_is_told_to_get_a_wider_range(tmp_path):
     )
     (note,) = [note for note in check_body(tmp_path, unmarked(body)).notes if note.startswith("y cannot hold 3")]
     assert "Counter" not in note
-    assert check_body(tmp_path, pasted(body, re.search(r"Range\(.*\)", note)[0])).violated == {}
+    assert outcomes(check_body(tmp_path, pasted(body, re.search(r"Range\(.*\)", note)[0]))) == {"holds"}
 
 
 @pytest.mark.parametrize("environment", [Election, Coordination])

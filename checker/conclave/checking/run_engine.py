@@ -14,7 +14,7 @@ from conclave.language.sizes import open_sizes
 from conclave.language.tables import has_tables
 from conclave.language.warnings import sorted_warnings, warnings_of
 from conclave.runs.request import Request
-from conclave.runs.verdict import Run
+from conclave.runs.verdict import Outcome, Run
 
 
 def run_engine(request: Request, name: str = EXPLORER) -> Run:
@@ -35,11 +35,10 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
             result = _add_missing_verdicts(request, name, call_on_large_stack(lambda: dispatch(request, name)))
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
         result = all_unknown(request, name, f"{problem}; give more with --seconds")
-    errors = result.violated.get(NO_MODEL_ERROR.name)
-    if errors is not None and errors.trace is not None:
+    for trace in [v.trace for v in result.verdicts if v.outcome is Outcome.MODEL_ERROR and v.trace is not None]:
         from conclave.checking.hints.out_of_range import out_of_range_hint
 
-        if (hint := out_of_range_hint(errors.trace)) and hint not in result.notes:
+        if (hint := out_of_range_hint(trace)) and hint not in result.notes:
             result = replace(result, notes=(*result.notes, hint))
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
 

@@ -433,7 +433,7 @@ class Evaluator(ABC):
             return terms.bool(bool(value.value))
         remedy = f"call it: {node.text}(...)" if isinstance(value, Method) else "write a condition"
         if isinstance(value, Stream):
-            remedy = "did you forget all(...) or any(...)? To test for elements, write len(list(...)) > 0"
+            remedy = f"did you forget all(...) or any(...)? To test for elements, write len(list({node.text})) > 0"
         raise self.refuse(f"{describe(value)} used as a truth value", remedy, node)
 
     def _truth_of_value(self, value: Value, node: Node) -> Expr:

@@ -523,7 +523,7 @@ def describe(value: Any) -> str:
     if isinstance(value, Static) and isinstance(value.value, types.Type):
         return f"the type {value.value}"
     if isinstance(value, Static):
-        has_repr = type(value.value).__repr__ is not object.__repr__
+        has_repr = " at 0x" not in repr(value.value)
         shown = repr(value.value) if has_repr else f"an object of class {type(value.value).__name__}"
         return getattr(value.value, "__name__", None) or shown
     if isinstance(value, SelfReference):

@@ -38,7 +38,7 @@ def out_of_range_hint(trace: Trace) -> str:
     names = list(dict.fromkeys(".".join(number.names) for number in numbers))
     wider = f"Range({min(error.type.least, error.number)}, {max(error.type.most, error.number) + 1})"
     problem = f"{' or '.join(names)} cannot hold {error.number}"
-    series = ([state[number] for state in history if state[number] is not None] for number in numbers)
+    series = ([held for state in history if (held := state[number]) is not None] for number in numbers)
     changes = {after > before for values in series for before, after in pairwise(values) if after != before}
     if changes != {True} or error.number < error.type.least or len(names) > 1:
         return f"{problem}. If that value is intended, declare it with at least {wider}"
@@ -77,5 +77,5 @@ def _numbers(
         for k, (field, field_type) in enumerate(value_type.fields):
             yield from _numbers(field_type, value and value[k], (*names, field), keys)
     elif type(value_type) is MapType:
-        for k in range(value_type.keys.size):
+        for k in range(len(value_type.keys)):
             yield from _numbers(value_type.element_type, value and value[k], names, (*keys, k))
