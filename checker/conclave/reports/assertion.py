@@ -17,9 +17,8 @@ WIDTH = 100
 
 def failure_text(run: Run) -> str:
     """Describe every property that does not hold. A counterexample shared by several properties is drawn once."""
-    return "\n\n".join(
-        [run.title, *_describe_verdicts(verdict for verdict in run.verdicts if verdict.outcome is not Outcome.HOLDS)]
-    )
+    failed = [verdict for verdict in run.verdicts if verdict.outcome is not Outcome.HOLDS]
+    return "\n\n".join([run.title, *_describe_verdicts(failed)])
 
 
 def difference_text(checked: SuiteResult) -> str:

@@ -29,9 +29,8 @@ def change_text(change: VersionChange) -> str:
 
 
 def not_compared_text(skipped: NotCompared) -> str:
-    return f"  {skipped.reason.value}  {skipped.name}" + (
-        f"\n{indent(skipped.detail, '    ')}" if skipped.detail else ""
-    )
+    detail = f"\n{indent(skipped.detail, '    ')}" if skipped.detail else ""
+    return f"  {skipped.reason.value}  {skipped.name}{detail}"
 
 
 def change_markdown(changes: Sequence[VersionChange], skipped: Sequence[NotCompared] = ()) -> str:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from conclave.reports.flow import MessageFlow, idle_steps, message_flow
 from conclave.reports.markup import EMPTY, Markup, element, embedded_json, join
 from conclave.reports.page import paragraph
@@ -65,24 +67,27 @@ def evidence_section(
     )
 
 
+class SectionLink(NamedTuple):
+    section_id: str
+    property: str
+
+
 def evidence_body(
     verdict: Verdict,
     section_id: str,
     explorer: EmbeddedExplorer | None = None,
     extra: Markup = EMPTY,
-    same_run: tuple[str, str] | None = None,
+    same_run: SectionLink | None = None,
 ) -> Markup:
     """Return the body of a verdict's section.
 
     extra: markup to insert after the reason.
-    same_run: the id and property of a section that already draws this trace.
+    same_run: a section that already draws this trace.
     """
-    position = (
-        element("p", element("code", format_position(verdict.position)), class_="muted") if verdict.position else ""
-    )
+    position = element("code", format_position(verdict.position)) if verdict.position else None
     trace_view: Markup = EMPTY
     if verdict.trace is not None and same_run is not None:
-        link = element("a", same_run[1], href=f"#{same_run[0]}")
+        link = element("a", same_run.property, href=f"#{same_run.section_id}")
         trace_view = element("p", "The run is the same as for ", link, ".")
     elif verdict.trace is not None:
         trace_view = trace_player(verdict.trace, f"{section_id}-data", trace_caption(verdict), explorer)
@@ -92,7 +97,7 @@ def evidence_body(
             paragraph(verdict.reason, "reason"),
             element("p", element("strong", "Why: "), verdict.why, class_="why") if verdict.why else "",
             extra,
-            position if verdict.trace is None else "",
+            element("p", position, class_="muted") if position and verdict.trace is None else "",
             paragraph(f"It holds vacuously: {verdict.vacuous}" if verdict.vacuous else ""),
             paragraph(f"Certificate: {verdict.certificate}" if verdict.certificate else ""),
             trace_view,
@@ -128,30 +133,15 @@ def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExp
             drawing = draw_sequence(flow, caption, is_violation, folded, width)
             is_hidden = is_folded != (name == "short")
             pictures.append(element("div", drawing.head, drawing.body, class_=f"{name} {device}", hidden=is_hidden))
-    return element(
-        "div",
-        element(
-            "div",
-            element(
-                "div",
-                element("div", *pictures, class_="diagram", tabindex=0),
-                _fold_checkbox(len(idle), is_folded) if can_fold else "",
-                _legend(flow),
-                paragraph(f"Pale: {describe_irrelevant_steps(trace)}." if trace.aside else "", "muted"),
-                paragraph(trace.remark, "muted"),
-            ),
-            element("div", class_="panel"),
-            class_="player",
-            data_source=data_id,
-        ),
-        element(
-            "details",
-            element("summary", "The run in words"),
-            element("pre", trace_text(trace), class_="words"),
-            class_="for-print",
-        ),
-        embedded_json(data_id, trace_data(flow) | ({} if explorer is None else {"explorer": explorer.data(trace)})),
-    )
+    diagram = element("div", *pictures, class_="diagram", tabindex=0)
+    checkbox = _fold_checkbox(len(idle), is_folded) if can_fold else ""
+    pale = paragraph(f"Pale: {describe_irrelevant_steps(trace)}." if trace.aside else "", "muted")
+    figure = element("div", diagram, checkbox, _legend(flow), pale, paragraph(trace.remark, "muted"))
+    player = element("div", figure, element("div", class_="panel"), class_="player", data_source=data_id)
+    text = element("pre", trace_text(trace), class_="words")
+    printable = element("details", element("summary", "The run in words"), text, class_="for-print")
+    data = trace_data(flow) | ({} if explorer is None else {"explorer": explorer.data(trace)})
+    return element("div", player, printable, embedded_json(data_id, data))
 
 
 def _fold_checkbox(steps: int, is_folded: bool) -> Markup:
@@ -166,11 +156,8 @@ def _legend(flow: MessageFlow) -> Markup:
         entries.append(_legend_entry("leads", element("rect", class_="band", x=8, y=1, width=12, height=14, rx=3)))
     if any(a.lane != b.lane and a.term == b.term and a.first <= b.last and b.first <= a.last
            for a in flow.leading for b in flow.leading):  # fmt: skip
-        entries.append(
-            _legend_entry(
-                "two lead at once", element("rect", class_="band rivals", x=8, y=1, width=12, height=14, rx=3)
-            )
-        )
+        band = element("rect", class_="band rivals", x=8, y=1, width=12, height=14, rx=3)
+        entries.append(_legend_entry("two lead at once", band))
     if flow.down:
         entries.append(_legend_entry("down", element("line", class_="lane-down", x1=14, x2=14, y1=0, y2=16)))
     if flow.paused:

@@ -46,9 +46,8 @@ class MessageFlow:
 
     def lane_of(self, step: TraceStep) -> int | None:
         """Return the lane of a step, or None for a global step or a step of a link, which is drawn on its arrow."""
-        return (
-            None if step.rule.action is not RuleAction.METHOD or self.is_global(step) else self.lane(step_subject(step))
-        )
+        has_lane = step.rule.action is RuleAction.METHOD and not self.is_global(step)
+        return self.lane(step_subject(step)) if has_lane else None
 
     def is_global(self, step: TraceStep) -> bool:
         """Return whether a step concerns no party and so spans all lanes, like a clock tick or a partition."""
@@ -92,24 +91,17 @@ def message_flow(trace: Trace) -> MessageFlow:
     trace = with_absolute_counters(trace)
     lanes = _lanes(trace)
     domain = node_type(trace.model)
-    nodes = {
-        k: party
-        for k, party in enumerate(lanes)
-        if party is not None and (domain is None or is_party_of(domain, party))
-    }
+    owners = {k: party for k, party in enumerate(lanes) if party is not None}
+    nodes = {k: party for k, party in owners.items() if domain is None or is_party_of(domain, party)}
     leading = [_leader_terms(trace, state, nodes) for state in trace.states]
-    down = [_lanes_where(trace, state, lanes, "is_up", False) for state in trace.states]
-    paused = [_lanes_where(trace, state, lanes, "is_paused", True) for state in trace.states]
+    down = [_lanes_where(trace, state, owners, "is_up", False) for state in trace.states]
+    paused = [_lanes_where(trace, state, owners, "is_paused", True) for state in trace.states]
     return MessageFlow(trace, lanes, arrows_of(trace), _spans(leading), _spans(down), _spans(paused))
 
 
-def _lanes_where(
-    trace: Trace, state: State, lanes: tuple[Plain | None, ...], view: str, value: bool
-) -> dict[int, int | None]:
+def _lanes_where(trace: Trace, state: State, owners: dict[int, Plain], view: str, value: bool) -> dict[int, int | None]:
     """Return the lanes for whose party the model's ``view`` returns ``value``."""
-    return {
-        k: None for k, party in enumerate(lanes) if party is not None and query_view(trace, state, view, party) is value
-    }
+    return {lane: None for lane, party in owners.items() if query_view(trace, state, view, party) is value}
 
 
 def _lanes(trace: Trace) -> tuple[Plain | None, ...]:
@@ -186,10 +178,8 @@ def _leader_terms(trace: Trace, state: State, nodes: dict[int, Plain]) -> dict[i
     """Map the lane of each live leader to its term."""
     terms: dict[int, int | None] = {}
     for lane, node in nodes.items():
-        if (
-            query_view(trace, state, "is_leader", node) is True
-            and query_view(trace, state, "is_alive", node) is not False
-        ):
+        is_leader = query_view(trace, state, "is_leader", node) is True
+        if is_leader and query_view(trace, state, "is_alive", node) is not False:
             term = query_view(trace, state, "term_of", node)
             terms[lane] = term if isinstance(term, int) else None
     return terms

@@ -29,11 +29,8 @@ def to_model_value(value_type: Type, value: Any, default: Plain = UNKNOWN) -> Pl
     if isinstance(value, View):
         return _from_view(value_type, value)
     if isinstance(value_type, types.OptionalType):
-        return (
-            None
-            if value is None
-            else to_model_value(value_type.element_type, value, UNKNOWN if default is None else default)
-        )
+        default = UNKNOWN if default is None else default
+        return None if value is None else to_model_value(value_type.element_type, value, default)
     if isinstance(value_type, types.EnumType):
         return _enum_member(value_type, value)
     if isinstance(value_type, UnionType):
@@ -41,9 +38,8 @@ def to_model_value(value_type: Type, value: Any, default: Plain = UNKNOWN) -> Pl
     if isinstance(value_type, types.RecordType):
         return _convert_parts(dict(value_type.fields), _fields(value_type, value), default, value_type)
     if isinstance(value_type, types.MapType):
-        return _convert_parts(
-            dict.fromkeys(value_type.keys, value_type.element_type), _map_items(value_type, value), default, value_type
-        )
+        part_types = dict.fromkeys(value_type.keys, value_type.element_type)
+        return _convert_parts(part_types, _map_items(value_type, value), default, value_type)
     if value_type.is_scalar:
         is_open = isinstance(value_type, types.IntType) and value_type.is_open and type(value) is int
         if not is_open and not value_type.contains(value):
@@ -87,10 +83,8 @@ def _variant(value_type: UnionType, value: Any, default: Plain) -> Plain:
         )
     default_variant, fallback = (None, UNKNOWN) if default is UNKNOWN else value_type.variant(default)
     (match,) = matches
-    return value_type.inject(
-        value_type.variants.index(match),
-        to_model_value(match, given, fallback if default_variant == match else UNKNOWN),
-    )
+    converted = to_model_value(match, given, fallback if default_variant == match else UNKNOWN)
+    return value_type.inject(value_type.variants.index(match), converted)
 
 
 def _convert_parts(part_types: Mapping[Any, Type], given: Mapping[Any, Any], default: Plain, value_type: Type) -> Plain:
@@ -116,13 +110,10 @@ def _fields(value_type: Type, value: Any) -> Mapping[str, Any]:
     if hasattr(value, "_asdict"):
         named: Mapping[str, Any] = value._asdict()
         return named
-    if (
-        isinstance(value_type, ClassType)
-        and value_type.cls is tuple
-        and isinstance(value, tuple | list)
-        and len(value) == len(value_type.names)
-    ):
-        return dict(zip(value_type.names, value, strict=True))
+    is_tuple_type = isinstance(value_type, ClassType) and value_type.cls is tuple
+    names = value_type.names if isinstance(value_type, ClassType) else ()
+    if is_tuple_type and isinstance(value, tuple | list) and len(value) == len(names):
+        return dict(zip(names, value, strict=True))
     raise _mismatch(value_type, value)
 
 

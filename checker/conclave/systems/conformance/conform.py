@@ -60,9 +60,8 @@ def shrink(setup: ConformanceSetup, difference: Difference) -> Difference:
     while size:
         old_length, first = len(difference.path), 0
         while first < len(difference.path):
-            shorter = replay_steps(
-                setup, difference.start, [*difference.path[:first], *difference.path[first + size :]]
-            )
+            remaining = [*difference.path[:first], *difference.path[first + size :]]
+            shorter = replay_steps(setup, difference.start, remaining)
             if shorter is None:
                 first += size
             else:

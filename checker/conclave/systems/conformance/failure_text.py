@@ -26,14 +26,8 @@ def failure_text(setup: ConformanceSetup, difference: Difference, name: str, is_
     lines += ["", diagram_text(trace, WIDTH) if count else _format_initial_state(difference), ""]
     if not difference.is_timeout and replay_steps(setup, difference.start, difference.path) is None:
         lines += ["The same run showed no difference once more: the system does not always do the same.", ""]
-    return "\n".join(
-        [
-            *lines,
-            "This test takes the same run:",
-            "",
-            textwrap.indent(_regression_test(setup, difference, name if is_class else _quoted(name)), "    "),
-        ]
-    )
+    test = _regression_test(setup, difference, name if is_class else _quoted(name))
+    return "\n".join([*lines, "This test takes the same run:", "", textwrap.indent(test, "    ")])
 
 
 def _format_initial_state(difference: Difference) -> str:

@@ -53,9 +53,8 @@ class LazyStateGraph:
         for step in interpreter.enabled_steps(state):
             outcome = interpreter.perform(state, step)
             if outcome is not None and isinstance(outcome.fault, Overflow) and outcome.fault.size.is_open:
-                return (
-                    f"a run needs more room than was found for the model: {self._size_warning or outcome.fault.problem}"
-                )
+                problem = self._size_warning or outcome.fault.problem
+                return f"a run needs more room than was found for the model: {problem}"
         return "the model has a model error: conclave run shows where. Fix it first"
 
     def _expand(self, packed: PackedState) -> tuple[GraphEdge, ...]:

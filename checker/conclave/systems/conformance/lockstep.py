@@ -109,6 +109,5 @@ class Lockstep:
             trace_step(setup.concrete, setup.rules[outcome.step.rule], number, before, outcome)
             for number, (before, outcome) in enumerate(self._outcomes, start=1)
         ]
-        return Difference(
-            "\n".join(dict.fromkeys(problems)), Trace(setup.concrete, self.initial, tuple(steps)), self.start, self.path
-        )
+        trace = Trace(setup.concrete, self.initial, tuple(steps))
+        return Difference("\n".join(dict.fromkeys(problems)), trace, self.start, self.path)

@@ -67,11 +67,8 @@ class MessageTracker:
         for entry in list(self._outbox):
             source, target, _, value = entry
             for text, wanted in self._unsent.items():
-                if (
-                    text in problems
-                    and (wanted.source, wanted.target) == (source, target)
-                    and self._matches(wanted, value)
-                ):
+                is_same_link = (wanted.source, wanted.target) == (source, target)
+                if text in problems and is_same_link and self._matches(wanted, value):
                     self._outbox.remove(entry)
                     problems[problems.index(text)] = (
                         f"the system sends {self._format(wanted)} from {show(source)} to {show(target)} too late, "

@@ -17,7 +17,7 @@ def require_hypothesis() -> None:
         raise UsageError("random runs take Hypothesis: pip install hypothesis. Or have none: runs=0")
 
 
-def check_random_runs(pair: ConformanceSetup, runs: int, title: str) -> Difference | None:
+def check_random_runs(setup: ConformanceSetup, runs: int, title: str) -> Difference | None:
     """Test ``runs`` runs chosen by Hypothesis, which stores a failing run under ``title`` and retries it first.
 
     Its shrinking is turned off: ``conform.shrink`` knows which steps are enabled, and is much faster.
@@ -29,12 +29,12 @@ def check_random_runs(pair: ConformanceSetup, runs: int, title: str) -> Differen
     differences: list[Difference] = []
 
     def follow(data: Any) -> None:
-        initial_states = pair.graph.initial
+        initial_states = setup.graph.initial
         start = initial_states[data.draw(st.integers(0, len(initial_states) - 1))]
         try:
-            with start_lockstep(pair, start) as run:
+            with start_lockstep(setup, start) as run:
                 for _ in range(MAX_RUN_LENGTH):
-                    edges = pair.graph.edges_from(run.packed)
+                    edges = setup.graph.edges_from(run.packed)
                     if not edges:
                         break
                     run.take(edges[data.draw(st.integers(0, len(edges) - 1))])
@@ -42,16 +42,11 @@ def check_random_runs(pair: ConformanceSetup, runs: int, title: str) -> Differen
             differences.append(difference)
             raise
 
-    test_key = f"{title} {getattr(pair.start, '__qualname__', '')}"
+    test_key = f"{title} {getattr(setup.start, '__qualname__', '')}"
     # as pytest does to distinguish test cases
     follow._hypothesis_internal_add_digest = test_key.encode()  # type: ignore[attr-defined]
-    configure = settings(
-        max_examples=runs,
-        phases=[Phase.reuse, Phase.generate],
-        deadline=None,
-        suppress_health_check=list(HealthCheck),
-        print_blob=False,
-    )
+    phases, every = [Phase.reuse, Phase.generate], list(HealthCheck)
+    configure = settings(max_examples=runs, phases=phases, deadline=None, suppress_health_check=every, print_blob=False)
     try:
         configure(given(st.data())(follow))()
     except Difference as difference:

@@ -45,9 +45,8 @@ def run_script(setup: ConformanceSetup, start: Mapping[str, Any], run: Sequence[
     try:
         with start_lockstep(setup, _find_initial_state(setup, start)) as lockstep:
             for number, name in enumerate(run, start=1):
-                edges = {
-                    str(setup.denormalize(lockstep.state, e.step)): e for e in setup.graph.edges_from(lockstep.packed)
-                }
+                enabled = setup.graph.edges_from(lockstep.packed)
+                edges = {str(setup.denormalize(lockstep.state, edge.step)): edge for edge in enabled}
                 if name not in edges:
                     raise UsageError(
                         f"step {number} of the run, {name}, is not possible{did_you_mean(name, edges)}\n"

@@ -64,11 +64,8 @@ class ViewChecker:
         if not self._driver.has_method("wants"):
             return
         enabled = [edge.step for edge in self._setup.graph.edges_from(packed)]
-        requests = [
-            (party, request)
-            for party in self._setup.live_parties(state)
-            for request in self._driver.call("wants", party)
-        ]
+        live = self._setup.live_parties(state)
+        requests = [(party, request) for party in live for request in self._driver.call("wants", party)]
         for party, request in requests:
             rule, *arguments = (request,) if isinstance(request, str) else request
             if rule not in self._setup.rules:

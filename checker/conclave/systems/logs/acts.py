@@ -15,29 +15,32 @@ if TYPE_CHECKING:
 
 
 class ActKind(Enum):
-    """The kind of an act. A format emits only acts that its lines state for certain."""
+    """The kind of an act. Each value documents what the writer of the line does, and which fields apply.
+
+    A format emits only acts that its lines state for certain.
+    """
 
     START = "starts, in `term` if it reads one from stable storage; its last lines may be lost unless `is_whole`"
     RESET = "starts with empty stable storage, which the system allows"
     TERM = "is in `term`"
-    STAND = "becomes a candidate; if `is_whole`, each vote that it gets leaves a line"
-    VOTE = "votes for `other`; `own` and `its` tell how fresh both logs are"
-    REFUSE = "does not vote for `other`, and tells `why`"
-    HEAR = "receives a vote of `other`, for `its`"
-    COUNT = "counts the vote of `other`; if that is for `its`, it must have heard that vote"
-    MISS = "gets no vote from `other`, and tells `why`"
-    FAIL = "does not win, or does not even become a candidate, and tells `why`"
-    QUIT = "ends its candidacy, if it has one, and tells `why`; `other` caused that"
-    WIN = "wins, or finds that `other` has; with so many `votes`, if the line tells"
-    LEAD = "begins to lead, which it only does after it has won"
-    YIELD = "does not lead"
+    STAND = "becomes a candidate; if `is_whole`, every vote that it receives is logged"
+    VOTE = "votes for `other`; `voter_log` and `ballot` show how up to date the two logs are"
+    REFUSE = "refuses to vote for `other`, for the reason `why`"
+    HEAR = "receives the vote `ballot` from `other`"
+    COUNT = "counts the vote of `other`; if `ballot` is set, it must have received that vote"
+    MISS = "gets no vote from `other`, for the reason `why`"
+    FAIL = "loses an election or cannot become a candidate, for the reason `why`"
+    QUIT = "ends its candidacy, if any, because of `other`, for the reason `why`"
+    WIN = "wins, or learns that `other` has won; `votes` is the tally, if logged"
+    LEAD = "starts to lead, which requires an earlier victory"
+    YIELD = "is not the leader"
     FOLLOW = "names `other` as the leader"
     RECALL = "names `other` as the leader in `term`, but may mean the leader of an earlier term"
-    IMPLY = "implies that `other`, or else itself, was elected earlier, at the latest in `term`; `why` it stops leading"
+    IMPLY = "implies that `other`, or else itself, was elected in `term` or earlier; `why` is set if it steps down"
     SIZE = "implies that there are at least `voters` members, or that `needed` votes are a majority"
-    HOLD = "holds the lock at the time of the line; if `is_whole`, it has since its last such line"
+    HOLD = "holds the lock; if `is_whole`, without interruption since its previous HOLD"
     DROP = "may have lost the lock"
-    DISSENT = "never sees the primary down that `other` replaces"
+    DISSENT = "never saw the primary down that `other` replaces"
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,8 +59,8 @@ class Act:
     votes: int | None = None
     voters: int = 0
     needed: int = 0
-    own: tuple[int, ...] = ()
-    its: tuple[int | str, ...] = ()
+    voter_log: tuple[int, ...] = ()
+    ballot: tuple[int | str, ...] = ()
     why: str = ""
 
 

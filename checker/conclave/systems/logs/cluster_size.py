@@ -24,7 +24,7 @@ def read_all_members(log_format: LogFormat, members: MemberLogs, chosen: int | N
     size, notes, reason = named, logs.notes, f"the logs name {named} members"
     if largest is not None and _min_size(largest) > named:
         size = min(_min_size(largest), MAX_IMPLIED_SIZE)
-        reason = f"{largest.line.file}:{largest.line.number} implies at least {_min_size(largest)} members"
+        reason = f"{largest.line.location} implies at least {_min_size(largest)} members"
         notes = (*notes, reason)
     if chosen is not None and chosen < size:
         raise UsageError(f"n={chosen} is too small: {reason}. Leave out n, or give n={size} or more")

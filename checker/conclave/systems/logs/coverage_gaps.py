@@ -15,9 +15,8 @@ def describe_coverage_gap(logs: Logs, stuck: Sequence[StuckEvent]) -> str:
 
     Return "" if the lines contradict the model regardless.
     """
-    return describe_early_end(logs, stuck) or next(
-        (text for item in _root_causes(stuck) for text in _late_starts(logs, item)), ""
-    )
+    late_starts = (text for blocked in _root_causes(stuck) for text in _late_starts(logs, blocked))
+    return describe_early_end(logs, stuck) or next(late_starts, "")
 
 
 def describe_early_end(logs: Logs, stuck: Sequence[StuckEvent]) -> str:
@@ -35,8 +34,7 @@ def _root_causes(stuck: Sequence[StuckEvent]) -> list[StuckEvent]:
 
 def _suspect_logs(logs: Logs, blocked: StuckEvent) -> tuple[Sequence[Any], str, str]:
     """Return the nodes whose logs may be incomplete, the location of the event, and how it depends on them."""
-    line = blocked.event.lines[0]
-    location = f"{line.file}:{line.number}"
+    location = blocked.event.lines[0].location
     if blocked.obstacle.awaits_message:
         return [blocked.event.sender], location, "tells of a message from it"
     return list(logs.ends), location, "may follow from what it did"

@@ -41,9 +41,8 @@ class FailedElection:
         by_reason: dict[str, list[str]] = {}
         for member, reason in self.refusals.items():
             by_reason.setdefault(reason, []).append(member)
-        return "; ".join(
-            [*(f"{join_with_and(members)} {reason}" for reason, members in by_reason.items()), *self.reasons]
-        )
+        refusals = [f"{join_with_and(members)} {reason}" for reason, members in by_reason.items()]
+        return "; ".join([*refusals, *self.reasons])
 
 
 @dataclass
@@ -125,7 +124,7 @@ def _update_attempt(attempt: _Attempt, act: Act) -> None:
     if act.kind is ActKind.COUNT and act.votes is not None:
         attempt.refusals.pop(act.other or "", None)
         attempt.votes = act.votes
-    elif act.kind is ActKind.COUNT and attempt.votes is not None and not act.its:
+    elif act.kind is ActKind.COUNT and attempt.votes is not None and not act.ballot:
         attempt.granted.add(act.other)
         attempt.refusals.pop(act.other or "", None)
         attempt.votes = len(attempt.granted)
@@ -137,7 +136,7 @@ def _update_attempt(attempt: _Attempt, act: Act) -> None:
         attempt.reasons.append(act.why)
         attempt.votes = attempt.votes if act.votes is None else act.votes
     elif act.kind is ActKind.QUIT:
-        when = act.line.clock[:12] or f"{act.line.file}:{act.line.number}"
+        when = act.line.clock[:12] or act.line.location
         attempt.end_reason = f"the last attempt ended at {when}, when {act.why}"
         if attempt.refusals.get(act.other or "") == NO_RESPONSE:
             del attempt.refusals[act.other or ""]
@@ -161,7 +160,7 @@ def _add_voters(evidence: Evidence, attempts: dict[str, list[_Attempt]]) -> None
         for act in acts
         if act.kind in (ActKind.VOTE, ActKind.REFUSE) and act.other not in (None, node) and act.other
     ]
-    for node, candidate, act in sorted(votes, key=lambda act: act[2].line.time):
+    for node, candidate, act in sorted(votes, key=lambda vote: vote[2].line.time):
         if act.kind is ActKind.VOTE and act.term is None:
             continue
         in_term = index.setdefault((candidate, act.term), [])

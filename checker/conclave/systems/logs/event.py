@@ -37,6 +37,10 @@ class Line:
     fields: Mapping[str, Any] = field(default_factory=dict, compare=False)
     is_malformed: bool = False
 
+    @property
+    def location(self) -> str:
+        return f"{self.file}:{self.number}"
+
 
 @dataclass
 class Event:

@@ -103,11 +103,9 @@ Parser = TypeVar("Parser", bound=EventParser)
 
 def parse_members(members: MemberLogs, new_parser: Callable[[str], Parser]) -> list[Parser]:
     """Run a new parser on the entries of each member."""
-    parsers = []
-    for name, entries in members.entries.items():
-        parser = new_parser(name)
-        parser.read(entries)
-        parsers.append(parser)
+    parsers = [new_parser(name) for name in members.entries]
+    for parser in parsers:
+        parser.read(members.entries[parser.name])
     return parsers
 
 

@@ -99,16 +99,15 @@ class Explanation:
     missing: tuple[str, ...] = ()
     logs: Logs = field(default_factory=lambda: Logs({}))
     doubts: tuple[str, ...] = ()
+    steps: int = 0
+    """Length of the run. For long logs, ``trace`` does not keep the steps."""
+    tried: int = 0
+    breaches: tuple[Breach, ...] = ()
 
     @property
     def is_explained(self) -> bool:
         """Whether the readable part of the logs is a run of the model."""
         return not self.stuck and not self.breaches
-
-    steps: int = 0
-    """Length of the run. For long logs, ``trace`` does not keep the steps."""
-    tried: int = 0
-    breaches: tuple[Breach, ...] = ()
 
     @property
     def hidden_steps(self) -> int:
@@ -165,7 +164,7 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
     violations: list[Breach] = []
     if is_shipped and (evidence := logs.evidence) is not None:
         if reset := find_cluster_reset(evidence):
-            logs = replace(logs, hint=STORAGE_RESET.format(place=f"{reset.file}:{reset.number}"))
+            logs = replace(logs, hint=STORAGE_RESET.format(place=reset.location))
         elif evidence.is_one_cluster:
             quorum = model.parameters["quorum"] if logs.model == "raft" else 0
             violations = find_breaches(evidence, not logs.unread and not missing, quorum)
@@ -173,16 +172,12 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
     budget = QUICK_STEP_BUDGET if is_decided else STEP_BUDGET
     best: tuple[TraceSearch, SearchPoint, State] | None = None
     is_complete = True
-    orders = (
-        [Interleaving.BY_TIME]
-        if logs.complete
-        else list(Interleaving)[0 if sum(map(len, events)) > LONG_LOG_EVENTS else 1 :]
-    )
+    is_long = sum(map(len, events)) > LONG_LOG_EVENTS
+    orders = [Interleaving.BY_TIME] if logs.complete else list(Interleaving)[0 if is_long else 1 :]
     starts = islice(model.initial_states(), 1) if logs.complete else _initial_states(matcher, model, events)
     for allowed, order, initial in product(range(missing + 1), orders, starts):
-        search = TraceSearch(
-            matcher, logs, QUICK_STEP_BUDGET if order is Interleaving.GREEDY else budget, order, allowed
-        )
+        order_budget = QUICK_STEP_BUDGET if order is Interleaving.GREEDY else budget
+        search = TraceSearch(matcher, logs, order_budget, order, allowed)
         point = search.explain(initial)
         is_complete = is_complete and (search.is_complete or order is not orders[-1])
         if best is None or point.explained > best[1].explained:
@@ -198,8 +193,8 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
     if violations:
         return replace(explanation, breaches=tuple(violations), doubts=())
     if is_shipped and explanation.stuck and not explanation.doubts:
-        line = explanation.stuck[0].event.lines[0]
-        return replace(explanation, doubts=(UNEXPLAINED.format(place=f"{line.file}:{line.number}"),))
+        place = explanation.stuck[0].event.lines[0].location
+        return replace(explanation, doubts=(UNEXPLAINED.format(place=place),))
     if not explanation.stuck and not explanation.doubts:
         return replace(explanation, doubts=tuple(islice(_residual_doubts(explanation), 1)))
     return explanation
@@ -212,7 +207,7 @@ def _residual_doubts(explanation: Explanation) -> Iterator[str]:
     if all(event.step in no_election for log in logs.nodes.values() for event in log):
         yield NO_STEP
     for winner, act in disputed(logs.evidence) if logs.evidence else ():
-        yield DISPUTED.format(place=f"{act.line.file}:{act.line.number}", leader=act.other, winner=winner)
+        yield DISPUTED.format(place=act.line.location, leader=act.other, winner=winner)
 
 
 def _with_wide_counters(model: Model, logs: Logs) -> Model:
@@ -229,18 +224,15 @@ def _search_with_clock_skew(
     matcher: StepMatcher, logs: Logs, initial: State, missing: int
 ) -> Iterator[tuple[TraceSearch, SearchPoint, State]]:
     """Yield complete explanations under other event orders, in case the clocks of the nodes are skewed."""
-    small = sum(map(len, logs.nodes.values())) <= MAX_SHIFTED_EVENTS
-    shifts = (
-        [{k: dt * sign} for dt in CLOCK_OFFSETS for k in range(len(logs.nodes)) for sign in (1, -1)] if small else []
-    )
+    offsets_to_try = CLOCK_OFFSETS if sum(map(len, logs.nodes.values())) <= MAX_SHIFTED_EVENTS else ()
+    shifts = [{k: dt * sign} for dt in offsets_to_try for k in range(len(logs.nodes)) for sign in (1, -1)]
     alignments = [{k: times.get(name, 0) for k, name in enumerate(logs.nodes)} for times in (logs.begins, logs.ends)]
     limit = matcher.tried + STEP_BUDGET
     for offsets in [*alignments, {}, *shifts]:
         if matcher.tried > limit:
             return
-        search = TraceSearch(
-            matcher, logs, STEP_BUDGET // 10, Interleaving.BY_TIME if offsets else Interleaving.ALL, missing
-        )
+        order = Interleaving.BY_TIME if offsets else Interleaving.ALL
+        search = TraceSearch(matcher, logs, STEP_BUDGET // 10, order, missing)
         search.clock_offsets = offsets
         point = search.explain(initial)
         if search.is_end(point):
@@ -249,9 +241,7 @@ def _search_with_clock_skew(
 
 def _map_names(logs: Logs, nodes: list[Any]) -> dict[Any, Any]:
     """Map the names in the logs to nodes: by name if all match, otherwise by position."""
-    by_name = {
-        name: next((node for node in nodes if name in (node, getattr(node, "name", None))), None) for name in logs.nodes
-    }
+    by_name = {name: next((n for n in nodes if name in (n, getattr(n, "name", None))), None) for name in logs.nodes}
     return by_name if None not in by_name.values() else dict(zip(logs.nodes, nodes, strict=True))
 
 
@@ -324,11 +314,10 @@ def _describe_gaps(matcher: StepMatcher, moves: list[MatchedStep]) -> Iterator[s
         if move.is_missing:
             name = matcher.names.name_of(matcher.actor(move.outcome.step))
             lines = [line for m in moves[:k] if m.event and str(m.event.node) == name for line in m.event.lines]
-            yield (
-                f"{lines[-1].file} after line {lines[-1].number}"
-                if lines
-                else f"the log of {name} before its first line"
-            )
+            if lines:
+                yield f"{lines[-1].file} after line {lines[-1].number}"
+            else:
+                yield f"the log of {name} before its first line"
 
 
 def doubts(logs: Logs, stuck: Sequence[StuckEvent], is_complete: bool) -> Iterator[str]:
@@ -337,7 +326,7 @@ def doubts(logs: Logs, stuck: Sequence[StuckEvent], is_complete: bool) -> Iterat
     for line in logs.unread:
         by_version.setdefault(logs.older.get(line, ""), []).append(line)
     for version, lines in by_version.items():
-        named = "; ".join(f"{line.file}:{line.number}: {_abbreviate(line)}" for line in lines[:MAX_SHOWN_LINES])
+        named = "; ".join(f"{line.location}: {_abbreviate(line)}" for line in lines[:MAX_SHOWN_LINES])
         more = f"; and {len(lines) - MAX_SHOWN_LINES} more" if len(lines) > MAX_SHOWN_LINES else ""
         count = plural(len(lines), "line")
         if version:

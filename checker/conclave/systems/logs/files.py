@@ -53,9 +53,7 @@ class _LogFile:
                 self.entries.append(LogEntry(line, *match))
                 return
             is_known = is_known or match is not None
-        if not is_known and any(
-            candidate.is_relevant(line) or candidate.older_version(line) for candidate in self.candidates
-        ):
+        if not is_known and any(known.is_relevant(line) or known.older_version(line) for known in self.candidates):
             self.unread.append(line)
 
     @property
@@ -87,9 +85,8 @@ class LogFiles:
         matched = {name: file for name, file in self.files.items() if file.format is log_format}
         unmatched = [name for name, file in self.files.items() if file.format is None]
         by_file, backward = _oldest_first({name: file.entries for name, file in matched.items()})
-        members = group_by_member(
-            log_format, self._select_group(log_format.prepare(by_file) if log_format.prepare else by_file)
-        )
+        prepared = log_format.prepare(by_file) if log_format.prepare else by_file
+        members = group_by_member(log_format, self._select_group(prepared))
         if not members.entries:
             raise self._unknown_format(next(iter(matched)))
         logs = read_all_members(log_format, members, self.size)
@@ -132,10 +129,8 @@ class LogFiles:
             self.files = {name: _LogFile(LineReader(name), formats()) for name in self.files}
             for file in self.files.values():
                 file.read(to_end)
-        lengths = {
-            known.name: [len(file.entries) for file in self.files.values() if file.format is known]
-            for known in formats()
-        }
+        files = self.files.values()
+        lengths = {known.name: [len(file.entries) for file in files if file.format is known] for known in formats()}
         best = max(formats(), key=lambda known: (len(lengths[known.name]), sum(lengths[known.name])))
         if not lengths[best.name]:
             raise self._unknown_format(next(iter(self.files)))
@@ -145,11 +140,8 @@ class LogFiles:
         skipped: dict[str, list[str]] = {}
         for name, file in self.files.items():
             if file.format is not detected:
-                why = (
-                    f"written by {file.format.name}"
-                    if file.format
-                    else f"no line about the elections of {detected.name}"
-                )
+                no_lines = f"no line about the elections of {detected.name}"
+                why = f"written by {file.format.name}" if file.format else no_lines
                 skipped.setdefault(why, []).append(name)
         notes = [f"skipped {join_with_and(names)}: {why}" for why, names in skipped.items()]
         return [*notes, f"read {join_with_and(backward)} backward: the newest line comes first"] if backward else notes
@@ -167,20 +159,16 @@ class LogFiles:
                 f"Choose one: --group {next(iter(groups))}"
             )
         chosen = (None, self.group or next(iter(groups), None))
-        return {
-            file: kept
-            for file, lines in by_file.items()
-            if (kept := [entry for entry in lines if entry.fields.get("group") in chosen])
-        }
+        kept = {file: [e for e in entries if e.fields.get("group") in chosen] for file, entries in by_file.items()}
+        return {file: entries for file, entries in kept.items() if entries}
 
     def _unknown_format(self, file: str) -> NothingKnown:
         lines = [line for source in self.files.values() for line in source.unread]
         for line, known in product(lines, formats()):
             if version := known.older_version(line):
-                return NothingKnown(f"{line.file}:{line.number} is in the wording of {version}: see docs/logs.md")
-        unread = next(
-            (f" Line {line.number} looks like one, but is {UNREAD}." for line in lines if line.file == file), ""
-        )
+                return NothingKnown(f"{line.location} is in the wording of {version}: see docs/logs.md")
+        numbers = [line.number for line in lines if line.file == file]
+        unread = f" Line {numbers[0]} looks like one, but is {UNREAD}." if numbers else ""
         names = ", ".join(known.name for known in formats())
         return NothingKnown(
             f"{file} cannot be read: it has no line about elections.{unread} Known are the logs of "
@@ -198,11 +186,8 @@ def _must_have_logged(logs: Logs, members: Collection[str]) -> bool:
     """Return whether one of ``members`` voted or was a candidate, which leaves a line in its log."""
     if logs.evidence is None or ActKind.VOTE not in logs.evidence.always_logged:
         return False
-    return any(
-        act.kind in (ActKind.COUNT, ActKind.VOTE) and act.other in members
-        for acts in logs.evidence.acts.values()
-        for act in acts
-    )
+    acts = (act for log in logs.evidence.acts.values() for act in log)
+    return any(act.kind in (ActKind.COUNT, ActKind.VOTE) and act.other in members for act in acts)
 
 
 def _oldest_first(files: ByFile) -> tuple[ByFile, list[str]]:
@@ -212,9 +197,7 @@ def _oldest_first(files: ByFile) -> tuple[ByFile, list[str]]:
     """
     trends = {name: _trend(lines, lambda entry: entry.line.time) for name, lines in files.items()}
     if not any(trends.values()):
-        trends = {
-            name: _trend(lines, lambda entry: int(entry.fields.get("term") or 0)) for name, lines in files.items()
-        }
+        trends = {name: _trend(log, lambda entry: int(entry.fields.get("term") or 0)) for name, log in files.items()}
     usual = sum(trends.values())
     backward = [name for name, trend in trends.items() if (trend if abs(trend) > 1 else usual) < 0]
     return {name: lines[::-1] if name in backward else lines for name, lines in files.items()}, backward

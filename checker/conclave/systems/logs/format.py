@@ -64,21 +64,19 @@ class MemberLogs:
 
     @property
     def all_entries(self) -> list[LogEntry]:
-        return [line for lines in self.entries.values() for line in lines]
+        return [entry for log in self.entries.values() for entry in log]
 
     @property
     def all_fields(self) -> list[Fields]:
-        return [line.fields for line in self.all_entries]
+        return [entry.fields for entry in self.all_entries]
 
     @property
     def ambiguous(self) -> frozenset[str]:
         """The members whose lines never name their writer."""
-        return frozenset(
-            name for name, lines in self.entries.items() if not any(line.fields.get("me") for line in lines)
-        )
+        return frozenset(name for name, log in self.entries.items() if not any(e.fields.get("me") for e in log))
 
     def has(self, *names: str) -> bool:
-        return any(line.name in names for lines in self.entries.values() for line in lines)
+        return any(entry.name in names for log in self.entries.values() for entry in log)
 
 
 def pattern_matcher(patterns: Mapping[str, re.Pattern[str]]) -> Callable[[Line], tuple[str, Fields] | None]:

@@ -55,14 +55,8 @@ class HiddenSteps:
         self.losses = [rule for rule in model.rules if rule.action is RuleAction.LOSE]
         self._last_use: dict[Message, int] = {}
         """For each message, the index of the last event that may receive it."""
-        carried = [links.carries for links in model.networks.values()]
-        self._counters = {
-            name
-            for value_type in carried
-            if isinstance(value_type, RecordType)
-            for name, part in value_type.fields
-            if isinstance(part, CounterType)
-        }
+        records = [links.carries for links in model.networks.values() if isinstance(links.carries, RecordType)]
+        self._counters = {name for record in records for name, part in record.fields if isinstance(part, CounterType)}
         self._event_indexes = [self._index(log) for log in self.logs]
 
     def _index(self, log: Sequence[Event]) -> dict[object, dict[str, int]]:
@@ -70,9 +64,8 @@ class HiddenSteps:
         index: dict[object, dict[str, int]] = {}
         for position, event in enumerate(log):
             logged = event.message.items() if isinstance(event.message, dict) else ()
-            key = next(
-                ((name, value) for name, value in logged if name in self._counters and isinstance(value, int)), None
-            )
+            counters = ((name, value) for name, value in logged if name in self._counters and isinstance(value, int))
+            key = next(counters, None)
             index.setdefault(key, {})[repr((event.step, event.sender, event.message))] = position
         return index
 
@@ -137,10 +130,7 @@ class HiddenSteps:
 
     def _must_be_sent(self, message: Message, state: State, positions: Sequence[int]) -> bool:
         """Return whether a later event may receive ``message``, and it is not already in transit."""
-        links = self.matcher.model.networks[message.network]
-        table = dict(zip(self.matcher.model.variables, state, strict=True))[message.network]
-        in_transit = message.content in table[links.node.index(message.source)][links.node.index(message.target)]
-        return not in_transit and self.is_needed(message, positions)
+        return self._copies_in_transit(message, state) == 0 and self.is_needed(message, positions)
 
     def duplicate(self, state: State, event: Event, positions: Sequence[int]) -> HiddenPath:
         """Duplicate the message of ``event`` if the network allows it and a later event may receive it again."""
@@ -150,16 +140,16 @@ class HiddenSteps:
             carries = self.matcher.model.networks[message.network].carries
             matches = message.target == self.matcher.names.nodes[event.node]
             matches = matches and self.matcher.is_message(event, message.source, carries, message.content)
-            if matches and self._is_single(message, state) and self.is_needed(message, positions):
+            if matches and self._copies_in_transit(message, state) == 1 and self.is_needed(message, positions):
                 for extra, after in self._take(state, step, self.environment | self.links):
                     moves, state = [*moves, *extra], after
         return moves, state
 
-    def _is_single(self, message: Message, state: State) -> bool:
+    def _copies_in_transit(self, message: Message, state: State) -> int:
         links = self.matcher.model.networks[message.network]
         table = dict(zip(self.matcher.model.variables, state, strict=True))[message.network]
         link = table[links.node.index(message.source)][links.node.index(message.target)]
-        return bool(link.count(message.content) == 1)
+        return sum(content == message.content for content in link)
 
     def _message(self, step: Step) -> Message:
         network = self.matcher.rules[step.rule].network

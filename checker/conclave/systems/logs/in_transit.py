@@ -25,9 +25,8 @@ def with_messages_in_transit(history: SentMessages, moves: Sequence[MatchedStep]
     in_transit: dict[Message, int] = {}
     for k, move in enumerate(moves):
         taken = _received(history, move)
-        before = _with_links(
-            history, move.before, [*in_transit, *([] if taken is None or taken in in_transit else [taken])]
-        )
+        arriving = [] if taken is None or taken in in_transit else [taken]
+        before = _with_links(history, move.before, [*in_transit, *arriving])
         in_transit = {message: last for message, last in in_transit.items() if last != k}
         in_transit |= {message: until[k, message] for message in move.outcome.sent if (k, message) in until}
         assert move.outcome.state is not None

@@ -61,9 +61,8 @@ def leader_periods(facts: Sequence[Fact]) -> list[LeaderPeriod]:
         if fact.is_implied:
             stop = ends[index] if (ends[index] or fact).why != RESTARTED else None
             why = f"{IMPLIED}; it {stop.why}" if stop and stop.why else IMPLIED
-            periods.append(
-                LeaderPeriod(fact.node, fact.term, fact.line, None, None, why, True, stop.line if stop else None)
-            )
+            stop_line = stop.line if stop else None
+            periods.append(LeaderPeriod(fact.node, fact.term, fact.line, None, None, why, True, stop_line))
             continue
         end = _end_time(ordered, index, after)
         candidacy = candidacies.get((fact.node, fact.term))
@@ -102,9 +101,8 @@ def _gap_and_cause(
     """
     fact = ordered[index]
     candidacies = [f for f in ordered[0 if before is None else before + 1 : index] if f.kind is FactKind.SEEKS]
-    candidacy = candidacy or next(
-        (f for f in reversed(candidacies) if f.node == fact.node), candidacies[-1] if candidacies else None
-    )
+    fallback = candidacies[-1] if candidacies else None
+    candidacy = candidacy or next((f for f in reversed(candidacies) if f.node == fact.node), fallback)
     if before is None:
         starts = [earlier for earlier in ordered[:index] if earlier.kind is FactKind.STARTS]
         if starts:

@@ -41,9 +41,8 @@ def group_by_member(log_format: LogFormat, files: ByFile) -> MemberLogs:
     )
     missing = sorted(mentioned - set(by_member) - set(log_format.nobody))
     ids = {name: member for member, name in names.items()} | {name: name for name in missing}
-    return MemberLogs(
-        dict(sorted(by_member.items())), tuple(missing), ids, tuple(m for m in missing if m not in acting)
-    )
+    down = tuple(name for name in missing if name not in acting)
+    return MemberLogs(dict(sorted(by_member.items())), tuple(missing), ids, down)
 
 
 def _labels(files: Iterable[str]) -> dict[str, str]:

@@ -42,14 +42,11 @@ def resolve_addresses(members: MemberLogs, peers_of: Callable[[Sequence[LogEntry
 def _with_names(members: MemberLogs, names: Mapping[str, str]) -> MemberLogs:
     if not names:
         return members
-    return replace(
-        members,
-        entries={
-            name: [replace(e, fields={key: _renamed(value, names) for key, value in e.fields.items()}) for e in entries]
-            for name, entries in members.entries.items()
-        },
-        missing=tuple(address for address in members.missing if address not in names),
-    )
+    entries = {
+        name: [replace(e, fields={key: _renamed(value, names) for key, value in e.fields.items()}) for e in log]
+        for name, log in members.entries.items()
+    }
+    return replace(members, entries=entries, missing=tuple(name for name in members.missing if name not in names))
 
 
 def _renamed(value: object, names: Mapping[str, str]) -> object:

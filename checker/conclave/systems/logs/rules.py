@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
+from typing import NamedTuple
 
 from conclave.runs.trace_text import join_with_and
 from conclave.systems.logs.acts import Act, ActKind, Evidence
@@ -21,6 +22,10 @@ CLOCK_SKEW_SECONDS = 10.0
 
 ZONE_SECONDS, ZONE_TOLERANCE = 900.0, 120.0
 """Time zones differ by multiples of 15 minutes, so an overlap close to such a multiple proves nothing."""
+
+WITHOUT_QUORUM = "a leader without a quorum"
+NOT_CAST = "a vote that was not cast"
+NO_CANDIDATE = "a vote without a candidate"
 
 
 @dataclass(frozen=True)
@@ -41,14 +46,8 @@ def find_breaches(evidence: Evidence, is_complete: bool = True, quorum: int = 0)
     rules = _RuleChecker(evidence, quorum)
     violations = [*rules.two_leaders(), *rules.two_votes(), *rules.older_logs(), *rules.decreasing_terms()]
     if is_complete:
-        violations += [
-            *rules.too_few_votes(),
-            *rules.unelected(),
-            *rules.unreceived_votes(),
-            *rules.unconfirmed_acts(),
-            *rules.dissent(),
-        ]
-        violations += rules.two_holders()
+        violations += [*rules.too_few_votes(), *rules.unelected(), *rules.unreceived_votes()]
+        violations += [*rules.unconfirmed_acts(), *rules.dissent(), *rules.two_holders()]
     by_text = {breach.text: breach for breach in reversed(violations)}
     by_line = {(breach.lines[-1].file, breach.lines[-1].number): breach for breach in by_text.values()}
     return sorted(by_line.values(), key=lambda breach: (breach.lines[-1].time, breach.lines[-1].number))
@@ -77,13 +76,21 @@ def disputed(evidence: Evidence) -> Iterator[tuple[str, Act]]:
             yield winners[act.term], act
 
 
+class _Vote(NamedTuple):
+    voter: str
+    term: int
+    candidate: str
+    act: Act
+    incarnation: int | None
+    """Number of restarts of the voter before the vote; None if only the candidate logs the vote."""
+
+
 class _RuleChecker:
     def __init__(self, evidence: Evidence, quorum: int) -> None:
         self.evidence, self.quorum, self.term = evidence, quorum, evidence.term
         self.acts = [(node, act) for node, acts in evidence.acts.items() for act in acts]
-        self.coverage = {
-            node: _TermCoverage(acts) for node, acts in evidence.acts.items() if node not in evidence.ambiguous
-        }
+        identified = {node: acts for node, acts in evidence.acts.items() if node not in evidence.ambiguous}
+        self.coverage = {node: _TermCoverage(acts) for node, acts in identified.items()}
         self.logged = {(node, act.kind, act.term) for node, act in self.acts if not act.is_pre_vote}
         self.heard: dict[tuple[str, int], Act] = {}
         """The (member, term) pairs in which a message of that member arrived, which proves that it stored the term."""
@@ -123,25 +130,23 @@ class _RuleChecker:
         """A member votes once in a term. A crash may undo a vote that nobody has counted."""
         first: dict[tuple[str, int], tuple[str, Act]] = {}
         counted = {(peer, term, node) for node, term, peer, _ in self.binding_acts(ActKind.COUNT)}
-        votes: list[tuple[str, int, str, Act, int]] = []
+        votes: list[_Vote] = []
         for node, acts in self.evidence.acts.items():
             incarnation = 0
             for act in acts:
                 incarnation += act.kind in (ActKind.START, ActKind.RESET)
                 if act.kind is ActKind.VOTE and act.term is not None and act.other and not act.is_pre_vote:
-                    votes.append((node, act.term, act.other, act, incarnation))
-        votes += [
-            (peer, term, node, act, -1)
-            for node, term, peer, act in self.binding_acts(ActKind.COUNT)
-            if peer not in self.evidence.ambiguous
-        ]
-        incarnations: dict[tuple[str, int], int] = {}
-        for voter, term, candidate, act, life in votes:
+                    votes.append(_Vote(node, act.term, act.other, act, incarnation))
+        for node, term, peer, act in self.binding_acts(ActKind.COUNT):
+            if peer not in self.evidence.ambiguous:
+                votes.append(_Vote(peer, term, node, act, None))
+        incarnations: dict[tuple[str, int], int | None] = {}
+        for voter, term, candidate, act, restarts in votes:
             key = voter, term
             first_choice, earlier = first.setdefault(key, (candidate, act))
-            is_restarted = life != incarnations.setdefault(key, life)
-            if life >= 0 and is_restarted and (voter, term, first_choice) not in counted:
-                first[key], incarnations[key] = (candidate, act), life
+            is_restarted = restarts != incarnations.setdefault(key, restarts)
+            if restarts is not None and is_restarted and (voter, term, first_choice) not in counted:
+                first[key], incarnations[key] = (candidate, act), restarts
             elif self.differ(first_choice, candidate):
                 text = f"{voter} votes for {first_choice} and for {candidate} in {self.term} {term}"
                 yield Breach(f"two votes in one {self.term}", text, (earlier.line, act.line))
@@ -149,7 +154,7 @@ class _RuleChecker:
     def older_logs(self) -> Iterator[Breach]:
         """A member does not vote for a candidate whose log is older than its own."""
         for node, act in self.of_kind(ActKind.VOTE):
-            if act.own and act.its and act.its < act.own:
+            if act.voter_log and act.ballot and act.ballot < act.voter_log:
                 text = f"{node} votes for {act.other}, whose log is older than its own"
                 yield Breach("a vote for an older log", text, (act.line,))
 
@@ -217,9 +222,9 @@ class _RuleChecker:
                 if act.kind is ActKind.START:
                     start, heard, last = act, set(), {}
                 elif act.kind is ActKind.HEAR:
-                    heard.add((act.other, act.its))
+                    heard.add((act.other, act.ballot))
                     last[act.other] = act.line
-                is_new = act.kind is ActKind.COUNT and act.its and (act.other, act.its) not in heard
+                is_new = act.kind is ActKind.COUNT and act.ballot and (act.other, act.ballot) not in heard
                 if is_new and start is not None and heard and start.line.file == act.line.file:
                     text = f"{node} counts a vote of {act.other} that it has not received"
                     yield Breach(NOT_CAST, text, (last.get(act.other, start.line), act.line))
@@ -235,12 +240,7 @@ class _RuleChecker:
         for kind, other_kind, rule, text in (
             (ActKind.COUNT, ActKind.VOTE, NOT_CAST, "{node} counts a vote of {other}, which has not voted"),
             (ActKind.FOLLOW, ActKind.WIN, WITHOUT_QUORUM, "{node} follows {other}, which has not won"),
-            (
-                ActKind.VOTE,
-                ActKind.STAND,
-                "a vote without a candidate",
-                "{node} votes for {other}, which is no candidate",
-            ),
+            (ActKind.VOTE, ActKind.STAND, NO_CANDIDATE, "{node} votes for {other}, which is no candidate"),
         ):
             for node, term, peer, act in self.binding_acts(kind):
                 if peer != node and (lines := self.proof_of_absence(peer, other_kind, term)):
@@ -279,21 +279,16 @@ class _RuleChecker:
             if longest is not None and hold.node not in (longest.node, longest.after):
                 shifts = [acts[longest.node][k].line.time - acts[hold.node][k].line.time for k in (0, -1)]
                 late, early = longest.last.time - hold.first.time, hold.last.time - longest.first.time
-                is_zone = (
-                    late > ZONE_SECONDS - ZONE_TOLERANCE and (late + ZONE_TOLERANCE) % ZONE_SECONDS < 2 * ZONE_TOLERANCE
-                )
+                is_near_multiple = (late + ZONE_TOLERANCE) % ZONE_SECONDS < 2 * ZONE_TOLERANCE
+                is_zone = late > ZONE_SECONDS - ZONE_TOLERANCE and is_near_multiple
+                # No clock offset explains a hold inside the other member's only hold.
                 is_nested = hold.before == hold.after == longest.node and hold_counts[longest.node] == 1
-                skew = (
-                    0 if is_nested else CLOCK_SKEW_SECONDS
-                )  # no clock offset explains a hold inside the other's only hold
+                skew = 0 if is_nested else CLOCK_SKEW_SECONDS
                 if late > skew + max(0, *shifts) and early > skew - min(0, *shifts) and not is_zone:
                     text = f"{hold.node} holds the lock while {longest.node} keeps renewing it"
                     yield Breach("two leaders at one time", text, (longest.first, longest.last, hold.first))
             if longest is None or hold.last.time > longest.last.time:
                 longest = hold
-
-
-WITHOUT_QUORUM, NOT_CAST = "a leader without a quorum", "a vote that was not cast"
 
 
 def _in_order(first: Line, second: Line) -> bool:
@@ -324,18 +319,23 @@ def _holds(node: str, acts: Sequence[Act]) -> list[_Hold]:
             for hold in holds[closed:]:
                 hold.after = act.other
             followed, closed = act.other, len(holds)
-        is_held = act.kind is ActKind.HOLD or (
-            is_held and act.kind not in (ActKind.DROP, ActKind.FOLLOW, ActKind.START)
-        )
+        is_released = act.kind in (ActKind.DROP, ActKind.FOLLOW, ActKind.START)
+        is_held = act.kind is ActKind.HOLD or (is_held and not is_released)
     return holds
+
+
+class _CoveredTerms(NamedTuple):
+    first: int
+    last: int
+    opening: Line
+    closing: Line
 
 
 class _TermCoverage:
     """The terms that a member's log covers from beginning to end."""
 
     def __init__(self, acts: Sequence[Act]) -> None:
-        self.spans: list[tuple[int, int, Line, Line]] = []
-        """Ranges of covered terms: the first and last term, and the two enclosing lines."""
+        self.spans: list[_CoveredTerms] = []
         marks = [act for act in acts if act.kind in (ActKind.TERM, ActKind.START, ActKind.RESET, ActKind.FOLLOW)]
         marks = [act for act in marks if act.term is not None or (act.kind is not ActKind.FOLLOW and not act.is_whole)]
         entered: Line | None = None
@@ -346,18 +346,18 @@ class _TermCoverage:
                 continue
             if new.term > old.term:
                 if entered is not None:
-                    self.spans.append((old.term, old.term, entered, new.line))
+                    self.spans.append(_CoveredTerms(old.term, old.term, entered, new.line))
                 if old.line is new.line and new.term > old.term + 1:  # the line itself shows the jump
-                    self.spans.append((old.term + 1, new.term - 1, new.line, new.line))
+                    self.spans.append(_CoveredTerms(old.term + 1, new.term - 1, new.line, new.line))
                 entered = old.line
             if new.kind is ActKind.FOLLOW and entered is not None:  # the election of this term is over
-                self.spans.append((new.term, new.term, entered, new.line))
+                self.spans.append(_CoveredTerms(new.term, new.term, entered, new.line))
                 entered = None
-        self.spans.sort(key=lambda span: span[0])
+        self.spans.sort(key=lambda span: span.first)
 
     def enclosing_lines(self, term: int) -> tuple[Line, ...]:
         """Return the lines that enclose ``term``, or () if the log does not cover all of it."""
-        index = bisect_right(self.spans, term, key=lambda span: span[0]) - 1
-        if index < 0 or self.spans[index][1] < term:
+        index = bisect_right(self.spans, term, key=lambda span: span.first) - 1
+        if index < 0 or (span := self.spans[index]).last < term:
             return ()
-        return tuple(dict.fromkeys(self.spans[index][2:]))
+        return tuple(dict.fromkeys((span.opening, span.closing)))

@@ -30,10 +30,10 @@ MAX_KEPT_EVENTS = 20_000
 class Interleaving(Enum):
     """Strategies for choosing the node that proceeds next, if several can."""
 
-    GREEDY = "who logged first, and nobody sends anything unseen before a line needs it"
-    BY_TIME = "who logged first"
-    EARLY_RESTARTS = "the same, but who crashes comes back at once, so that it gets what others sent meanwhile"
-    ALL = "each, one after the other"
+    GREEDY = "the node with the earliest event; hidden messages are sent only when a line needs them"
+    BY_TIME = "the node with the earliest event"
+    EARLY_RESTARTS = "like BY_TIME, but a crashed node restarts at once, so it receives what was sent meanwhile"
+    ALL = "every node in turn"
 
 
 @dataclass(eq=False)
@@ -141,9 +141,8 @@ class TraceSearch:
             return self.diagnose(after, k, self.logs[k][after.positions[k]])
         since = self.logs[k][point.positions[k] - 1].time if point.positions[k] else -inf
         if self.hidden is not None:
-            return StuckEvent(
-                event, self.matcher.obstacle(point.state, event), self.matcher.enabled_steps(point.state, event), since
-            )
+            obstacle = self.matcher.obstacle(point.state, event)
+            return StuckEvent(event, obstacle, self.matcher.enabled_steps(point.state, event), since)
         states = list(self.delivery_states(self.matcher.apply_given(point.state, event), event))
         obstacles = [self.matcher.obstacle(state, event) for state in states]
         best = min(obstacles, key=lambda obstacle: obstacle.awaits_message)
@@ -178,9 +177,7 @@ class TraceSearch:
                     if self.order is not Interleaving.ALL:
                         return
                     has_match = True
-            if has_match:
-                return
-            if point.missing < self.missing:
+            if not has_match and point.missing < self.missing:
                 for _, event in pending:
                     yield from self._missing_steps(point, event)
             return
@@ -240,9 +237,8 @@ class TraceSearch:
         for outcome in self.matcher.outcomes(before, event):
             assert outcome.state is not None
             repairs, after = self.hidden.repair(outcome.state) if moves else ([], outcome.state)
-            yield SearchPoint(
-                positions, after, (*moves, *copies, MatchedStep(before, outcome, event), *repairs), point, point.missing
-            )
+            all_moves = (*moves, *copies, MatchedStep(before, outcome, event), *repairs)
+            yield SearchPoint(positions, after, all_moves, point, point.missing)
 
     def _match_with_sent(
         self, point: SearchPoint, positions: tuple[int, ...], event: Event, state: State
@@ -252,10 +248,8 @@ class TraceSearch:
         for before in self.delivery_states(given, event, point.sent_count):
             for outcome in self.matcher.outcomes(before, event):
                 self.sent.truncate(point.sent_count)
-                after = self._record_sent(outcome)
-                yield SearchPoint(
-                    positions, after, (MatchedStep(before, outcome, event),), point, point.missing, len(self.sent)
-                )
+                after, move = self._record_sent(outcome), MatchedStep(before, outcome, event)
+                yield SearchPoint(positions, after, (move,), point, point.missing, len(self.sent))
 
     def _missing_steps(self, point: SearchPoint, event: Event) -> Iterator[SearchPoint]:
         """Yield steps whose lines may be missing, of the event's node or of its sender."""

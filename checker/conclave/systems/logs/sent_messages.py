@@ -32,9 +32,8 @@ class SentMessages:
     def __init__(self, matcher: StepMatcher) -> None:
         self.matcher = matcher
         model = matcher.model
-        self.networks = {
-            name: links for name, links in model.networks.items() if links.order is Order.ANY and not links.is_monotonic
-        }
+        unordered = {name: links for name, links in model.networks.items() if links.order is Order.ANY}
+        self.networks = {name: links for name, links in unordered.items() if not links.is_monotonic}
         self.variable_indexes = {name: list(model.variables).index(name) for name in self.networks}
         self._order: deque[Message] = deque()
         self._present: dict[Message, None] = {}
@@ -90,25 +89,20 @@ class SentMessages:
     def _index_value(self, name: str, value: Any) -> str:
         """Convert a logged field value to its form in the index, which has nodes by number."""
         names = self.matcher.names
-        carried: list[Any] = [links.carries for links in self.networks.values() if _is_record(links.carries)]
-        types = (dict(t.fields).get(name) for t in carried)
+        records = [links.carries for links in self.networks.values() if isinstance(links.carries, RecordType)]
+        types = (dict(record.fields).get(name) for record in records)
         is_member = any(t == names.type or getattr(t, "element_type", None) == names.type for t in types)
         return _text(names.nodes.get(value, value) if is_member else value)
 
     def _key(self, message: Message, fields: tuple[str, ...]) -> Key:
-        value_type: Any = self.networks[message.network].carries
-        parts = dict(zip(value_type.names, message.content, strict=True)) if _is_record(value_type) else {}
+        carries = self.networks[message.network].carries
+        parts = dict(zip(carries.names, message.content, strict=True)) if isinstance(carries, RecordType) else {}
         return (message.target, *(_text(parts.get(name)) for name in fields))
 
     def with_only(self, state: State, message: Message) -> State:
         """Return ``state`` with ``message`` as the only one in transit."""
-        links = self.networks[message.network].node
-        table = tuple(
-            tuple(
-                (message.content,) if (source, target) == (message.source, message.target) else () for target in links
-            )
-            for source in links
-        )
+        nodes, ends = self.networks[message.network].node, (message.source, message.target)
+        table = tuple(tuple((message.content,) if (src, dst) == ends else () for dst in nodes) for src in nodes)
         position = self.variable_indexes[message.network]
         return (*state[:position], table, *state[position + 1 :])
 
@@ -117,10 +111,6 @@ class SentMessages:
             size = len(list(self.networks[name].node))
             state = (*state[:position], (((),) * size,) * size, *state[position + 1 :])
         return state
-
-
-def _is_record(value_type: Any) -> bool:
-    return isinstance(value_type, RecordType)
 
 
 def _text(value: Plain) -> str:

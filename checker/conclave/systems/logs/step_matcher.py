@@ -66,9 +66,7 @@ class StepMatcher:
         for step in self.local_steps:
             self._local_steps_of.setdefault(self.actor(step), []).append(step)
         self._interpreters: dict[tuple[tuple[str, Any], ...], Interpreter] = {}
-        self._receipts = [
-            rule for rule in model.rules if rule.kind is RuleKind.RECEIVE or rule.action is RuleAction.LOSE
-        ]
+        self._receipts = [r for r in model.rules if r.kind is RuleKind.RECEIVE or r.action is RuleAction.LOSE]
 
     def perform(self, state: State, step: Step, event: Event | None = None) -> StepOutcome | None:
         """Execute a step under the parameters of ``event``, if given. Return None if it is not enabled."""
@@ -120,11 +118,8 @@ class StepMatcher:
 
     def candidates(self, state: State, event: Event) -> list[Step]:
         """Return the steps that agree with ``event`` in node, rule and message."""
-        return [
-            step
-            for step in self._node_steps(state, event)
-            if self._rule_matches(self.rules[step.rule], event) and self._message_matches(step, event)
-        ]
+        steps = (step for step in self._node_steps(state, event) if self._rule_matches(self.rules[step.rule], event))
+        return [step for step in steps if self._message_matches(step, event)]
 
     def _node_steps(self, state: State, event: Event) -> Iterator[Step]:
         node = self.names.nodes[event.node]
@@ -156,11 +151,9 @@ class StepMatcher:
             return event.step == rule.name
         if rule.action is not RuleAction.METHOD or rule.name in self._explicit_rules:
             return False
-        return (
-            self.may_receive(event)
-            if rule.network is not None
-            else event.message in (None, UNSPECIFIED) and event.sender is None
-        )
+        if rule.network is not None:
+            return self.may_receive(event)
+        return event.message in (None, UNSPECIFIED) and event.sender is None
 
     def _message_matches(self, step: Step, event: Event) -> bool:
         if self.rules[step.rule].network is None:
@@ -195,11 +188,8 @@ class StepMatcher:
                 continue
             label, actual = name, self.model._state[name]
             if isinstance(value_type, MapType) and value_type.domain == self.names.type:
-                label, actual, value_type = (
-                    f"{name}[{event.node}]",
-                    actual[value_type.keys.index(node)],
-                    value_type.element_type,
-                )
+                label, actual = f"{name}[{event.node}]", actual[value_type.keys.index(node)]
+                value_type = value_type.element_type
             if not self.names.matches(value_type, actual, value):
                 texts.append(f"{label} = {self.format_value(value_type, actual)}, not {_format(value)}")
         return texts
@@ -216,10 +206,8 @@ class StepMatcher:
             return Obstacle(f"before this, the model has {' and '.join(mismatches)}", is_earlier=True)
         steps = [] if event.step in (SEEN, HEARD) else self.candidates(state, event)
         if not steps:
-            return Obstacle(
-                "no such message was sent, or it was lost" if self.may_receive(event) else "there is no such step",
-                True,
-            )
+            reason = "no such message was sent, or it was lost" if self.may_receive(event) else "there is no such step"
+            return Obstacle(reason, awaits_message=True)
         reasons, disabled = [], []
         for step in steps:
             outcome = self.perform(state, step, event)
@@ -228,9 +216,8 @@ class StepMatcher:
             elif outcome.state is None:
                 reasons.append(f"{self.format_step(step)} goes wrong: {outcome.fault}")
             else:
-                reasons.append(
-                    f"with {self.format_step(step)}, the model {' and '.join(self._mismatches(outcome, event))}"
-                )
+                mismatch = " and ".join(self._mismatches(outcome, event))
+                reasons.append(f"with {self.format_step(step)}, the model {mismatch}")
         return Obstacle("; ".join((reasons or disabled)[:MAX_REASONS]), is_earlier=not reasons)
 
     def enabled_steps(self, state: State, event: Event) -> list[str]:

@@ -9,18 +9,15 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Mapping
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta, timezone
 from functools import lru_cache
 from typing import Any
 
 from conclave.systems.logs.event import Line
 
-MONTHS = {
-    name: k
-    for k, name in enumerate(
-        ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"), start=1
-    )
-}
+_MONTH_NAMES = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
+MONTHS = {name: number for number, name in enumerate(_MONTH_NAMES, start=1)}
 _CLOCK = r"(?P<clock>\d\d:\d\d:\d\d(?:[.,]\d+)?)(?: ?(?P<zone>Z|[+-]\d\d:?\d\d)\b)?"
 TIME = re.compile(
     r"(?:\b(?P<year>\d{4})[-/](?P<month>\d\d)[-/](?P<day>\d\d)[T ]"
@@ -66,9 +63,7 @@ def unwrap(file: str, number: int, text: str) -> Line:
         inner = unwrap(file, number, message.rstrip("\r\n"))  # a line inside of an object
         if inner.clock or not clock:
             seconds, clock = inner.time, inner.clock
-        return Line(
-            file, number, text, inner.message, seconds, clock, inner.origin or origin, inner.fields, inner.is_malformed
-        )
+        return replace(inner, text=text, time=seconds, clock=clock, origin=inner.origin or origin)
     if not clock:
         seconds, clock = outer_time, outer_clock
     return Line(file, number, text, message or text, seconds, clock, origin, fields)
@@ -82,9 +77,7 @@ def _find_object(text: str) -> tuple[str, dict[str, Any]] | None:
             value, _ = _decode(text, start)
         except ValueError:
             value = None
-        if isinstance(value, dict) and (
-            "node" in value or any(isinstance(value.get(key), str) for key in MESSAGE_KEYS)
-        ):
+        if isinstance(value, dict) and ("node" in value or any(isinstance(value.get(k), str) for k in MESSAGE_KEYS)):
             return text[:start], value
         start = text.find("{", start + 1)
     return None

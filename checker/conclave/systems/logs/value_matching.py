@@ -25,18 +25,13 @@ class NodeNames:
         return next((str(name) for name, candidate in self.nodes.items() if candidate == node), str(node))
 
     def to_plain(self, typ: Any, logged: Any) -> Plain:
-        """Convert a logged value to ``value_type``, or raise ``ValueError``. Omitted parts get their first value."""
+        """Convert a logged value to ``typ``, or raise ``ValueError``. Omitted parts get their first value."""
         if isinstance(typ, types.OptionalType):
             return None if logged is None else self.to_plain(typ.element_type, logged)
         if isinstance(typ, types.RecordType) and isinstance(logged, Mapping):
-            return tuple(
-                self.to_plain(part, logged[name]) if name in logged else part.first for name, part in typ.fields
-            )
+            return tuple(self.to_plain(t, logged[name]) if name in logged else t.first for name, t in typ.fields)
         if isinstance(typ, types.MapType) and isinstance(logged, Mapping):
-            values = {
-                self.to_plain(typ.domain, name): self.to_plain(typ.element_type, value)
-                for name, value in logged.items()
-            }
+            values = {self.to_plain(typ.domain, k): self.to_plain(typ.element_type, v) for k, v in logged.items()}
             return tuple(values.get(key, typ.element_type.first) for key in typ.keys)
         if isinstance(typ, types.SetType) and isinstance(logged, list):
             return frozenset(self.to_plain(typ.element_type, item) for item in logged)
@@ -57,10 +52,7 @@ class NodeNames:
         if isinstance(typ, types.MapType) and isinstance(logged, Mapping):
             pairs = list(zip(typ.keys, plain, strict=True))
             return all(
-                any(
-                    self.matches(typ.domain, key, name) and self.matches(typ.element_type, value, item)
-                    for key, value in pairs
-                )
+                any(self.matches(typ.domain, k, name) and self.matches(typ.element_type, v, item) for k, v in pairs)
                 for name, item in logged.items()
             )
         if isinstance(logged, list) and not typ.is_scalar:
@@ -69,14 +61,11 @@ class NodeNames:
 
     def _elements_match(self, value_type: Any, elements: list[Plain], logged: list[Any]) -> bool:
         """Return whether the logged elements pair up with ``elements``, in order if the type is ordered."""
+        element_type = value_type.element_type
         if isinstance(value_type, types.FifoType | types.MapType):
-            return all(
-                self.matches(value_type.element_type, value, item) for value, item in zip(elements, logged, strict=True)
-            )
+            return all(self.matches(element_type, value, item) for value, item in zip(elements, logged, strict=True))
         for item in logged:
-            index = next(
-                (k for k, value in enumerate(elements) if self.matches(value_type.element_type, value, item)), None
-            )
+            index = next((k for k, value in enumerate(elements) if self.matches(element_type, value, item)), None)
             if index is None:
                 return False
             del elements[index]
@@ -106,10 +95,8 @@ def check_event(model: Model, names: NodeNames, event: Event) -> None:
         raise _unknown(event, "step", event.step, rules)
     for node in (event.node, event.sender):
         if node is not None and node not in names.nodes:
-            known = ", ".join(map(str, names.nodes))
-            raise UsageError(
-                f"{_location(event)}there is no log of node {node}, only of {known}: give one for each node"
-            )
+            problem = f"there is no log of node {node}, only of {', '.join(map(str, names.nodes))}"
+            raise UsageError(f"{_location(event)}{problem}: give one for each node")
     variables = [name for name in model.variables if name not in model.networks]
     for name in (*event.had, *event.has):
         if name not in variables and not _is_node_query(model, name, names.nodes[event.node]):
@@ -139,7 +126,7 @@ def _is_node_query(model: Model, name: str, node: Any) -> bool:
 
 
 def _location(event: Event) -> str:
-    return f"{event.lines[0].file}:{event.lines[0].number}: " if event.lines else ""
+    return f"{event.lines[0].location}: " if event.lines else ""
 
 
 def _unknown(event: Event, kind: str, name: object, known: Any) -> UsageError:

@@ -109,6 +109,10 @@ class _EtcdParser(RaftParser):
         self.asked: set[str] = set()
         self.role_is_logged = False
         """Whether the log contains the line in which the member took its current role."""
+        self.step_down_reason = ""
+        self.starts_as = "FOLLOWER"
+        self.setup_line: Line | None = None
+        """The role line that a member writes during initialization, before the start line."""
 
     def set_role(self, role: str, term: int) -> None:
         if self.role == "LEADER" and role != "LEADER":
@@ -121,11 +125,6 @@ class _EtcdParser(RaftParser):
             self.overwrite(term=term)  # a pre-vote may have happened in the previous term
         else:
             self.after(term=term)
-
-    step_down_reason = ""
-    starts_as = "FOLLOWER"
-    setup_line: Line | None = None
-    """The role line that a member writes during initialization, before the start line."""
 
     def on_start(self, fields: Fields) -> None:
         term = _term(fields["term"])
@@ -305,9 +304,8 @@ class _EtcdParser(RaftParser):
             self.known.discard("leader")  # etcd up to 3.2 logs any member with a higher term as the leader
             return
         self.extend()
-        if leader != self.name and not (
-            last.step == "on_leader" and last.sender in (None, leader) and "leader" not in last.has
-        ):
+        is_same_step = last.step == "on_leader" and last.sender in (None, leader) and "leader" not in last.has
+        if leader != self.name and not is_same_step:
             last.lines.remove(self.entry.line)
             if not last.lines:  # the log begins with this line
                 self.steps.pop()
@@ -386,9 +384,8 @@ def _read(unfiltered: MemberLogs) -> Logs:
     prevote = any("PreVote" in (f.get("kind") or "") or f.get("role") == "pre-candidate" for f in members.all_fields)
     parameters = {**RAFT, "logs": max(len(cluster.ranks), 1), "prevote": prevote}
     groups = clusters(members)
-    logs = build_logs(
-        parsers, members.missing, parameters, replace(evidence(unfiltered), is_one_cluster=len(groups) < 2)
-    )
+    acts = replace(evidence(unfiltered), is_one_cluster=len(groups) < 2)
+    logs = build_logs(parsers, members.missing, parameters, acts)
     if len(groups) > 1:
         named = "; ".join(map(join_with_and, groups))
         return replace(logs, hint=f"these are the logs of {len(groups)} clusters ({named}): give those of one")

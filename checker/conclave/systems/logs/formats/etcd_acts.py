@@ -18,9 +18,8 @@ def evidence(members: MemberLogs) -> Evidence:
     shown_by = {ActKind.VOTE: {"ask", "request"}, ActKind.STAND: {"candidate"}, ActKind.WIN: {"candidate", "leader"}}
     roles = {fields.get("role") for fields in members.all_fields}
     always = frozenset(kind for kind, names in shown_by.items() if names & (kinds if kind is ActKind.VOTE else roles))
-    return Evidence(
-        {name: list(_acts(name, entries)) for name, entries in members.entries.items()}, always_logged=always
-    )
+    acts = {name: list(_acts(name, entries)) for name, entries in members.entries.items()}
+    return Evidence(acts, always_logged=always)
 
 
 def _acts(name: str, entries: Sequence[LogEntry]) -> Iterator[Act]:
@@ -95,7 +94,7 @@ def _vote_response(entry: LogEntry, term: int, is_pre_vote: bool) -> Act:
     ours, theirs = ((int(fields[f"{prefix}logterm"]), int(fields[f"{prefix}index"])) for prefix in ("", "its_"))
     vote_term = None if is_pre_vote or fields["what"] == "ignored" else term
     if fields["what"] in ("cast", "voted"):
-        return Act(ActKind.VOTE, entry.line, vote_term, fields["sender"], is_pre_vote, own=ours, its=theirs)
+        return Act(ActKind.VOTE, entry.line, vote_term, fields["sender"], is_pre_vote, voter_log=ours, ballot=theirs)
     if fields["what"] == "ignored":
         why = "it hears from a leader"
     elif theirs < ours:

@@ -41,18 +41,7 @@ class _Win:
 
 
 class _HashicorpParser(RaftParser):
-    ignored = (
-        "configure",
-        "no_answer",
-        "would_lose",
-        "reject",
-        "replicate",
-        "peer",
-        "ask",
-        "needs",
-        "granted",
-        "denied",
-    )
+    ignored = ("configure", "no_answer", "would_lose", "reject", "replicate", "peer", *DEBUG_LINES)
 
     def __init__(self, name: str, cluster: _Cluster) -> None:
         super().__init__(name, cluster.names)
@@ -68,13 +57,15 @@ class _HashicorpParser(RaftParser):
         """The elections in which it has yet to vote, latest first."""
         self.next_term: float = inf
         """The next term that its log mentions."""
+        self.role_is_logged = False
+        self.won_term = 0
+        """The term of its last victory, if logged."""
 
     def read(self, entries: Sequence[LogEntry]) -> None:
         next_terms: list[float] = [inf]
-        for e in reversed(entries):
-            next_terms.append(
-                inf if e.name == "start" and e.fields["index"] == "0" else _term_before(e, next_terms[-1])
-            )
+        for entry in reversed(entries):
+            is_new = entry.name == "start" and entry.fields["index"] == "0"
+            next_terms.append(inf if is_new else _term_before(entry, next_terms[-1]))
         for entry, term in zip(entries, reversed(next_terms), strict=False):
             self.entry, self.next_term = entry, term
             if not self.steps and entry.name not in ("start", "stop"):
@@ -130,9 +121,8 @@ class _HashicorpParser(RaftParser):
         if self.steps:
             self.end_lead(RESTARTED)
             if is_new:
-                self.vote(
-                    max((win.term for win in self.pending_votes if win.line.time < self.entry.line.time), default=0)
-                )
+                past_terms = (win.term for win in self.pending_votes if win.line.time < self.entry.line.time)
+                self.vote(max(past_terms, default=0))
             self.begin("crash")
             self.begin("restart")
         else:
@@ -202,10 +192,6 @@ class _HashicorpParser(RaftParser):
         self.overwrite(role="LEADER", term=win.term)
         self.role, self.won_term = "LEADER", win.term
 
-    role_is_logged = False
-    won_term = 0
-    """The term of its last victory, if logged."""
-
     def on_lead(self, fields: Fields) -> None:
         self.join_as_leader()
         self.observe().had["role"] = "LEADER"
@@ -261,9 +247,8 @@ class _Cluster:
             for name, log in by_member.items()
         }
         self.led = sorted((e.line.time, name) for name, log in by_member.items() for e in log if e.name == "lead")
-        self.candidacies = {
-            (name, term) for name, log in by_member.items() for term in self._self_vote_terms(log)
-        } | set(self.won)
+        self.candidacies = {(name, term) for name, log in by_member.items() for term in self._self_vote_terms(log)}
+        self.candidacies |= set(self.won)
         self.voters_of = {win: self._voters(win, members) for win in self.win_at.values()}
         self.votes_of: dict[str, list[_Win]] = {}
         for win, voters in self.voters_of.items():
@@ -286,9 +271,8 @@ class _Cluster:
             index = bisect_right(terms, (win.line.time, inf))
             return index < len(terms) and terms[index][1] < win.term, name in members.down
 
-        eligible = [
-            name for name in self.names if (name, win.term) not in self.candidacies and name not in win.unreachable
-        ]
+        reached = [name for name in self.names if name not in win.unreachable]
+        eligible = [name for name in reached if (name, win.term) not in self.candidacies]
         return sorted(eligible, key=implausibility)[: max(win.tally - 1, 0)]
 
     def has_begun(self, term: int) -> bool:
@@ -298,10 +282,8 @@ class _Cluster:
     def term_of(self, leader: str, time: float, min_term: int, max_term: float) -> int | None:
         """Return the last term within the bounds that ``leader`` had won by ``time``."""
         wins = self.wins.get(leader, [])
-        first, end = (
-            bisect_left(wins, min_term, key=lambda win: win.term),
-            bisect_right(wins, max_term, key=lambda win: win.term),
-        )
+        first = bisect_left(wins, min_term, key=lambda win: win.term)
+        end = bisect_right(wins, max_term, key=lambda win: win.term)
         if first >= end:
             return None
         index = bisect_right(wins, time + SLACK_SECONDS, first, end, key=lambda win: win.line.time)

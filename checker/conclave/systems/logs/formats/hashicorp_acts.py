@@ -66,9 +66,8 @@ def _acts(entries: Sequence[LogEntry], uses_pre_vote: bool, logs_candidacies: bo
                 yield Act(ActKind.SIZE, line, voters=len(denied) + 1)
                 is_reached = voter not in unreachable if fields["id"] in addresses else not unreachable
                 if is_reached:  # a request that fails counts as denied, too
-                    yield Act(
-                        ActKind.MISS, line, other=voter, voters=len(denied | unreachable) + 1, why="denied the pre-vote"
-                    )
+                    size = len(denied | unreachable) + 1
+                    yield Act(ActKind.MISS, line, other=voter, voters=size, why="denied the pre-vote")
                 if index == len(entries) - 1 and len(denied) >= refusals_needed > 0:
                     yield Act(ActKind.FAIL, line, why="lost the pre-vote")  # the next line would say so
             case "stand" if term is not None:
@@ -84,13 +83,8 @@ def _acts(entries: Sequence[LogEntry], uses_pre_vote: bool, logs_candidacies: bo
                 yield Act(ActKind.FAIL, line, votes=votes, voters=max(voters, 2 * needed - 1), why="lost the pre-vote")
             case "no_answer" if candidacy is not None:
                 unreachable.add(fields["target"])
-                yield Act(
-                    ActKind.MISS,
-                    line,
-                    other=fields["target"],
-                    voters=max(voters, len(unreachable) + 1),
-                    why=NO_RESPONSE,
-                )
+                size = max(voters, len(unreachable) + 1)
+                yield Act(ActKind.MISS, line, other=fields["target"], voters=size, why=NO_RESPONSE)
             case "win":
                 yield from [Act(ActKind.LEAD, line)] if logs_candidacies and candidacy is None else []
                 size = len(unreachable | _replicas(entries, index)) + 1
@@ -102,9 +96,8 @@ def _acts(entries: Sequence[LogEntry], uses_pre_vote: bool, logs_candidacies: bo
             case "has_voted":
                 yield Act(ActKind.TERM, line, term)
             case "refuse" | "reject":
-                yield Act(
-                    ActKind.REFUSE, line, None, fields["sender"], "pre_vote" in fields, why=REFUSALS[fields["since"]]
-                )
+                why = REFUSALS[fields["since"]]
+                yield Act(ActKind.REFUSE, line, None, fields["sender"], "pre_vote" in fields, why=why)
 
 
 def _replicas(entries: Sequence[LogEntry], win_index: int) -> set[str]:

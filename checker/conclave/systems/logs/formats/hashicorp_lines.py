@@ -102,7 +102,7 @@ FIELD_ALIASES = {
     "leader-address": "leader",
 }
 
-TEXT = re.compile(r"raft: (?P<says>.*?)(?:: (?P<fields>[\w-]+=.*))?$")
+TEXT = re.compile(r"raft: (?P<message>.*?)(?:: (?P<fields>[\w-]+=.*))?$")
 FIELD = re.compile(r'([\w-]+)=("[^"]*"|\S*)')
 ME = re.compile(r"Node at (?P<me>\S+) \[\w+\]")
 RELEVANT = re.compile(r"vote|elect|term\b|leader|candidate|follower|quorum|configuration", re.IGNORECASE)
@@ -122,10 +122,10 @@ def _split_line(line: Line) -> tuple[str, dict[str, str]] | None:
     match = TEXT.search(line.message)
     if match is None:
         return None
-    for pattern, message in () if match["fields"] and match["says"][:1].islower() else OLD_MESSAGES.items():
-        if old := pattern.match(line.message, match.start("says")):
+    for pattern, message in () if match["fields"] and match["message"][:1].islower() else OLD_MESSAGES.items():
+        if old := pattern.match(line.message, match.start("message")):
             return message, {**old.groupdict(""), "is_old": "yes"}
-    message = match["says"]
+    message = match["message"]
     if message.startswith(("Failed to ", "New leader", "Removed ", "Newer term", "Previous log", "Ignoring install")):
         message = message[0].lower() + message[1:]  # otherwise worded as in later versions
     return message, {key: value.strip('"') for key, value in FIELD.findall(match["fields"] or "")}
@@ -149,9 +149,8 @@ def find(line: Line) -> tuple[str, Fields] | None:
         if writer := ME.search(value):
             fields["me"] = writer["me"]
         elif value != "{}":
-            fields[key] = fields[FIELD_ALIASES.get(key, key)] = (
-                value.split(" ")[-1].strip("{}") if key in ("target", "peer") else value
-            )
+            text = value.split(" ")[-1].strip("{}") if key in ("target", "peer") else value
+            fields[key] = fields[FIELD_ALIASES.get(key, key)] = text
     if any(not fields[key].isdigit() for key in NUMBERS if key in fields):
         return None
     for name, (pattern, needed) in MESSAGES.items():

@@ -207,9 +207,8 @@ class _MongoParser(RaftParser):
         if len(self.steps) < 3 and self.role != "CANDIDATE":  # the log begins in the middle of its election
             self.term, self.role = fields["term"], "CANDIDATE"
             self.join()
-            self.observe().given.update(
-                term=self.term, role=self.role, leader=None, voted_for=self.name, votes=[self.name]
-            )
+            given = self.observe().given
+            given.update(term=self.term, role=self.role, leader=None, voted_for=self.name, votes=[self.name])
             self.first_term = self.term
         self.extend()
 

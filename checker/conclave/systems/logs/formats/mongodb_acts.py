@@ -29,12 +29,8 @@ def _acts(name: str, entries: Sequence[LogEntry], logs_votes: bool) -> Iterator[
     voters, candidacy_term = 0, None
     asked: set[str] = set()
     for entry, following in zip(entries, [*(entry.name for entry in entries[1:]), ""], strict=False):
-        line, fields, term, sender = (
-            entry.line,
-            entry.fields,
-            entry.fields.get("term"),
-            entry.fields.get("sender") or entry.fields.get("target"),
-        )
+        line, fields, term = entry.line, entry.fields, entry.fields.get("term")
+        sender = fields.get("sender") or fields.get("target")
         match entry.name:
             case "start" | "restart":
                 yield Act(ActKind.START, line)
@@ -69,14 +65,8 @@ def _acts(name: str, entries: Sequence[LogEntry], logs_votes: bool) -> Iterator[
                 if fields["addresses"] and not voters:  # the status does not show which members are non-voting
                     yield Act(ActKind.SIZE, line, voters=min(len(fields["addresses"]), MAX_VOTERS))
                 kind = ActKind.VOTE if fields["granted"] else ActKind.REFUSE
-                yield Act(
-                    kind,
-                    line,
-                    fields["term"] + fields["dry"],
-                    sender,
-                    fields["dry"],
-                    why=fields["why"][:MAX_REASON_LENGTH],
-                )
+                why = fields["why"][:MAX_REASON_LENGTH]
+                yield Act(kind, line, fields["term"] + fields["dry"], sender, fields["dry"], why=why)
             case "win":
                 yield Act(ActKind.WIN, line, term, voters=max(voters, len(asked) + 1))
             case "state" if fields["new"] == "PRIMARY":

@@ -67,9 +67,8 @@ def find(line: Line) -> tuple[str, Fields] | None:
     number, attrs = line.fields.get("id"), line.fields.get("attr", {})
     if not isinstance(number, int) or "ctx" not in line.fields or not isinstance(attrs, Mapping):
         return None
-    name = IDS.get(number) or next(
-        (pattern for start, pattern in PREFIXES.items() if line.message.startswith(start)), IRRELEVANT
-    )
+    by_prefix = (pattern for start, pattern in PREFIXES.items() if line.message.startswith(start))
+    name = IDS.get(number) or next(by_prefix, IRRELEVANT)
     try:
         return name, _extract_fields(name, attrs, line.message)
     except (KeyError, TypeError, ValueError, AttributeError):
@@ -91,12 +90,8 @@ def _extract_fields(name: str, attrs: Mapping[str, Any], message: str) -> Fields
             members = attrs["config"]["members"]
             addresses = {int(member["_id"]): str(member["host"]) for member in members}
             voting = [str(member["host"]) for member in members if member.get("votes", 1)]
-            return {
-                "set": attrs["config"].get("_id"),
-                "addresses": addresses,
-                "voters": len(voting),
-                "target": " ".join(voting),
-            }
+            replica_set = attrs["config"].get("_id")
+            return {"set": replica_set, "addresses": addresses, "voters": len(voting), "target": " ".join(voting)}
         case "term":
             return {"old": int(attrs["oldTerm"]), "term": int(attrs["newTerm"])}
         case "dry_run":
@@ -109,10 +104,8 @@ def _extract_fields(name: str, attrs: Mapping[str, Any], message: str) -> Fields
             return {"term": int(attrs["lastVote"]["term"]), "index": int(attrs["lastVote"]["candidateIndex"])}
         case "answer":
             fields = {"term": int(attrs["term"]), "dry": bool(attrs["dryRun"]), "why": str(attrs.get("reason", ""))}
-            return fields | {
-                "granted": attrs.get("vote") == "yes",
-                "sender" if "vote" in attrs else "target": str(attrs["from"]),
-            }
+            peer_field = "sender" if "vote" in attrs else "target"
+            return fields | {"granted": attrs.get("vote") == "yes", peer_field: str(attrs["from"])}
         case "request":
             return _parse_request(attrs)
         case "primary":
@@ -122,9 +115,8 @@ def _extract_fields(name: str, attrs: Mapping[str, Any], message: str) -> Fields
         case "lose":
             return {"why": message.partition(", ")[2].replace("we have", "has").removeprefix("we ")}
         case "unfit":
-            return {
-                "why": str(attrs.get("reason", "is not electable")).rpartition("because ")[2].partition(" (mask")[0]
-            }
+            reason = str(attrs.get("reason", "is not electable"))
+            return {"why": reason.rpartition("because ")[2].partition(" (mask")[0]}
     return {}
 
 
@@ -148,9 +140,7 @@ def _parse_request(attrs: Mapping[str, Any]) -> Fields:
 
 def prepare(files: ByFile) -> ByFile:
     """Resolve member numbers to addresses, and set each entry's group to its replica set."""
-    sets = {
-        file: next((e.fields["set"] for e in entries if e.fields.get("set")), None) for file, entries in files.items()
-    }
+    sets = {file: next((e.fields["set"] for e in log if e.fields.get("set")), None) for file, log in files.items()}
     first: dict[str | None, Mapping[int, str]] = {}
     for file, entries in files.items():
         configs = [entry for entry in entries if entry.fields.get("addresses")]

@@ -130,9 +130,8 @@ class _PatroniParser(EventParser):
     def win(self) -> None:
         self.after(writes=True)
         self.is_leader, self.may_own, self.sees = True, True, self.name
-        self.facts.append(
-            Fact(FactKind.LEADS, self.name, self.entry.line, is_implied=self.entry.fields.get("is_implied", False))
-        )
+        is_implied = self.entry.fields.get("is_implied", False)
+        self.facts.append(Fact(FactKind.LEADS, self.name, self.entry.line, is_implied=is_implied))
 
     def on_follow(self, fields: Fields) -> None:
         if self.is_leader and self.last is not None:
@@ -199,12 +198,9 @@ def _implied_takeovers(members: MemberLogs) -> dict[str, list[LogEntry]]:
 
 
 def _clock_offset(members: MemberLogs, name: str, peer: str) -> float:
-    """Return how far ``name``'s clock may be ahead of ``other``'s, judging by the beginnings of their logs."""
-    return (
-        max(members.entries[name][0].line.time - members.entries[peer][0].line.time, 0)
-        if name in members.entries
-        else 0
-    )
+    """Return how far ``name``'s clock may be ahead of ``peer``'s, judging by the beginnings of their logs."""
+    logs = members.entries
+    return max(logs[name][0].line.time - logs[peer][0].line.time, 0) if name in logs else 0
 
 
 def _is_overtaken(
@@ -212,12 +208,9 @@ def _is_overtaken(
 ) -> bool:
     """Return whether another member took the lock clearly before a leader's last line."""
     for peer, times in takes.items():
-        place = bisect_left(times, since + CLOCK_SKEW_SECONDS)
-        if (
-            peer != name
-            and place < len(times)
-            and times[place] < last.time - CLOCK_SKEW_SECONDS - _clock_offset(members, name, peer)
-        ):
+        index = bisect_left(times, since + CLOCK_SKEW_SECONDS)
+        deadline = last.time - CLOCK_SKEW_SECONDS - _clock_offset(members, name, peer)
+        if peer != name and index < len(times) and times[index] < deadline:
             return True
     return False
 
@@ -226,16 +219,10 @@ def _describe_contention(members: MemberLogs) -> str:
     """Describe two members that take the lock at once, which only wrong clocks can excuse; else return ""."""
     entries = [(name, e) for name, log in members.entries.items() for e in log if e.name in ("take", "release")]
     for (first, a), (second, b) in pairwise(sorted(entries, key=lambda pair: pair[1].line.time)):
-        if (
-            first != second
-            and a.name == b.name == "take"
-            and a.line.time
-            and b.line.time - a.line.time < MIN_TAKEOVER_SECONDS
-        ):
-            places = f"{a.line.file}:{a.line.number} and {b.line.file}:{b.line.number}"
-            return (
-                f"{first} and {second} get the lock at the same time ({places}): both lead, unless their clocks differ"
-            )
+        is_simultaneous = a.line.time and b.line.time - a.line.time < MIN_TAKEOVER_SECONDS
+        if first != second and a.name == b.name == "take" and is_simultaneous:
+            event = f"{first} and {second} get the lock at the same time ({a.line.location} and {b.line.location})"
+            return f"{event}: both lead, unless their clocks differ"
     return ""
 
 
@@ -248,21 +235,14 @@ def _read(members: MemberLogs) -> Logs:
         member.read([*implied.get(name, ()), *members.entries.get(name, ())])
         if member.last is not None and member.may_own and member.recovery_step is None:
             since = member.facts[-1].line.time
-            is_replaced = any(
-                times and times[-1] + _clock_offset(members, name, peer) > since
-                for peer, times in takes.items()
-                if peer != name
-            )
+            last_takes = {peer: times[-1] for peer, times in takes.items() if times and peer != name}
+            is_replaced = any(time + _clock_offset(members, name, peer) > since for peer, time in last_takes.items())
             if name in members.missing or (is_replaced and not _is_overtaken(name, members, member.last, takes, since)):
                 member.stop("crash", "restart")
         parsers.append(member)
     parameters = {"hangs": UNLIMITED, "outages": UNLIMITED, "hand_overs": UNLIMITED}
-    return replace(
-        build_logs(parsers, (), parameters, evidence(members)),
-        missing=members.missing,
-        needs_order=True,
-        hint=_describe_contention(members),
-    )
+    logs = build_logs(parsers, (), parameters, evidence(members))
+    return replace(logs, missing=members.missing, needs_order=True, hint=_describe_contention(members))
 
 
 def _is_relevant(line: Line) -> bool:

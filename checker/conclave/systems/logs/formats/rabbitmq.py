@@ -11,6 +11,7 @@ from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf
+from typing import NamedTuple
 from urllib.parse import unquote
 
 from conclave.systems.logs.event import FactKind, Line, Logs
@@ -240,14 +241,11 @@ class _Cluster:
             elections.sort(key=lambda pair: pair[1])
         self.first_terms = {name: self._first_term(entries) for name, entries in members.entries.items()}
         self.last_terms = {
-            name: inf
-            if any(entry.name == "stop" for entry in entries[-1:])
-            else max(int(entry.fields.get("term") or 0) for entry in entries)
-            for name, entries in members.entries.items()
+            name: inf if log[-1].name == "stop" else max(int(entry.fields.get("term") or 0) for entry in log)
+            for name, log in members.entries.items()
         }
         """The last logged term of each node, after which it may have been killed."""
-        self.killed = {name: list(_kills(entries)) for name, entries in members.entries.items()}
-        """The terms around each kill. RabbitMQ flushes its log every 2 s, so the last lines may be lost."""
+        self.kills = {name: list(_kills(entries)) for name, entries in members.entries.items()}
 
     def _first_term(self, entries: Sequence[LogEntry]) -> int:
         first = next((entry for entry in entries if "term" in entry.fields), None)
@@ -294,33 +292,39 @@ class _Cluster:
         """Return whether the node's log of ``term`` may be missing or incomplete."""
         if name in self.missing or term <= self.first_terms[name]:
             return True
-        index = bisect_right(self.killed[name], term, key=lambda kill: kill[0])
-        if index == 0 or term > self.killed[name][index - 1][1]:
+        kills = self.kills[name]
+        index = bisect_right(kills, term, key=lambda kill: kill.term_before) - 1
+        if index < 0 or term > kills[index].term_after:
             return term > self.last_terms[name]
         won = (self.won[winner, term] for winner in self.winners.get(term, ()))
-        return min(won, default=0) <= self.killed[name][index - 1][2]
+        return min(won, default=0) <= kills[index].restart_time
 
 
-def _kills(entries: Sequence[LogEntry]) -> Iterator[tuple[int, float, float]]:
-    """Yield for each kill the last term before it, the first term after it, and the time of the restart."""
+class _Kill(NamedTuple):
+    """A restart without a shutdown. RabbitMQ flushes its log every 2 s, so the last lines may be lost."""
+
+    term_before: int
+    term_after: float
+    restart_time: float
+
+
+def _kills(entries: Sequence[LogEntry]) -> Iterator[_Kill]:
     term, last, up_at = 0, "stop", None
     for entry in entries:
         up_at = entry.line.time if entry.name == "start" and last != "stop" else up_at
         last = entry.name
         if "term" in entry.fields:
-            yield from (
-                [(term, int(entry.fields.get("old") or entry.fields["term"]), up_at)] if up_at is not None else []
-            )
+            if up_at is not None:
+                yield _Kill(term, int(entry.fields.get("old") or entry.fields["term"]), up_at)
             term, up_at = max(term, int(entry.fields["term"])), None
-    yield from [(term, inf, up_at)] if up_at is not None else []
+    if up_at is not None:
+        yield _Kill(term, inf, up_at)
 
 
 def _only_queues(files: ByFile) -> ByFile:
     """Drop the lines that declare Raft groups which are not queues."""
     queues = {None} | {e.fields.get("group") for entries in files.values() for e in entries if e.name != "declare"}
-    return {
-        file: [entry for entry in entries if entry.fields.get("group") in queues] for file, entries in files.items()
-    }
+    return {file: [entry for entry in log if entry.fields.get("group") in queues] for file, log in files.items()}
 
 
 def _peer_addresses(entries: Sequence[LogEntry]) -> Iterator[str]:
@@ -330,9 +334,7 @@ def _peer_addresses(entries: Sequence[LogEntry]) -> Iterator[str]:
 def _read(by_address: MemberLogs) -> Logs:
     members = resolve_addresses(by_address, _peer_addresses)
     size = next((int(fields["size"]) for fields in members.all_fields if "size" in fields), 0)
-    relevant = {
-        name: [e for e in entries if e.name not in ("node", "declare")] for name, entries in members.entries.items()
-    }
+    relevant = {name: [e for e in log if e.name not in ("node", "declare")] for name, log in members.entries.items()}
     steps = replace(members, entries={name: entries for name, entries in relevant.items() if entries})
     empty = [name for name in relevant if name not in steps.entries]
     cluster = _Cluster(replace(steps, missing=(*members.missing, *empty)), size)

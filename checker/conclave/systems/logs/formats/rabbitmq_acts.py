@@ -22,9 +22,8 @@ def evidence(members: MemberLogs) -> Evidence:
     declared = min((entry.line.time for entry in entries if entry.name == "declare"), default=0) if is_known else 0
     acts = {name: list(_acts(name, log, declared)) for name, log in members.entries.items()}
     always = frozenset({ActKind.WIN, *([ActKind.VOTE] if members.has("vote", "start") else [])})
-    return Evidence(
-        acts, members.ambiguous, always if members.has("win", "start") else frozenset(), tuple(acts) if is_known else ()
-    )
+    voters = tuple(acts) if is_known else ()
+    return Evidence(acts, members.ambiguous, always if members.has("win", "start") else frozenset(), voters)
 
 
 def _acts(name: str, entries: Sequence[LogEntry], declared: float) -> Iterator[Act]:

@@ -36,7 +36,7 @@ class _SentinelParser(EventParser):
         super().__init__(name)
         self.cluster = cluster
         self.epoch: int | None = None
-        self.is_manual = False
+        self.is_manual = self.has_update = False
         self.granted: set[str] = set()
         self.has_other_votes = False
         """Whether it has votes that the model cannot count: from a later epoch, or from before the logs."""
@@ -115,9 +115,8 @@ class _SentinelParser(EventParser):
             event.given["epoch"] = max(self.epoch - 1, 0)
             self.after(epoch=self.epoch)
         self.term, self.granted, self.has_other_votes = self.epoch or self.term + 1, set(), self.epoch is None
-        self.add_fact(
-            FactKind.SEEKS, self.term, "an operator asked for it" if self.is_manual else "the primary is down"
-        )
+        why = "an operator asked for it" if self.is_manual else "the primary is down"
+        self.add_fact(FactKind.SEEKS, self.term, why)
 
     def on_vote(self, fields: Fields) -> None:
         epoch, leader = int(fields["epoch"]), fields["leader"]
@@ -171,8 +170,6 @@ class _SentinelParser(EventParser):
         self.end_lead("heard of another one")
         self.has_update = True
 
-    has_update = False
-
     def on_switch(self, fields: Fields) -> None:
         """Handle a switch of primary. A failover from before the logs is accepted unchecked."""
         server = self.cluster.server(fields)
@@ -212,11 +209,10 @@ class _Cluster:
         for entry in sorted(entries, key=lambda entry: entry.line.time):
             if entry.name == "promote":
                 self.promoted.setdefault(self.server(entry.fields), entry.line.time)
-        self.may_see_down = {*members.missing} | {
-            name
-            for name, log in members.entries.items()
-            if log[0].name != "start" or any(entry.name == "down" for entry in log)
-        }
+        self.may_see_down = {*members.missing}
+        for name, log in members.entries.items():
+            if log[0].name != "start" or any(entry.name == "down" for entry in log):
+                self.may_see_down.add(name)
         addresses = {entry.fields["place"] for entry in entries if entry.fields.get("place")}
         self.may_have_aliases = not self.is_complete or 0 < len(addresses) < len(self.names)
         """Whether there may be more names than sentinels, since a replaced sentinel gets a new ID."""
@@ -270,9 +266,8 @@ def _read(by_id: MemberLogs) -> Logs:
     logs = replace(build_logs(parsers, members.missing, parameters, evidence(members)), term="epoch", needs_order=True)
     elected = [fact.term for fact in logs.facts if fact.kind is FactKind.LEADS and fact.term]
     if parameters["manual_failovers"] and len(set(elected)) < len(elected):
-        logs = replace(
-            logs, notes=("two sentinels act in one epoch: a failover that an operator asks for takes no votes",)
-        )
+        note = "two sentinels act in one epoch: a failover that an operator asks for takes no votes"
+        logs = replace(logs, notes=(note,))
     nameless = _unidentified(members)
     if nameless and any(name not in members.down and not name.startswith(UNNAMED) for name in members.missing):
         noun, verb = ("logs", "are") if len(nameless) > 1 else ("log", "is")

@@ -45,10 +45,8 @@ def _acts(name: str, log: Sequence[LogEntry], logs_votes: bool, logs_failovers: 
     previous = ""
     agreeing = 0
     granted: set[str] = set()
-    views, ends = (
-        _next_of_kinds(log, ("down", "up", "odown", "switch", "start")),
-        _next_of_kinds(log, ("promote", "stand", "start")),
-    )
+    views = _next_of_kinds(log, ("down", "up", "odown", "switch", "start"))
+    ends = _next_of_kinds(log, ("promote", "stand", "start"))
     for entry, view, end in zip(log, views, ends, strict=True):
         line, fields = entry.line, entry.fields
         quorum = int(fields.get("quorum") or quorum)
@@ -87,9 +85,8 @@ def _acts(name: str, log: Sequence[LogEntry], logs_votes: bool, logs_failovers: 
                     yield Act(ActKind.DISSENT, up_since, term, fields["leader"])
             case "answer" if fields["leader"] == name:
                 granted |= {fields["sender"]} if int(fields["epoch"]) == epoch else set()
-                yield Act(
-                    ActKind.COUNT, line, None if fields.get("is_shared") else int(fields["epoch"]), fields["sender"]
-                )
+                vote_epoch = None if fields.get("is_shared") else int(fields["epoch"])
+                yield Act(ActKind.COUNT, line, vote_epoch, fields["sender"])
             case "answer" if int(fields["epoch"]) == epoch:
                 yield Act(ActKind.MISS, line, epoch, fields["sender"], why=f"voted for {fields['leader']}")
             case "win":  # an operator's failover takes no votes
@@ -99,13 +96,8 @@ def _acts(name: str, log: Sequence[LogEntry], logs_votes: bool, logs_failovers: 
                 failover_epoch = None
             case "abort":
                 why = NO_MAJORITY.format(quorum=quorum) if len(granted) >= quorum > 0 else "was not elected in time"
-                yield Act(
-                    ActKind.FAIL,
-                    line,
-                    voters=max(len(peers) + 1, agreeing, len(granted) if agreeing else 0),
-                    needed=quorum,
-                    why=why,
-                )
+                voters = max(len(peers) + 1, agreeing, len(granted) if agreeing else 0)
+                yield Act(ActKind.FAIL, line, voters=voters, needed=quorum, why=why)
             case "promote":
                 yield Act(ActKind.IMPLY, line, why="promoted a replica")
             case "no_replica":

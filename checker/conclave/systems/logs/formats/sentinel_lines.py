@@ -112,9 +112,7 @@ def _vote_requests(entries: Sequence[LogEntry]) -> Iterator[tuple[tuple[str, str
         log = [entry for entry in entries if entry.line.origin == origin]
         me = next((entry.fields["me"] for entry in log if entry.fields.get("me")), "")
         epoch = ""
-        begun = {
-            entry.fields.get("group"): entry.name for entry in reversed(log) if entry.name in ("stand", *UNDER_WAY)
-        }
+        begun = {e.fields.get("group"): e.name for e in reversed(log) if e.name in ("stand", *UNDER_WAY)}
         groups = {group for group, name in begun.items() if group and name != "stand"}
         for entry in log:
             me, epoch = entry.fields.get("me") or me, entry.fields["epoch"] if entry.name == "epoch" else epoch

@@ -25,11 +25,7 @@ def _find(line: Line) -> tuple[str, Fields] | None:
 def _is_relevant(line: Line) -> bool:
     """Return whether a line may be meant as a step. Objects without a node are other output."""
     if line.fields:
-        return (
-            "level" not in line.fields
-            and "@level" not in line.fields
-            and any(key.lower() == "node" for key in line.fields)
-        )
+        return not line.fields.keys() & {"level", "@level"} and any(key.lower() == "node" for key in line.fields)
     return bool(RELEVANT.search(line.text))
 
 
@@ -38,10 +34,10 @@ def _read(members: MemberLogs) -> Logs:
     for entry in (parsed for entries in members.entries.values() for parsed in entries):
         fields, line = entry.fields["step"], entry.line
         if unknown := [key for key in fields if key not in KEYS]:
-            raise UsageError(f"{line.file}:{line.number}: {unknown[0]} is none of {', '.join(KEYS)}")
+            raise UsageError(f"{line.location}: {unknown[0]} is none of {', '.join(KEYS)}")
         for key in ("had", "has", "given"):
             if not isinstance(fields.get(key, {}), dict):
-                raise UsageError(f'{line.file}:{line.number}: {key} names variables: {{"term": 3}}')
+                raise UsageError(f'{line.location}: {key} names variables: {{"term": 3}}')
         nodes.setdefault(fields["node"], []).append(_to_event(fields, line))
     return Logs(dict(sorted(nodes.items(), key=lambda item: str(item[0]))))
 
@@ -57,7 +53,7 @@ def _parse_time(value: Any, line: Line) -> float:
     try:
         return datetime.fromisoformat(value).timestamp() if isinstance(value, str) else float(value)
     except (TypeError, ValueError):
-        raise UsageError(f"{line.file}:{line.number}: time is a number, or such as 2026-12-17T07:04:03.159Z") from None
+        raise UsageError(f"{line.location}: time is a number, or such as 2026-12-17T07:04:03.159Z") from None
 
 
 FORMAT = LogFormat("JSON objects of steps", ("node", "Node", "NODE"), _find, _is_relevant, _read)

@@ -55,6 +55,10 @@ PATTERNS = {
         r"|Ignoring notification|Backward compatibility|peer state:|Connected to leader",
     }.items()
 }
+KEYWORDS = (
+    "quorum peer", "otification", "ropos", "leave FLE", "LOOKING", "LEADING", "FOLLOWING", "OBSERVING", "observer",
+    "supporters", "election address", "Hierarchical", "Oracle",
+)  # fmt: skip
 RELEVANT = re.compile(r"Notification:|Adding vote|Updating propos|Sending Notif|leave FLE|New election|proposed leader")
 MYID = re.compile(r"\[myid[:=](\d+)\]")
 _match = pattern_matcher(PATTERNS)
@@ -87,9 +91,12 @@ class _ZooKeeperParser(EventParser):
         """Whether a majority agrees with its vote, so that it only waits for a better one."""
         self.adopted: list[LogEntry] = []
         """Entries about a new vote that are not yet assigned to a step."""
-
-    queue_is_complete = False
-    """Whether the log contains every notification that the server may still process."""
+        self.adopted_at = 0
+        """Number of steps before the new vote."""
+        self.queue_is_complete = False
+        """Whether the log contains every notification that the server may still process."""
+        self.round_start: Event | None = None
+        """The step that started a round whose number is not yet known."""
 
     def on_start(self, fields: Fields) -> None:
         self.queue_is_complete = True
@@ -145,9 +152,6 @@ class _ZooKeeperParser(EventParser):
         self.state, self.in_final_wait = "LOOKING", False
         self.votes.clear()
 
-    round_start: Event | None = None
-    """The step that started a round whose number is not yet known."""
-
     def on_propose(self, fields: Fields) -> None:
         self.adopt()
 
@@ -156,9 +160,6 @@ class _ZooKeeperParser(EventParser):
         if not self.adopted:
             self.adopted_at = len(self.steps)
         self.adopted.append(self.entry)
-
-    adopted_at = 0
-    """Number of steps before the new vote."""
 
     def on_send(self, fields: Fields) -> None:
         """Handle a sent notification, which has a new vote or repeats the current one."""
@@ -339,9 +340,8 @@ class _Cluster:
         if sender not in self.first_epoch or time < first[0] or round < first[1]:
             return True
         epoch = parse_hex(note.get("epoch") or "0")
-        if epoch < self.first_epoch[sender] or (
-            0 < epoch == self.first_epoch[sender] and round not in self.rounds[sender]
-        ):
+        first_epoch = self.first_epoch[sender]
+        if epoch < first_epoch or (0 < epoch == first_epoch and round not in self.rounds[sender]):
             return True  # sent by a process from before the log: a restart resets the round
         if (note.get("state") or "LOOKING") != "LOOKING":
             return (note["state"], leader, round) in self.outcomes[sender]
@@ -377,9 +377,8 @@ def _read(unfiltered: MemberLogs) -> Logs:
     }
     if not voting:
         raise UsageError(f"{join_with_and(observers)} only observes elections: give the logs of the servers that vote")
-    logs = _parse_steps(
-        replace(unfiltered, entries={name: [e for e in log if e.name not in NO_STEPS] for name, log in voting.items()})
-    )
+    steps = {name: [entry for entry in log if entry.name not in NO_STEPS] for name, log in voting.items()}
+    logs = _parse_steps(replace(unfiltered, entries=steps))
     return replace(logs, notes=notes, evidence=evidence(replace(unfiltered, entries=voting)), term="round")
 
 
@@ -397,19 +396,10 @@ def _parse_steps(members: MemberLogs) -> Logs:
         for name, entries in members.entries.items()
         if "look" in (kinds := {entry.name for entry in entries}) and not kinds & {"send", "propose", "count"}
     ]
-    if info_only:
-        empty: dict[Any, list[Event]] = {name: [] for name in cluster.names}
-        return Logs(
-            empty,
-            _parameters(cluster),
-            complete=True,
-            facts=facts,
-            missing=cluster.missing,
-            hint=_debug_level_hint(info_only),
-        )
-    steps: dict[Any, list[Event]] = {server.name: server.steps for server in servers}
+    steps: dict[Any, list[Event]] = {} if info_only else {server.name: server.steps for server in servers}
     nodes = {name: steps.get(name, []) for name in cluster.names}
-    return Logs(nodes, _parameters(cluster), complete=True, facts=facts, missing=cluster.missing)
+    hint = _debug_level_hint(info_only) if info_only else ""
+    return Logs(nodes, _parameters(cluster), complete=True, facts=facts, missing=cluster.missing, hint=hint)
 
 
 def _debug_level_hint(servers: Sequence[str]) -> str:
@@ -443,21 +433,7 @@ def _ranks(records: Sequence[Fields], name: str) -> Mapping[str, int]:
 
 FORMAT = LogFormat(
     "ZooKeeper",
-    (
-        "quorum peer",
-        "otification",
-        "ropos",
-        "leave FLE",
-        "LOOKING",
-        "LEADING",
-        "FOLLOWING",
-        "OBSERVING",
-        "observer",
-        "supporters",
-        "election address",
-        "Hierarchical",
-        "Oracle",
-    ),
+    KEYWORDS,
     _find,
     lambda line: bool(RELEVANT.search(line.message)),
     _read,

@@ -15,9 +15,7 @@ from conclave.systems.logs.format import Fields, LogEntry, MemberLogs
 
 def evidence(members: MemberLogs) -> Evidence:
     by_majority = not members.has("weights")
-    acts = {
-        name: list(_ElectionTracker(name, entries, by_majority).acts()) for name, entries in members.entries.items()
-    }
+    acts = {name: list(_ElectionTracker(name, log, by_majority).acts()) for name, log in members.entries.items()}
     return Evidence(acts, members.ambiguous, term="epoch")
 
 
@@ -61,12 +59,8 @@ class _ElectionTracker:
                     yield from self.send(entry)
                 case "hear" | "count":
                     ballot = fields["leader"], parse_hex(fields["zxid"]), parse_hex(fields["round"])
-                    yield Act(
-                        ActKind.HEAR if entry.name == "hear" else ActKind.COUNT,
-                        line,
-                        other=fields["sender"],
-                        its=ballot,
-                    )
+                    kind = ActKind.HEAR if entry.name == "hear" else ActKind.COUNT
+                    yield Act(kind, line, other=fields["sender"], ballot=ballot)
                     self.supporters.setdefault(fields["leader"], set()).add(fields["sender"])
                     if fields.get("state") == "LEADING" and self.is_looking:
                         leading = Act(ActKind.IMPLY, line, other=fields["leader"])
@@ -90,9 +84,8 @@ class _ElectionTracker:
         if self.is_looking:
             heard = {sender for senders in self.supporters.values() for sender in senders}
             votes, voters = len(self.supporters.get(self.vote, set()) | {self.name}), len(self.voters | heard)
-            yield Act(
-                ActKind.FAIL, self.entries[-1].line, votes=votes, voters=voters, why="has no leader when its log ends"
-            )
+            why = "has no leader when its log ends"
+            yield Act(ActKind.FAIL, self.entries[-1].line, votes=votes, voters=voters, why=why)
 
     def send(self, entry: LogEntry) -> Iterator[Act]:
         """Yield the acts of a sent notification. The first one of an election is a vote for the server itself."""
@@ -104,19 +97,13 @@ class _ElectionTracker:
             yield Act(ActKind.TERM, entry.line, vote[0]) if any(vote) else Act(ActKind.RESET, entry.line)
             yield Act(ActKind.YIELD, entry.line)
         elif fields["leader"] != self.vote:
-            yield Act(ActKind.VOTE, entry.line, other=fields["leader"], own=self.initial_vote, its=vote)
+            yield Act(ActKind.VOTE, entry.line, other=fields["leader"], voter_log=self.initial_vote, ballot=vote)
         self.vote = fields["leader"]
 
     def win(self, entry: LogEntry, leader: str | None) -> Act:
         """End the election. During a reconfiguration, half of the contacted servers may be a quorum."""
-        is_countable = (
-            self.queue_is_complete
-            and self.is_looking
-            and self.by_majority
-            and leader is not None
-            and bool(self.supporters)
-        )
-        votes = len(self.supporters.get(leader or "", set()) | {self.name}) if is_countable else None
+        is_countable = self.queue_is_complete and self.is_looking and self.by_majority and self.supporters
+        votes = len(self.supporters.get(leader, set()) | {self.name}) if is_countable and leader is not None else None
         act = Act(ActKind.WIN, entry.line, other=leader, votes=votes, needed=(len(self.voters) + 1) // 2)
         self.end()
         return act
