@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conclave.reports.suite_rows import SuiteRow
+from conclave.reports.suite_rows import RowDifference, SuiteRow
 from conclave.runs.verdict import Outcome, Run, Verdict
 from tests.reports.examples import Hasty, made_run, run, two_leaders
 
@@ -23,8 +23,8 @@ def differing(evil: str = "") -> SuiteRow:
         {"recovery": Outcome.UNKNOWN},
         made_run(two_leaders()),
         (
-            ("uniqueness", f"uniqueness: expected holds, found violated{evil}"),
-            ("states", "states: expected 150, found 151"),
+            RowDifference("uniqueness", f"uniqueness: expected holds, found violated{evil}"),
+            RowDifference("states", "states: expected 150, found 151"),
         ),
     )
 
@@ -44,4 +44,5 @@ def erring() -> SuiteRow:
         Verdict("uniqueness", Outcome.HOLDS, "exhaustive", "explorer", vacuous="nobody ever leads", seconds=0.25),
     )
     made = Run(trace.model, "hasty", {"n": "2"}, verdicts)
-    return SuiteRow("hasty", "doubled", "n=2", {}, made, (("no model error", "expected holds, found model error"),))
+    difference = RowDifference("no model error", "expected holds, found model error")
+    return SuiteRow("hasty", "doubled", "n=2", {}, made, (difference,))

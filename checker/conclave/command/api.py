@@ -76,18 +76,11 @@ def check(
         literal = f"{{{option!r}: {parameters[option]!r}}}"
         raise UsageError(f"{option} is an option of an engine: write options={literal}")
     bound = _bind_model(model, name, cls, parameters)
-    request = Request(
-        bound,
-        name,
-        (properties,) if isinstance(properties, str) else tuple(properties),
-        default_memory() if memory is None else parse_memory(memory),
-        deadline,
-        threads,
-        options or {},
-    )
-    result = simplify_traces(
-        suggest_sizes(request, run_engine(request, AUTO if engine is _NO_ENGINE else engine)), None, deadline
-    )
+    names = (properties,) if isinstance(properties, str) else tuple(properties)
+    max_bytes = default_memory() if memory is None else parse_memory(memory)
+    request = Request(bound, name, names, max_bytes, deadline, threads, options or {})
+    result = run_engine(request, AUTO if engine is _NO_ENGINE else engine)
+    result = simplify_traces(suggest_sizes(request, result), None, deadline)
     emit_warnings(result.warnings)
     return result
 
@@ -210,13 +203,13 @@ def conformance(
     try:
         name, cls = _resolve_model(model)
         bound, caveat = fit_sizes_with_caveat(_bind_model(model, name, cls, parameters))
-        pair = ConformanceSetup(bound, system, caveat)
-        outcome = conform(pair, name, steps, runs) if run is None else run_script(pair, start or {}, run)
+        setup = ConformanceSetup(bound, system, caveat)
+        outcome = conform(setup, name, steps, runs) if run is None else run_script(setup, start or {}, run)
     except ConclaveError as mistake:
         raise mistake.with_traceback(None) from None  # only the caller's frame matters
     if isinstance(outcome, Difference):
         is_class = not isinstance(model, str | PathLike)
-        raise AssertionError(failure_text(pair, outcome, name, is_class)) from outcome.__cause__
+        raise AssertionError(failure_text(setup, outcome, name, is_class)) from outcome.__cause__
     return outcome
 
 

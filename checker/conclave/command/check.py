@@ -106,9 +106,8 @@ def run(args: argparse.Namespace) -> int:
                 table.print_row(checked)
                 show_cross_checks(checked)
             counter.show(len(results))
-    comparisons = evaluate_comparisons(
-        [entry for file in comparison_files() for entry in read_comparisons(file)], results
-    )
+    declared = [comparison for file in comparison_files() for comparison in read_comparisons(file)]
+    comparisons = evaluate_comparisons(declared, results)
     try:
         write_suites(args, results)
     finally:  # print the results even if a report cannot be written
@@ -135,20 +134,14 @@ def _report_changes_first(checks: Iterator[SuiteResult], previous: PreviousCheck
         results.append(checked)
         if not previous.exists:
             yield checked
-    previous.report_changes(
-        {
-            f"{r.configuration.suite.stem}: {r.configuration.name}": summarize(r.run)
-            for r in results
-            if r.run is not None
-        }
-    )
+    runs = {f"{r.configuration.suite.stem}: {r.configuration.name}": r.run for r in results}
+    previous.report_changes({name: summarize(run) for name, run in runs.items() if run is not None})
     if previous.exists:
         yield from results
 
 
 def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration], int]:
     """Return the configurations to check and the number of large ones skipped. Raise ``UsageError`` if none is left."""
-    from conclave.base.errors import UsageError
     from conclave.checking.suites.suite import read_suite, suite_files
 
     files = list(dict.fromkeys(file for name in args.suites for file in _suite_files(name))) or suite_files()
@@ -169,7 +162,6 @@ def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration
 
 
 def _suite_files(name: str) -> list[Path]:
-    from conclave.base.errors import UsageError
     from conclave.checking.suites.suite import find_suite, suites_in
 
     if not Path(name).is_dir():
@@ -191,22 +183,18 @@ def _shipped_banner(count: int) -> str:
 
 def _parse_engines(text: str) -> tuple[str, ...]:
     """Parse ``--engines`` into the cross-checking engines, in registry order. May raise ``UsageError``."""
-    from conclave.base.errors import UsageError
 
-    names = {name.strip() for name in text.split(",")}
-    unknown = names - {"all", EXPLORER, *_cross_checkers()}
-    if unknown:
-        raise UsageError(
-            f"there is no engine {', '.join(sorted(unknown))}: write all, or {', '.join(_cross_checkers())}"
-        )
-    return tuple(name for name in _cross_checkers() if name in names or "all" in names)
+    names, available = {name.strip() for name in text.split(",")}, _cross_checkers()
+    if unknown := names - {"all", EXPLORER, *available}:
+        raise UsageError(f"there is no engine {', '.join(sorted(unknown))}: write all, or {', '.join(available)}")
+    return tuple(name for name in available if name in names or "all" in names)
 
 
 def _cross_checkers() -> list[str]:
     return [name for name, engine in engines().items() if engine.is_cross_checker]
 
 
-def _as_dict(checked: Any) -> dict[str, Any]:
+def _as_dict(checked: SuiteResult) -> dict[str, Any]:
     from conclave.checking.verdicts.simplification import simplify_traces
     from conclave.command.as_json import run_as_dict
     from conclave.command.show_cross_checks import cross_check_as_dict
@@ -224,19 +212,16 @@ def _as_dict(checked: Any) -> dict[str, Any]:
     }
 
 
-def _record(results: Sequence[Any], quiet: bool) -> bool:
+def _record(results: Sequence[SuiteResult], quiet: bool) -> bool:
     """Print the changes and record them in the suites. Return whether everything could be recorded."""
-    from conclave.base.errors import UsageError
     from conclave.checking.suites.record import describe_changes, is_recordable, record, unexplained, unfinished
 
     skipped = unfinished(results)
     if not quiet:
-        _print_list(
-            "recording:", describe_changes(results) or ["nothing" if skipped else "nothing: all is as recorded"]
-        )
-        _print_list(
-            "violations without a reason; the suite fails until you add because = { ... }:", unexplained(results)
-        )
+        changes = describe_changes(results) or ["nothing" if skipped else "nothing: all is as recorded"]
+        _print_list("recording:", changes)
+        title = "violations without a reason; the suite fails until you add because = { ... }:"
+        _print_list(title, unexplained(results))
         _print_list("not recorded, because they were not checked completely:", skipped)
     try:
         record(results)

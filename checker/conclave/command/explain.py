@@ -75,12 +75,8 @@ def run(args: argparse.Namespace) -> int:
     def explain_logs(logs: Logs) -> Explanation:
         return explain(with_large_sizes(instantiate(model, parameters_for(model, logs, given))), logs, args.missing)
 
-    logs = LogFiles(
-        files,
-        args.group,
-        [c.__module__.rpartition(".")[2] for c in model.__mro__ if c.__module__.startswith("conclave.models.")],
-        given.get("n"),
-    )
+    modules = [base.__module__ for base in model.__mro__ if base.__module__.startswith("conclave.models.")]
+    logs = LogFiles(files, args.group, [module.rpartition(".")[2] for module in modules], given.get("n"))
     explanation = follow(logs, explain_logs) if args.follow else explain_logs(logs.read())
     result = explanation_result(explanation, args.model)
     write_run(args, result)

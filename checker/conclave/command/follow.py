@@ -48,7 +48,7 @@ def follow(files: LogFiles, explain: Callable[[Logs], Explanation]) -> Explanati
             result = explain(logs)
             culprit = next((s.event.lines[0] for s in result.stuck if not s.obstacle.awaits_message), None)
             culprit = result.breaches[0].lines[-1] if result.breaches else culprit
-            place = f"{culprit.file}:{culprit.number}" if culprit else ""
+            place = culprit.location if culprit else ""
             lagging = "" if result.breaches else describe_early_end(logs, result.stuck)
             waits_since = (waits_since or started) if lagging else 0.0
             if lagging and started - waits_since < LAG_SECONDS:
@@ -74,9 +74,8 @@ def _print_progress(explanation: Explanation, printed: set[str]) -> None:
     """Print the number of explained steps, and each leader whose log position is not yet in ``printed``."""
     print(f"{explanation.steps} steps are explained", file=sys.stderr, flush=True)
     for lead in explanation.leads:
-        place = f"{lead.line.file}:{lead.line.number}"
-        if place not in printed:
-            printed.add(place)
+        if lead.line.location not in printed:
+            printed.add(lead.line.location)
             term = f" in term {lead.term}" if lead.term else ""
             cause = f" ({lead.why})" if lead.why else ""
             print(f"{lead.line.clock} {lead.leader} leads{term}{cause}".strip(), file=sys.stderr, flush=True)

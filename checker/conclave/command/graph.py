@@ -62,10 +62,5 @@ def _writers() -> dict[str, Callable[[SmallGraph], str]]:
     from conclave.reports.graphs.export import to_aldebaran, to_dot, to_graphml
     from conclave.reports.graphs.svg import small_graph_svg
 
-    return {
-        ".svg": small_graph_svg,
-        ".png": small_graph_svg,
-        ".graphml": to_graphml,
-        ".dot": to_dot,
-        ".aut": to_aldebaran,
-    }
+    pictures = {".svg": small_graph_svg, ".png": small_graph_svg}
+    return {**pictures, ".graphml": to_graphml, ".dot": to_dot, ".aut": to_aldebaran}

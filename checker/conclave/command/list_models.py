@@ -32,13 +32,8 @@ def add_to(commands: Any) -> None:
 def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model, shipped_mistakes, shipped_models
 
-    models = (
-        {args.model: find_model(args.model)}
-        if args.model
-        else shipped_mistakes()
-        if args.mistakes
-        else shipped_models()
-    )
+    shipped = shipped_mistakes if args.mistakes else shipped_models
+    models = {args.model: find_model(args.model)} if args.model else shipped()
     if args.every_n:
         _show_every_n(models)
         return EXIT_OK
@@ -94,9 +89,8 @@ def _failing_parameters(mistake: type[Any]) -> dict[str, str]:
     """Return the parameters with which a mistake shows, formatted as on the command line."""
     from conclave.language.parameter_text import parse_parameters
 
-    return {
-        name: mistake.declared_parameters[name].show(value) for name, value in parse_parameters(mistake, []).items()
-    }
+    values = parse_parameters(mistake, [])
+    return {name: mistake.declared_parameters[name].show(value) for name, value in values.items()}
 
 
 def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
@@ -112,10 +106,6 @@ def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
     for parameter in entry["parameters"]:
         print(f"  {parameter['name']}={parameter['default']}  {printable(parameter['doc'])} ({parameter['takes']})")
     print(f"\nrules: {', '.join(entry['rules'])}")
-    for label, names in (
-        ("claims", entry["claims"]),
-        ("not claimed", entry["not claimed"]),
-        ("properties of its own", entry["properties"]),
-    ):
-        if names:
-            print(f"{label}: {', '.join(names)}")
+    for key, label in (("claims", "claims"), ("not claimed", "not claimed"), ("properties", "properties of its own")):
+        if entry[key]:
+            print(f"{label}: {', '.join(entry[key])}")

@@ -60,9 +60,8 @@ class SuiteFile(pytest.File):
         except UsageError as mistake:
             raise self.CollectError(str(mistake)) from None
         for config in suite.configurations:
-            yield ConfigurationTest.from_parent(
-                self, name=config.name.replace("::", ":"), configuration=config, line=config.line - 1
-            )
+            name = config.name.replace("::", ":")
+            yield ConfigurationTest.from_parent(self, name=name, configuration=config, line=config.line - 1)
 
 
 class UnexpectedResult(AssertionError):

@@ -54,11 +54,8 @@ def show_run(result: Run, everything: bool = False, diagram: bool = False, print
 
 def counterexamples(result: Run, everything: bool, printed: Collection[str]) -> tuple[list[Verdict], list[Verdict]]:
     """Return the verdicts whose counterexample has not been printed yet, and the subset to print now."""
-    violated = [
-        verdict
-        for verdict in result.verdicts
-        if verdict.trace is not None and not verdict.has_witness and verdict.property not in printed
-    ]
+    unprinted = [verdict for verdict in result.verdicts if verdict.property not in printed]
+    violated = [verdict for verdict in unprinted if verdict.trace is not None and not verdict.has_witness]
     # Violations come first, then model errors, then unknown verdicts.
     violated.sort(key=lambda verdict: (verdict.outcome is Outcome.UNKNOWN, verdict.outcome is Outcome.MODEL_ERROR))
     return violated, violated if everything else violated[: 0 if printed else 1]
@@ -100,10 +97,10 @@ def violations_text(verdicts: Sequence[Verdict], everything: bool = False, diagr
             trace = verdict.trace
             loop_start = trace.loop_start if trace.loop_start != len(trace) else None
             same = first_use.setdefault((trace.initial, *trace.names, loop_start), verdict.property)
-            ref = f"  (the same run as for {same})" if same != verdict.property else ""
-            blocks.append(
-                _heading(verdict) + (f"\n{ref}" if ref else f"\n\n{_format_trace(verdict, trace, everything, diagram)}")
-            )
+            if same != verdict.property:
+                blocks.append(f"{_heading(verdict)}\n  (the same run as for {same})")
+            else:
+                blocks.append(f"{_heading(verdict)}\n\n{_format_trace(verdict, trace, everything, diagram)}")
     return PARAGRAPH.join(blocks)
 
 
@@ -150,10 +147,8 @@ def _search_summary(result: Run, everything: bool) -> str:
     if stats is not None and everything:
         lines += [wrap_text(starts + format_statistics(stats)), *filter(None, [_rule_table(result)])]
     elif stats is not None:
-        ends = plural(stats.terminal, "terminal state")
-        lines.append(
-            f"{starts}{format_count(stats.transitions)} transitions, depth {stats.depth}, {ends}, {stats.total:.1f} s"
-        )
+        transitions, ends = format_count(stats.transitions), plural(stats.terminal, "terminal state")
+        lines.append(f"{starts}{transitions} transitions, depth {stats.depth}, {ends}, {stats.total:.1f} s")
     return "\n".join(lines)
 
 

@@ -35,9 +35,7 @@ def show_chances(chances: Chances) -> None:
 
 def _show_distribution(distribution: Distribution, noun: str) -> None:
     unit, marks = distribution.what, [mark for mark in distribution.marks if mark[2]][-MAX_ROWS:]
-    rows = [
-        (format_count(k), f"{format_percent(low):>5} %", f"{format_percent(high):>5} %", low) for k, low, high in marks
-    ]
+    rows = [(format_count(k), f"{format_percent(lo):>5} %", f"{format_percent(hi):>5} %", lo) for k, lo, hi in marks]
     differ = any(low != high for _, low, high, _ in rows)
     width = max([len(unit), *(len(row[0]) for row in rows)])
     print(f"\n  {unit:>{width}}   finished by then{' (worst-case and best-case scheduler)' if differ else ''}")

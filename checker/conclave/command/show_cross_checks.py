@@ -25,10 +25,8 @@ def show_cross_checks(checked: SuiteResult) -> None:
     depth = None if stats is None else stats.depth
     width = max(map(len, by_property))
     for verdict in checked.run.verdicts:
-        cells = [
-            _format_verdict(replace(verdict, depth=depth), with_time=False),
-            *map(_format_verdict, by_property[verdict.property]),
-        ]
+        cells = [_format_verdict(replace(verdict, depth=depth), with_time=False)]
+        cells += map(_format_verdict, by_property[verdict.property])
         print(f"       {verdict.property:<{width}}  {'   '.join(cells)}", flush=True)
 
 
@@ -46,7 +44,8 @@ def show_engine_totals(results: Sequence[SuiteResult]) -> None:
     checks = [verdict for r in results for verdict in r.cross_checks]
     if not checks:
         return
-    explored = [verdict for r in results if r.cross_checks and r.run is not None for verdict in r.run.verdicts]
+    runs = [r.run for r in results if r.cross_checks and r.run is not None]
+    explored = [verdict for run in runs for verdict in run.verdicts]
     rows = [(EXPLORER, explored), *_by_engine(checks).items()]
     print(f"\n{'engine':<10}  {'asked':>6}  {'proved':>6}  {'refuted':>7}  {'unknown':>7}  {'seconds':>8}")
     for name, verdicts in rows:
@@ -54,9 +53,7 @@ def show_engine_totals(results: Sequence[SuiteResult]) -> None:
         refuted = outcomes[Outcome.VIOLATED] + outcomes[Outcome.MODEL_ERROR]
         seconds = sum(verdict.seconds for verdict in verdicts)
         if name == EXPLORER:
-            seconds = sum(
-                r.run.figures.total for r in results if r.cross_checks and r.run is not None and r.run.figures
-            )
+            seconds = sum(run.figures.total for run in runs if run.figures)
         print(
             f"{name:<10}  {len(verdicts):>6}  {outcomes[Outcome.HOLDS]:>6}  {refuted:>7}  "
             f"{outcomes[Outcome.UNKNOWN]:>7}  {seconds:>8.1f}"

@@ -28,17 +28,8 @@ MAX_BREACHES = 3
 """Number of protocol violations shown. Later ones are often consequences of the first."""
 
 FIXED_PARAMETERS = (
-    "losses",
-    "order",
-    "room",
-    "check_quorum",
-    "lease",
-    "final_wait",
-    "detailed",
-    "logs",
-    "zxids",
-    "rounds",
-)
+    "losses", "order", "room", "check_quorum", "lease", "final_wait", "detailed", "logs", "zxids", "rounds",
+)  # fmt: skip
 """Parameters that are the same for all logs, and so are omitted from the title."""
 
 
@@ -51,7 +42,7 @@ def explanation_result(report: Explanation, name: str) -> Run:
     scope = f"{report.steps} steps, {report.hidden_steps} of which left no line"
     reason = "; ".join(report.doubts)
     if report.breaches:
-        reason = f"{_location(report.breaches[0].lines[-1])}: {report.breaches[0].rule}: {report.breaches[0].text}"
+        reason = f"{report.breaches[0].lines[-1].location}: {report.breaches[0].rule}: {report.breaches[0].text}"
     elif not reason and report.stuck:
         reason = f"{_event_location(report.stuck[0].event)}: {report.stuck[0].obstacle.reason}"
     doc = "The logs are a run of the model."
@@ -118,8 +109,7 @@ def _notes(logs: Logs) -> list[str]:
 def _late_start_text(logs: Logs) -> str:
     """Describe the point from which logs that begin mid-run are explained."""
     latest = max(logs.already_running.values(), key=lambda line: line.time)
-    place = f"{latest.file}:{latest.number}"
-    since = f"{latest.clock[:12]} ({place})" if latest.clock else place
+    since = f"{latest.clock[:12]} ({latest.location})" if latest.clock else latest.location
     logs_text = "its log" if len(logs.already_running) == 1 else "their logs"
     return f"{join_with_and(logs.already_running)} already ran when {logs_text} began: explained from {since} on"
 
@@ -151,7 +141,7 @@ def _show_failures(failures: Sequence[FailedElection], term: str) -> None:
 
 
 def _time_or_place(line: Line) -> str:
-    return line.clock[:12] or _location(line)
+    return line.clock[:12] or line.location
 
 
 def _print_table(rows: Sequence[tuple[str, ...]]) -> None:
@@ -198,28 +188,23 @@ def _show_obstacle(stuck: StuckEvent) -> None:
 
 def _show_breaches(breaches: Sequence[Breach]) -> None:
     for breach in breaches[:MAX_BREACHES]:
-        print(f"\n{_location(breach.lines[-1])}: {printable(breach.text)}")
+        print(f"\n{breach.lines[-1].location}: {printable(breach.text)}")
         for line in dict.fromkeys(breach.lines):
-            print(f"    {_location(line)}: {_quoted(line)}")
+            print(f"    {line.location}: {_quoted(line)}")
     if len(breaches) > MAX_BREACHES:
         print(f"\nand {len(breaches) - MAX_BREACHES} more; --json lists all")
 
 
 def _quoted(line: Line) -> str:
     """Return the message of a log line, followed by its structured fields."""
-    fields = line.fields.get("attr") or {
-        key: value for key, value in line.fields.items() if "@module" in line.fields and key[0] != "@"
-    }
+    hashicorp_fields = {key: value for key, value in line.fields.items() if "@module" in line.fields and key[0] != "@"}
+    fields = line.fields.get("attr") or hashicorp_fields
     text = printable(f"{line.message or line.text} {json.dumps(fields) if fields else ''}".strip())
     return text if len(text) <= MAX_LINE_LENGTH else f"{text[: MAX_LINE_LENGTH // 2]} … {text[-MAX_LINE_LENGTH // 2 :]}"
 
 
 def _event_location(event: Event) -> str:
-    return _location(event.lines[0])
-
-
-def _location(line: Line) -> str:
-    return f"{line.file}:{line.number}"
+    return event.lines[0].location
 
 
 def _lines_as_dicts(lines: Sequence[Line]) -> list[dict[str, Any]]:
@@ -233,13 +218,13 @@ def explanation_as_dict(report: Explanation, result: Run) -> dict[str, Any]:
         "explained": report.is_explained and not report.doubts,
         "complete": report.is_complete,
         "doubts": list(report.doubts),
-        "begins": {str(node): f"{line.file}:{line.number}" for node, line in report.logs.already_running.items()},
+        "begins": {str(node): line.location for node, line in report.logs.already_running.items()},
         "lines": {"about elections": report.logs.relevant, "all": report.logs.total},
         "leaders": [
             {
                 "leader": str(lead.leader),
                 "term": lead.term,
-                "line": f"{lead.line.file}:{lead.line.number}",
+                "line": lead.line.location,
                 "time": lead.line.clock,
                 "seconds": lead.seconds,
                 "nobody before": lead.gap,
@@ -252,7 +237,7 @@ def explanation_as_dict(report: Explanation, result: Run) -> dict[str, Any]:
                 "candidate": failure.candidate,
                 "times": failure.times,
                 "terms": list(failure.terms),
-                "line": _location(failure.first),
+                "line": failure.first.location,
                 "time": failure.first.clock,
                 "votes": failure.votes,
                 "voters": failure.voters or None,
@@ -269,7 +254,7 @@ def explanation_as_dict(report: Explanation, result: Run) -> dict[str, Any]:
         "missing": list(report.missing),
         "nodes": {str(name): str(node) for name, node in report.names.nodes.items()},
         "steps": [
-            {"step": name, "lines": [] if event is None else [f"{line.file}:{line.number}" for line in event.lines]}
+            {"step": name, "lines": [] if event is None else [line.location for line in event.lines]}
             for name, event in zip(report.trace.names, report.events, strict=True)
         ],
         "unexplained": [

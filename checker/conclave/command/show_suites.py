@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Sequence
+from dataclasses import asdict
 from pathlib import Path
 from textwrap import fill, indent
 from typing import Any
@@ -134,9 +135,8 @@ def show_comparisons(results: Sequence[ComparisonResult]) -> None:
         sides = f"{_format_value(result.left)} {_SIGNS[result.relation]} {_format_value(result.right)}"
         print(f"  {sign} {comparison.name:<{width}}  {sides} ({comparison.of} of {comparison.what})")
         if not result.as_expected:
-            print(
-                f"       {colorize('differs', Outcome.VIOLATED)}: expected {comparison.expect}, found {result.relation}"
-            )
+            differs = colorize("differs", Outcome.VIOLATED)
+            print(f"       {differs}: expected {comparison.expect}, found {result.relation}")
             print(f"       {comparison.left}\n       {comparison.right}")
 
 
@@ -148,12 +148,8 @@ def comparison_as_dict(pair: ComparisonResult) -> dict[str, Any]:
     comparison = pair.comparison
     return {
         "comparison": comparison.name,
-        "left": {"suite": comparison.left.suite, "configuration": comparison.left.configuration, "value": pair.left},
-        "right": {
-            "suite": comparison.right.suite,
-            "configuration": comparison.right.configuration,
-            "value": pair.right,
-        },
+        "left": asdict(comparison.left) | {"value": pair.left},
+        "right": asdict(comparison.right) | {"value": pair.right},
         "what": comparison.what,
         "of": comparison.of,
         "expect": comparison.expect,

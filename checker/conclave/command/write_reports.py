@@ -70,7 +70,7 @@ def _write(output: OutputFormat, args: argparse.Namespace, text: str | None) -> 
 
 
 def row_of(checked: SuiteResult) -> SuiteRow:
-    from conclave.reports.suite_rows import SuiteRow
+    from conclave.reports.suite_rows import RowDifference, SuiteRow
     from conclave.runs.scope_text import describe_faults
 
     configuration, result = checked.configuration, checked.run
@@ -81,7 +81,7 @@ def row_of(checked: SuiteResult) -> SuiteRow:
         "" if result is None else ", ".join([*nodes, describe_faults(result.model)]),
         configuration.expect,
         result,
-        tuple((difference.subject, str(difference)) for difference in checked.differences),
+        tuple(RowDifference(difference.subject, str(difference)) for difference in checked.differences),
         checked.mistake,
         configuration.because,
         checked.position,

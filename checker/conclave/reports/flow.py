@@ -174,12 +174,16 @@ def query_view(trace: Trace, state: State, view: str, *arguments: Plain) -> obje
     return value
 
 
+def is_live_leader(trace: Trace, state: State, node: Plain) -> bool:
+    is_leader = query_view(trace, state, "is_leader", node) is True
+    return is_leader and query_view(trace, state, "is_alive", node) is not False
+
+
 def _leader_terms(trace: Trace, state: State, nodes: dict[int, Plain]) -> dict[int, int | None]:
     """Map the lane of each live leader to its term."""
     terms: dict[int, int | None] = {}
     for lane, node in nodes.items():
-        is_leader = query_view(trace, state, "is_leader", node) is True
-        if is_leader and query_view(trace, state, "is_alive", node) is not False:
+        if is_live_leader(trace, state, node):
             term = query_view(trace, state, "term_of", node)
             terms[lane] = term if isinstance(term, int) else None
     return terms

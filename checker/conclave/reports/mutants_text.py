@@ -34,10 +34,8 @@ def _mutant_lines(result: MutantResult) -> Iterator[str]:
 
 
 def _score_lines(mutants: Sequence[MutantResult], tally: Counter[MutantStatus]) -> Iterator[str]:
-    caught, counted = (
-        tally[MutantStatus.CAUGHT] + tally[MutantStatus.NOTICED],
-        tally[MutantStatus.CAUGHT] + tally[MutantStatus.NOTICED] + tally[MutantStatus.SURVIVED],
-    )
+    caught = tally[MutantStatus.CAUGHT] + tally[MutantStatus.NOTICED]
+    counted = caught + tally[MutantStatus.SURVIVED]
     if counted:
         # Round down, so that 100 % means that every mutant is caught.
         yield f"{100 * caught // counted} %: {caught} of {counted} mutants are caught"

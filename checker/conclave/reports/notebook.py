@@ -27,19 +27,12 @@ def verdict_html(verdict: Verdict) -> str:
 
 
 def run_html(run: Run) -> str:
-    """Render a result compactly: verdicts with the same outcome and reason share a row, and only one diagram is
-    open.
-    """
+    """Render a result compactly. Verdicts with equal outcome and reason share a row, and one diagram is open."""
     with_traces = [verdict for verdict in run.verdicts if verdict.trace is not None]
     rows: dict[tuple[str, str], list[Verdict]] = {}
     for verdict in run.verdicts:
         rows.setdefault((verdict.outcome.value, verdict.reason or verdict.vacuous or verdict.scope), []).append(verdict)
-    table = [
-        element(
-            "tr", element("td", outcome_badge(group[0])), element("th", _property_names(group)), element("td", reason)
-        )
-        for (_, reason), group in rows.items()
-    ]
+    table = [_verdict_row(group, reason) for (_, reason), group in rows.items()]
     diagrams = [
         element("details", element("summary", verdict.property), _verdict_markup(verdict), open=k == 0)
         for k, verdict in enumerate(with_traces)
@@ -50,8 +43,9 @@ def run_html(run: Run) -> str:
     return _with_styles(join([*verdicts, probabilities, *notes, *diagrams]))
 
 
-def _property_names(verdicts: Sequence[Verdict]) -> str:
-    return ", ".join(verdict.property for verdict in verdicts)
+def _verdict_row(verdicts: Sequence[Verdict], reason: str) -> Markup:
+    names = element("th", ", ".join(verdict.property for verdict in verdicts))
+    return element("tr", element("td", outcome_badge(verdicts[0])), names, element("td", reason))
 
 
 def probabilities_html(probabilities: Chances) -> str:
@@ -59,17 +53,10 @@ def probabilities_html(probabilities: Chances) -> str:
 
 
 def _verdict_markup(verdict: Verdict) -> Markup:
-    trace = verdict.trace
+    trace, name = verdict.trace, element("strong", verdict.property)
     return join(
         [
-            element(
-                "p",
-                outcome_badge(verdict),
-                " ",
-                element("strong", verdict.property),
-                " ",
-                verdict.doc.replace("``", ""),
-            ),
+            element("p", outcome_badge(verdict), " ", name, " ", verdict.doc.replace("``", "")),
             paragraph(verdict.reason),
             paragraph(f"Why: {verdict.why}" if verdict.why else ""),
             EMPTY if trace is None else _image(sequence_svg(trace, trace_caption(verdict), is_light=True)),

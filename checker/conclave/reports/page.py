@@ -64,17 +64,12 @@ def paragraph(text: str, class_: str | None = None) -> Markup:
 
 
 def warning_boxes(warnings: Sequence[ModelWarning]) -> Markup:
-    return join(
-        element(
-            "p",
-            element("strong", "Warning: "),
-            join([element("code", format_position(warning.position)), ": "]) if warning.position else "",
-            warning.words,
-            class_="warning",
-            role="note",
-        )
-        for warning in warnings
-    )
+    return join(map(_warning_box, warnings))
+
+
+def _warning_box(warning: ModelWarning) -> Markup:
+    location = join([element("code", format_position(warning.position)), ": "]) if warning.position else ""
+    return element("p", element("strong", "Warning: "), location, warning.words, class_="warning", role="note")
 
 
 def slug(text: str) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import textwrap
 from dataclasses import dataclass
-from itertools import combinations
+from itertools import combinations, permutations
 
 from conclave.language.model import Model, State
 from conclave.language.partitions import Partitions
@@ -49,9 +49,8 @@ def wrap_partition_labels(
     narrowest: dict[PartitionSpan, list[str]] = {}
     for width in range(max_width, _MIN_LINE_WIDTH - 1, -1):
         wrapped = {span: textwrap.wrap(span.label, width, break_long_words=False) for span in spans}
-        if narrowest and any(
-            len(lines) > lines_per_state * (span.last - span.first + 1) for span, lines in wrapped.items()
-        ):
+        overflows = any(len(lines) > lines_per_state * (span.last - span.first + 1) for span, lines in wrapped.items())
+        if narrowest and overflows:
             break
         narrowest = wrapped
     return narrowest
@@ -64,9 +63,7 @@ def partition_variables(model: Model) -> frozenset[str]:
 
 def _connectivity_label(trace: Trace, state: State) -> str:
     nodes = trace.nodes
-    unreachable = {
-        (i, j) for i in nodes for j in nodes if i != j and query_view(trace, state, "reaches", i, j) is False
-    }
+    unreachable = {(i, j) for i, j in permutations(nodes, 2) if query_view(trace, state, "reaches", i, j) is False}
     if not unreachable:
         return ""
     names = {node: short_node_name(trace.model, node) for node in nodes}
@@ -88,9 +85,7 @@ def _connected_groups(nodes: tuple[Plain, ...], cut: set[tuple[Plain, Plain]]) -
     """Return the weakly connected components of the network."""
     groups: list[list[Plain]] = []
     for node in nodes:
-        linked = [
-            group for group in groups if any((node, peer) not in cut or (peer, node) not in cut for peer in group)
-        ]
+        linked = [group for group in groups if not all({(node, peer), (peer, node)} <= cut for peer in group)]
         joined = sorted([node, *(peer for group in linked for peer in group)], key=nodes.index)
         groups = [group for group in groups if group not in linked] + [joined]
     return sorted(groups, key=lambda group: nodes.index(group[0]))

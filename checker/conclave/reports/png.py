@@ -12,14 +12,8 @@ from pathlib import Path
 from conclave.base.errors import UsageError
 
 _BROWSER_COMMANDS = (
-    "chromium",
-    "chromium-browser",
-    "google-chrome",
-    "google-chrome-stable",
-    "chrome",
-    "microsoft-edge",
-    "brave",
-)
+    "chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome", "microsoft-edge", "brave",
+)  # fmt: skip
 _MACOS_APPS = ("Google Chrome", "Chromium", "Microsoft Edge")
 _TIMEOUT_SECONDS = 60.0
 _SCALE_FACTOR = 2

@@ -19,11 +19,8 @@ def without_absolute_paths(text: str) -> str:
     """Make each path in HTML or a script relative to the working directory, or reduce it to the file name."""
     parts, consumed, shorten = [], 0, cache(_shorten)
     for suffix in _FILE_SUFFIX.finditer(text):
-        first = max(
-            consumed,
-            suffix.start() - _MAX_PATH_LENGTH,
-            *(text.rfind(delimiter, consumed, suffix.start()) for delimiter in '"<\n'),
-        )
+        delimiters = (text.rfind(delimiter, consumed, suffix.start()) for delimiter in '"<\n')
+        first = max(consumed, suffix.start() - _MAX_PATH_LENGTH, *delimiters)
         for slash in _PATH_START.finditer(text, first, suffix.start()):
             if (short := shorten(text[slash.start() : suffix.end()])) is not None:
                 parts += [text[consumed : slash.start()], short]

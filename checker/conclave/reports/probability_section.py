@@ -12,9 +12,8 @@ PALE_BARS_NOTE = "; pale: with the best scheduler"
 
 
 def probability_section(result: Chances) -> Markup:
-    rows = [
-        element("tr", element("th", name, scope="row"), element("td", text)) for name, text in probability_rows(result)
-    ]
+    quantities = probability_rows(result)
+    rows = [element("tr", element("th", name, scope="row"), element("td", text)) for name, text in quantities]
     plot = EMPTY if result.distribution is None else distribution_svg(result.distribution)
     return element("section", element("table", element("tbody", *rows), class_="verdicts"), plot, class_="wide")
 
@@ -41,18 +40,14 @@ def distribution_svg(distribution: Distribution) -> Markup:
         for p in (0, 0.5, 1)
     ]
     axis_labels = [_text(MARGIN - 4, 14 + HEIGHT * (1 - p), f"{p:.0%}", "end") for p in (0, 0.5, 1)]
-    note = (
-        ""
-        if all(f"{a:.3f}" == f"{b:.3f}" for a, b in zip(map(float, worst), map(float, best), strict=True))
-        else PALE_BARS_NOTE
-    )
+    is_same = all(f"{float(a):.3f}" == f"{float(b):.3f}" for a, b in zip(worst, best, strict=True))
+    note = "" if is_same else PALE_BARS_NOTE
     caption = _text(MARGIN + WIDTH / 2, HEIGHT + 40, f"over after so many {distribution.what}{note}", "middle")
     view_box = f"0 0 {MARGIN + WIDTH + 8} {HEIGHT + 46}"
     label = f"which part of all runs is over after so many {distribution.what}"
     style = "max-width: 40em; font: 11px sans-serif"
-    return element(
-        "svg", join([*grid, *bars, *axis_labels, caption]), viewBox=view_box, role="img", aria_label=label, style=style
-    )
+    shapes = join([*grid, *bars, *axis_labels, caption])
+    return element("svg", shapes, viewBox=view_box, role="img", aria_label=label, style=style)
 
 
 def _bar(left: float, width: float, fraction: float, shade: str = "") -> Markup:

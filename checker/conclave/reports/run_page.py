@@ -110,15 +110,11 @@ def _unreached_source(unreached: Sequence[UnreachedLines]) -> Markup:
         shown = sorted({nearby for number in marked for nearby in range(max(1, number - 3), number + 2)})
         for _, consecutive in groupby(enumerate(shown), key=lambda pair: pair[1] - pair[0]):
             numbers = [number for _, number in consecutive]
-            rows = [
-                element(
-                    "span",
-                    element("span", str(number), class_="number"),
-                    linecache.getline(file, number).rstrip(),
-                    class_="code-line unreached" if number in marked else "code-line",
-                )
-                for number in numbers
-            ]
+            rows = []
+            for number in numbers:
+                code = linecache.getline(file, number).rstrip()
+                style = "code-line unreached" if number in marked else "code-line"
+                rows.append(element("span", element("span", str(number), class_="number"), code, class_=style))
             location = paragraph(format_position(Position(file, min(marked.intersection(numbers)), 1)), "muted")
             excerpts.append(element("div", location, element("pre", *rows), class_="source"))
     return join([element("h3", "Lines that no reachable step ran"), *excerpts]) if excerpts else EMPTY
@@ -129,10 +125,8 @@ def _cost_section(run: Run) -> Markup:
     if not run.costs:
         return EMPTY
     rows = [
-        element(
-            "tr", element("th", cost.what), element("td", describe_cost(cost)), element("td", f"until {cost.until}")
-        )
-        for cost in run.costs
+        element("tr", element("th", c.what), element("td", describe_cost(c)), element("td", f"until {c.until}"))
+        for c in run.costs
     ]
     longest = next((bound.trace for label, bound in attained_bounds(run.costs) if label == "maximum of messages"), None)
     svg = "" if longest is None else Markup(sequence_svg(longest))
@@ -146,14 +140,8 @@ def statistics_section(run: Run, is_open: bool = False) -> Markup:
         return EMPTY
     title = _describe_size(run.figures) if run.figures is not None else "What the rules did"
     table = _rules_table(run.rules) if run.rules else ""
-    return element(
-        "details",
-        element("summary", title),
-        _statistics_paragraph(run.figures),
-        table,
-        class_="for-print",
-        open=is_open,
-    )
+    totals = _statistics_paragraph(run.figures)
+    return element("details", element("summary", title), totals, table, class_="for-print", open=is_open)
 
 
 def _describe_size(stats: Statistics) -> str:

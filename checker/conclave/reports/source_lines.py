@@ -106,10 +106,8 @@ def _method_sources(classes: Sequence[type]) -> list[MethodSource]:
         if base in (*Model.__mro__, Actor):
             continue
         for value in vars(base).values():
-            if inspect.isfunction(value):
-                method = _method_source(value)
-                if method is not None:
-                    methods.append(method)
+            if inspect.isfunction(value) and (method := _method_source(value)):
+                methods.append(method)
     return methods
 
 

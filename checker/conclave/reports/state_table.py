@@ -68,13 +68,9 @@ class StateTable:
         for number, (name, value_type) in enumerate(model.variables.items()):
             if name not in model.networks and value_type.size > 1:
                 cell = TableCell(printable(name), value_type, _item_getter(number))
-                variable_rows = (
-                    _per_node_rows(cell, self.columns) if _is_keyed_by(value_type, nodes) else _global_rows(cell)
-                )
-                rows.extend(
-                    replace(row, is_budget=name in budgets, is_algorithm=_is_algorithm_variable(model, name))
-                    for row in variable_rows
-                )
+                is_per_node, is_algorithm = _is_keyed_by(value_type, nodes), _is_algorithm_variable(model, name)
+                for row in _per_node_rows(cell, self.columns) if is_per_node else _global_rows(cell):
+                    rows.append(replace(row, is_budget=name in budgets, is_algorithm=is_algorithm))
         self.rows = sorted(rows, key=lambda row: (row.is_nested, row.is_budget, not row.headings))
 
     def cells(self, state: State) -> list[str]:
@@ -100,18 +96,11 @@ class StateTable:
             cells = [text for row in shown for text in row.texts(state)]
             deltas.append([[k, text] for k, text in enumerate(cells) if not previous or previous[k] != text])
             previous = cells
-        rows = [
-            {
-                "name": row.name,
-                "heads": row.headings,
-                "first": row.texts(self.first),
-                "apart": row.is_nested,
-                "budget": row.is_budget,
-                "own": row.is_algorithm,
-            }
-            for row in shown
-        ]
-        return {"columns": self.columns, "rows": rows, "states": deltas}
+        return {"columns": self.columns, "rows": [self.row_data(row) for row in shown], "states": deltas}
+
+    def row_data(self, row: TableRow) -> dict[str, Any]:
+        flags = {"apart": row.is_nested, "budget": row.is_budget, "own": row.is_algorithm}
+        return {"name": row.name, "heads": row.headings, "first": row.texts(self.first), **flags}
 
 
 def _is_algorithm_variable(model: Model, name: str) -> bool:
@@ -152,9 +141,8 @@ def _nested_rows(parent: TableCell) -> Iterator[TableRow]:
     if isinstance(_unwrap_optional(elements[0].value_type), RecordType):
         for cell in elements:
             parts = tuple(_fields(cell))
-            yield TableRow(
-                cell.path, tuple(part.path.removeprefix(f"{cell.path}.") for part in parts), parts, is_nested=True
-            )
+            headings = tuple(part.path.removeprefix(f"{cell.path}.") for part in parts)
+            yield TableRow(cell.path, headings, parts, is_nested=True)
     else:
         headings = tuple(cell.path.removeprefix(f"{parent.path}[").removesuffix("]") for cell in elements)
         yield TableRow(parent.path, headings, tuple(elements), is_nested=True)
@@ -168,11 +156,8 @@ def _elements(parent: TableCell) -> Iterator[TableCell]:
     map_type = parent.value_type
     assert isinstance(map_type, MapType)
     for k, key in enumerate(map_type.keys):
-        yield TableCell(
-            printable(f"{parent.path}[{map_type.domain.show(key)}]"),
-            map_type.element_type,
-            _item_getter(k, parent.read),
-        )
+        path = printable(f"{parent.path}[{map_type.domain.show(key)}]")
+        yield TableCell(path, map_type.element_type, _item_getter(k, parent.read))
 
 
 def _fields(parent: TableCell) -> Iterator[TableCell]:
@@ -198,7 +183,6 @@ def _cell_text(typ: Type, value: Plain) -> str:
     if isinstance(typ, BoolType):
         return "✓" if value else "–"
     if isinstance(typ, MapType) and isinstance(typ.element_type, BoolType):
-        return printable(
-            "{" + ", ".join(typ.domain.show(k) for k, flag in zip(typ.keys, value, strict=True) if flag) + "}"
-        )
+        members = (typ.domain.show(key) for key, flag in zip(typ.keys, value, strict=True) if flag)
+        return printable("{" + ", ".join(members) + "}")
     return printable(format_variable(typ, value))

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from conclave.base.numerals import plural
-from conclave.reports.evidence import evidence_body, evidence_section, outcome_badge
+from conclave.reports.evidence import SectionLink, evidence_body, evidence_section, outcome_badge
 from conclave.reports.markup import Markup, compressed_markup, element, join
 from conclave.reports.page import html_page, paragraph, warning_boxes
 from conclave.reports.run_page import evidence_ids, report_script, statistics_section
@@ -60,21 +60,13 @@ def _matrix(rows: Sequence[SuiteRow], properties: list[str], ids: list[list[str]
 
 
 def _matrix_row(row: SuiteRow, properties: list[str], ids: list[str]) -> Markup:
-    name = element("th", row.name, element("div", row.environment, class_="muted small"), scope="row")
-    differences = row.other_differences()
-    if differences:
-        notes = join(element("div", f"≠ {text}", class_="difference") for text in differences)
-        name = element("th", row.name, element("div", row.environment, class_="muted small"), notes, scope="row")
+    notes = join(element("div", f"≠ {text}", class_="difference") for text in row.other_differences())
+    name = element("th", row.name, element("div", row.environment, class_="muted small"), notes, scope="row")
     if row.run is None:
         return element("tr", name, element("td", f"! {row.mistake}", colspan=len(properties), class_="difference"))
     cells = {v.property: (v, id_) for v, id_ in zip(row.verdicts, ids, strict=True)}
-    return element(
-        "tr", name, *(_cell(row, *cells[name]) if name in cells else _unchecked_cell() for name in properties)
-    )
-
-
-def _unchecked_cell() -> Markup:
-    return element("td", element("span", "–", title="not asked of this model"), class_="muted")
+    unchecked = element("td", element("span", "–", title="not asked of this model"), class_="muted")
+    return element("tr", name, *(_cell(row, *cells[prop]) if prop in cells else unchecked for prop in properties))
 
 
 def _cell(row: SuiteRow, verdict: Verdict, section_id: str) -> Markup:
@@ -102,11 +94,7 @@ def _legend(rows: Sequence[SuiteRow]) -> Markup:
         Outcome.UNKNOWN: "not decided",
         Outcome.MODEL_ERROR: "the model itself goes wrong",
     }
-    parts = [
-        element("span", outcome_badge(outcome, expected=True), " ", meaning[outcome])
-        for outcome in meaning
-        if outcome in seen
-    ]
+    parts = [element("span", outcome_badge(o, expected=True), " ", text) for o, text in meaning.items() if o in seen]
     if any(not row.as_expected for row in rows):
         parts.append(element("span", element("span", "≠", class_="difference"), " differs from what is expected"))
     return element("div", *parts, class_="legend")
@@ -120,27 +108,23 @@ def _sections(rows: Sequence[SuiteRow], ids: list[list[str]], explorers: list[Em
     parts: list[Markup] = []
     first = _first_shown(rows)
     for k, row in enumerate(rows):
-        drawn: dict[Any, tuple[str, str]] = {}
+        drawn: dict[Any, SectionLink] = {}
+        bundle = f"bundle-{k + 1}"
         bodies: list[Markup] = []
         for verdict, section_id in zip(row.verdicts, ids[k], strict=True):
             same_run = None
             if verdict.trace is not None:
                 key = (verdict.trace.initial, *verdict.trace.names, verdict.trace.loop_start)
                 same_run = drawn.get(key)
-                drawn.setdefault(key, (section_id, verdict.property))
+                drawn.setdefault(key, SectionLink(section_id, verdict.property))
+            heading, is_first = f"{row.title}: {verdict.property}", (k, verdict.property) == first
+            expected = not row.differences_of(verdict.property)
             parts.append(
-                evidence_section(
-                    verdict,
-                    section_id,
-                    first=(k, verdict.property) == first,
-                    heading=f"{row.title}: {verdict.property}",
-                    expected=not row.differences_of(verdict.property),
-                    bundle=f"bundle-{k + 1}",
-                )
+                evidence_section(verdict, section_id, first=is_first, heading=heading, expected=expected, bundle=bundle)
             )
             body = evidence_body(verdict, section_id, explorers[k], _expectation_details(row, verdict), same_run)
             bodies.append(element("div", body, data_of=section_id))
-        parts.append(element("div", compressed_markup(join(bodies)), id=f"bundle-{k + 1}", hidden=True))
+        parts.append(element("div", compressed_markup(join(bodies)), id=bundle, hidden=True))
     return join(parts)
 
 

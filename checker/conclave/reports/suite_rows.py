@@ -4,12 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from conclave.base.errors import Position
 from conclave.base.numerals import format_count
 from conclave.language.source_positions import class_position
 from conclave.language.warnings import ModelWarning, sorted_warnings
 from conclave.runs.verdict import Outcome, Run, Verdict
+
+
+class RowDifference(NamedTuple):
+    subject: str
+    """A property, a size, a rule, or ``counterexample to`` a property."""
+    text: str
+
+    def concerns(self, name: str) -> bool:
+        return self.subject in (name, f"counterexample to {name}")
 
 
 @dataclass(frozen=True)
@@ -19,7 +29,6 @@ class SuiteRow:
     environment: the parameters as text, such as "n=3, at most 1 crash".
     expected: the expected outcome by property; the default is HOLDS.
     run: the result, or None if the check failed with the message ``mistake``.
-    differences: (subject, message) pairs. A subject is a property, a size, a rule or ``counterexample to`` a property.
     because: the reason for each expectation, by property.
     mistake_at: the position of the mistake, if it is in the model.
     position: the position of the configuration in its suite file.
@@ -30,7 +39,7 @@ class SuiteRow:
     environment: str
     expected: Mapping[str, Outcome]
     run: Run | None
-    differences: tuple[tuple[str, str], ...] = ()
+    differences: tuple[RowDifference, ...] = ()
     mistake: str = ""
     because: Mapping[str, str] = field(default_factory=dict)
     mistake_at: Position | None = None
@@ -52,16 +61,12 @@ class SuiteRow:
         return self.expected.get(name, Outcome.HOLDS)
 
     def differences_of(self, name: str) -> list[str]:
-        return [text for subject, text in self.differences if _concerns(subject, name)]
+        return [difference.text for difference in self.differences if difference.concerns(name)]
 
     def other_differences(self) -> list[str]:
         """Return the differences in sizes and rules, which concern no property."""
         names = [verdict.property for verdict in self.verdicts]
-        return [text for subject, text in self.differences if not any(_concerns(subject, name) for name in names)]
-
-
-def _concerns(subject: str, name: str) -> bool:
-    return subject in (name, f"counterexample to {name}")
+        return [difference.text for difference in self.differences if not any(map(difference.concerns, names))]
 
 
 def property_names(rows: Sequence[SuiteRow]) -> list[str]:
@@ -94,8 +99,5 @@ def blame_position(verdict: Verdict, run: Run) -> Position | None:
         return verdict.position
     if trace is not None and trace.fault is not None and trace.fault.position is not None:
         return trace.fault.position
-    if trace is not None:
-        for step in reversed(trace.steps):
-            if step.position is not None:
-                return step.position
-    return class_position(type(run.model))
+    positions = (step.position for step in reversed(trace.steps if trace is not None else ()))
+    return next(filter(None, positions), None) or class_position(type(run.model))

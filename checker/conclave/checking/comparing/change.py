@@ -29,9 +29,8 @@ class VersionChange:
 
     @property
     def is_unknown(self) -> bool:
-        decided = [
-            pair for _, *pair in self.verdicts() if all(v is None or v.outcome is not Outcome.UNKNOWN for v in pair)
-        ]
+        pairs = (pair for _, *pair in self.verdicts())
+        decided = any(all(v is None or v.outcome is not Outcome.UNKNOWN for v in pair) for pair in pairs)
         return not (self.is_none or decided or self.difference.only_old or self.difference.only_new)
 
     def verdicts(self) -> Iterator[tuple[str, Verdict | None, Verdict | None]]:

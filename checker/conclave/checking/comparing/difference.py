@@ -83,15 +83,14 @@ class _ExploredVersion:
             np.asarray(graph.initial, np.int64),
             observation_ids(graph.states, self._columns, table),
         )
-        self._without_ending = observation_ids(
-            graph.states, [c for c in self._columns if c[0] not in (TERMINAL, QUIESCENT)], table
-        )
+        columns = [column for column in self._columns if column[0] not in (TERMINAL, QUIESCENT)]
+        self._without_ending = observation_ids(graph.states, columns, table)
         """The observation of each state, ignoring whether a run may end there."""
 
     def distinguishing_run(
         self, states: Sequence[int] | None, counterpart: _ExploredVersion
     ) -> DistinguishingRun | None:
-        """Replay the path through ``states``, if any, and describe how it departs from ``other``."""
+        """Replay the path through ``states``, if any, and describe how it departs from ``counterpart``."""
         if states is None:
             return None
         graph = self.runs.graph
@@ -109,7 +108,7 @@ class _ExploredVersion:
         return DistinguishingRun(trace, text)
 
     def _may_end_in(self, states: Sequence[int], counterpart: _ExploredVersion) -> bool:
-        """Return whether ``other`` has a run with the same observations, which must then differ in that it may end."""
+        """Return whether ``counterpart`` has a run with the same observations, which differs in that it may end."""
         wanted = [key for key, _ in groupby(self._without_ending[states].tolist())]
         behavior, observations = counterpart.behavior, counterpart._without_ending
         sources = np.repeat(np.arange(len(observations)), np.diff(behavior.offsets))

@@ -69,15 +69,15 @@ def _outline(text: bytes) -> _Outline | None:
             elif isinstance(node, ast.ImportFrom) and not module:  # from . import *
                 outline.imports.add("__init__")
         elif isinstance(node, ast.ClassDef):
-            outline.derived.append((node.name, _names_in(node.bases)))
+            outline.derived.append((node.name, names_in(node.bases)))
     for node in _top_level(tree.body):
         if isinstance(node, ast.ClassDef):
-            outline.bases.update(_names_in(node.bases))
+            outline.bases.update(names_in(node.bases))
         elif isinstance(node, ast.FunctionDef):  # may be a class factory
             classes = [child for child in ast.walk(node) if isinstance(child, ast.ClassDef)]
             outline.derived.append((node.name, {cls.name for cls in classes}))
         elif isinstance(node, ast.Assign):
-            outline.derived.extend((name, _names_in([node.value])) for name in _names_in(node.targets))
+            outline.derived.extend((name, names_in([node.value])) for name in names_in(node.targets))
     return outline
 
 
@@ -88,8 +88,8 @@ def _top_level(statements: Iterable[ast.AST]) -> Iterable[ast.AST]:
             yield from _top_level(ast.iter_child_nodes(node))
 
 
-def _names_in(nodes: Iterable[ast.AST]) -> set[str]:
+def names_in(nodes: Iterable[ast.AST]) -> set[str]:
+    """Return the identifiers and attribute names that occur in the syntax trees."""
     parts = [part for node in nodes for part in ast.walk(node)]
-    return {part.id for part in parts if isinstance(part, ast.Name)} | {
-        part.attr for part in parts if isinstance(part, ast.Attribute)
-    }
+    names = {part.id for part in parts if isinstance(part, ast.Name)}
+    return names | {part.attr for part in parts if isinstance(part, ast.Attribute)}

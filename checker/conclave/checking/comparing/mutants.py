@@ -12,25 +12,27 @@ from collections.abc import Iterator
 from contextlib import redirect_stdout
 from copy import copy
 from dataclasses import dataclass
+from itertools import accumulate
 from pathlib import Path
 from types import ModuleType
+from typing import NamedTuple
 
 from conclave.base.errors import Position, UsageError
+from conclave.checking.comparing.model_files import names_in
 from conclave.checking.loading.sibling_modules import package_of, sibling_imports
 from conclave.language.election import Election
 from conclave.language.model import Model
 
-_OBSERVER_METHODS = (
-    *(name for name, value in vars(Election).items() if callable(value)),
-    "is_alive",
-    "check_parameters",
-)
+_OBSERVER_METHODS = {name for name, value in vars(Election).items() if callable(value)}
+_OBSERVER_METHODS |= {"is_alive", "check_parameters"}
 """Methods that properties call or that no step runs. They are never mutated."""
 
 
-MutatedNode = ast.stmt | ast.expr
-Mutation = tuple[MutatedNode, str, str]
-"""The syntax node, a description of the mutation, and the replacement text."""
+class Mutation(NamedTuple):
+    node: ast.stmt | ast.expr
+    description: str
+    replacement: str
+
 
 _COMPARISONS: dict[type[ast.cmpop], tuple[tuple[str, ast.cmpop], ...]] = {
     ast.Eq: (("a comparison is turned", ast.NotEq()),),
@@ -102,9 +104,7 @@ def mutants_of(model: type[Model]) -> list[Mutant]:
     if not file.is_file():
         raise UsageError(f"{model.__name__} is not defined in a file: mutants are changes in the source of a model")
     source = file.read_bytes()
-    starts = [0]
-    for line in source.splitlines(keepends=True):
-        starts.append(starts[-1] + len(line))
+    starts = list(accumulate(map(len, source.splitlines(keepends=True)), initial=0))
     mutants = []
     functions = _functions(model, model.__module__, ast.parse(source))
     targets = _step_only_functions(model)
@@ -144,10 +144,9 @@ def _step_only_functions(model: type[Model]) -> set[str]:
         tree = ast.parse(Path(sys.modules[module].__file__ or "").read_bytes())
         for name, definitions in _functions(model, module, tree).items():
             functions.setdefault(name, []).extend(definitions)
-        declared += [
-            n for body in _class_bodies(model, module, tree) for n in body if not isinstance(n, ast.FunctionDef)
-        ]
-    observers = {*_OBSERVER_METHODS, *model.invariant_names, *model.temporal_names, *_names_in(declared)}
+        for body in _class_bodies(model, module, tree):
+            declared += [node for node in body if not isinstance(node, ast.FunctionDef)]
+    observers = {*_OBSERVER_METHODS, *model.invariant_names, *model.temporal_names, *names_in(declared)}
     return _call_closure(functions, {*model.rule_names}) - _call_closure(functions, observers)
 
 
@@ -159,15 +158,8 @@ def _call_closure(functions: Functions, names: set[str]) -> set[str]:
         name = stack.pop()
         if name not in reached:
             reached.add(name)
-            stack += [callee for f in functions[name] for callee in _names_in(f.body) if callee in functions]
+            stack += [callee for f in functions[name] for callee in names_in(f.body) if callee in functions]
     return reached
-
-
-def _names_in(nodes: list[ast.stmt]) -> set[str]:
-    inner = [node for outer in nodes for node in ast.walk(outer)]
-    return {node.id for node in inner if isinstance(node, ast.Name)} | {
-        node.attr for node in inner if isinstance(node, ast.Attribute)
-    }
 
 
 # Mutation operators.
@@ -179,11 +171,8 @@ def mutations_in(function: ast.FunctionDef) -> Iterator[Mutation]:
             yield from _mutate_statement(outer)
         for node in (child for child in ast.iter_child_nodes(outer) if isinstance(child, ast.expr)):
             for kind, mutated in _mutate_expression(node):
-                yield (
-                    node,
-                    kind,
-                    f"({ast.unparse(mutated)})" if _needs_parentheses(mutated, outer) else ast.unparse(mutated),
-                )
+                text = ast.unparse(mutated)
+                yield Mutation(node, kind, f"({text})" if _needs_parentheses(mutated, outer) else text)
 
 
 def _needs_parentheses(inner: ast.AST, outer: ast.AST) -> bool:
@@ -194,14 +183,14 @@ def _needs_parentheses(inner: ast.AST, outer: ast.AST) -> bool:
 def _mutate_statement(node: ast.stmt) -> Iterator[Mutation]:
     match node:
         case ast.Expr(ast.Call(ast.Name("when"))):
-            yield node, "a guard is dropped", "pass"
+            yield Mutation(node, "a guard is dropped", "pass")
         case ast.Expr(ast.Call(ast.Attribute(attr="send"))):
-            yield node, "a message is not sent", "pass"
-            yield node, "a message is sent twice", f"{ast.unparse(node)}; {ast.unparse(node)}"
+            yield Mutation(node, "a message is not sent", "pass")
+            yield Mutation(node, "a message is sent twice", f"{ast.unparse(node)}; {ast.unparse(node)}")
         case ast.Expr(ast.Call()):
-            yield node, "a call is dropped", "pass"
+            yield Mutation(node, "a call is dropped", "pass")
         case ast.Assign([ast.Attribute() | ast.Subscript() | ast.Tuple()]) | ast.AugAssign():
-            yield node, "a variable is not set", "pass"
+            yield Mutation(node, "a variable is not set", "pass")
 
 
 def _mutate_expression(node: ast.expr) -> Iterator[tuple[str, ast.expr]]:

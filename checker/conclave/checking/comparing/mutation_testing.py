@@ -103,28 +103,23 @@ def run_mutants(
     Raise ``UsageError`` if the original model does not match its suite.
     """
     end_time = None if seconds is None else time.time() + seconds
+    settings = [parameters, *(config.parameters for config in configurations)]
     omitted = [
-        environment
-        for environment in EXTRA_FAULTS
-        if environment.keys() <= find_model(name).declared_parameters.keys()
-        and not any(
-            all(c.get(key) for key in environment) for c in (parameters, *(c.parameters for c in configurations))
-        )
-        and _accepts(name, {**parameters, **environment})
+        faults
+        for faults in EXTRA_FAULTS
+        if faults.keys() <= find_model(name).declared_parameters.keys()
+        and not any(all(map(setting.get, faults)) for setting in settings)
+        and _accepts(name, {**parameters, **faults})
     ]
     with _worker_pool(cluster, seconds) as pool:  # compile nothing here: forking during compilation is unsafe
         with uninterrupted():
             listed = [pool.submit(baseline_from_suite, c) for c in configurations]
             listed = listed or [pool.submit(baseline_from_original, name, parameters, False)]
-            extra = [
-                pool.submit(baseline_from_original, name, {**parameters, **environment}, True)
-                for environment in omitted
-            ]
+            extra = [pool.submit(baseline_from_original, name, {**parameters, **faults}, True) for faults in omitted]
         bases = [_await(job) for job in listed]
         bases += [base for job in extra if (base := _await(job)).fingerprint]  # fully explored ones only
-        futures = [
-            pool.submit(run_mutant, mutant, name, bases, end_time) for mutant in Random(0).sample(mutants, len(mutants))
-        ]
+        shuffled = Random(0).sample(mutants, len(mutants))
+        futures = [pool.submit(run_mutant, mutant, name, bases, end_time) for mutant in shuffled]
         for future in futures:
             yield _await(future)
 
@@ -144,9 +139,8 @@ def _worker_pool(cluster: str, seconds: float | None) -> Iterator[ProcessPoolExe
     from conclave.base.ray_cluster import open_cluster
 
     try:
-        with (
-            open_cluster(cluster, files_read(), Deadline(seconds)) if cluster else process_pool(usable_cores()) as pool
-        ):
+        workers = open_cluster(cluster, files_read(), Deadline(seconds)) if cluster else process_pool(usable_cores())
+        with workers as pool:
             yield pool
     except NoProcessor as problem:
         raise UsageError(f"{problem}; give more with --seconds, or leave --cluster out") from None
@@ -164,10 +158,8 @@ def baseline_from_suite(configuration: Configuration) -> Baseline:
     checked = compare(config, run_engine(_request(model, config)))
     if not checked.as_expected:
         place = f"{configuration.suite.name}: {configuration.name}"
-        raise UsageError(
-            f"{place}: {checked.differences[0]}; fix this first: mutants are detected by "
-            "comparing with the expected results"
-        )
+        remedy = "fix this first: mutants are detected by comparing with the expected results"
+        raise UsageError(f"{place}: {checked.differences[0]}; {remedy}")
     return Baseline(config, fingerprint(_request(model, config)))
 
 
@@ -221,15 +213,12 @@ def _classify(
             end = MutantStatus.CAUGHT if not base.is_new else MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED
             return MutantResult(mutant, end, base.configuration.name, failure, base.is_new)
         noticed |= differs and not base.is_new
-    for configuration in different:
-        diff = behavior_difference(
-            _request(original, configuration, deadline), _request(model, configuration, deadline)
-        )
+    for config in different:
+        diff = behavior_difference(_request(original, config, deadline), _request(model, config, deadline))
         deadline.check_time()
         if not diff.is_none:
-            return MutantResult(
-                mutant, MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED, configuration.name, _describe(diff)
-            )
+            status = MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED
+            return MutantResult(mutant, status, config.name, _describe(diff))
     return MutantResult(mutant, MutantStatus.EQUIVALENT)
 
 
@@ -251,9 +240,8 @@ def _describe(diff: BehaviorDifference) -> str:
 
 def _request(model: type[Model], configuration: Configuration, deadline: Deadline | None = None) -> Request:
     bound = fit_sizes(instantiate(model, parameters_from_table(model, configuration.parameters)))
-    return Request(
-        bound, configuration.model, memory=SEARCH_BYTES, threads=1, deadline=deadline or Deadline(), has_company=True
-    )
+    deadline = deadline or Deadline()
+    return Request(bound, configuration.model, memory=SEARCH_BYTES, threads=1, deadline=deadline, has_company=True)
 
 
 def fingerprint(request: Request) -> str:

@@ -6,9 +6,8 @@ Versions of a model are compared by observations alone, so their variables, rule
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -137,9 +136,8 @@ def columns_of(runs: RunGraph, observed: Sequence[str], table: ValueTable, share
     unknown = set(observed) - {MESSAGES, PROPERTIES, *model.variables}
     if unknown:
         listed = ", ".join([MESSAGES, PROPERTIES, *(name for name in model.variables if name not in model.networks)])
-        raise UsageError(
-            f"{type(model).__name__} has no variable {', '.join(sorted(unknown))}; what may be seen: {listed}"
-        )
+        names = ", ".join(sorted(unknown))
+        raise UsageError(f"{type(model).__name__} has no variable {names}; what may be seen: {listed}")
     if PROPERTIES in observed:
         yield from _property_columns(runs, table, shared)
         yield from _ending_columns(runs, table)
@@ -161,10 +159,8 @@ def _property_columns(runs: RunGraph, table: ValueTable, shared: set[str]) -> It
     model = runs.exploration.model
     invariants = [Atom(name, getattr(type(model), name)) for name in model.invariant_names]
     temporal, steps = temporal_atoms(model)
-    atoms = [
-        *(_election_atoms(model) if isinstance(model, Election) else ()),
-        *(temporal[name] for name in temporal if name in shared),
-    ]
+    atoms = list(_election_atoms(model)) if isinstance(model, Election) else []
+    atoms += [temporal[name] for name in temporal if name in shared]
     runs.evaluate([*atoms, *invariants])
     for atom in (*atoms, *invariants):
         values = runs.values(atom)
@@ -231,20 +227,16 @@ def _value_ids(
 
 
 def _election_atoms(model: Election) -> Iterator[Atom]:
-    yield _atom("a leader can be elected", _can_elect)
+    yield Atom("a leader can be elected", _can_elect)
     nodes = list(model.Node)
     for i in nodes:
-        yield _atom(f"{i} is up", _is_up, i)
-        yield _atom(f"{i} leads", _leads, i)
+        yield Atom(f"{i} is up", _is_up, (i,))
+        yield Atom(f"{i} leads", _leads, (i,))
         for j in nodes:
             if type(model).leader_of is not Election.leader_of:
-                yield _atom(f"{i} follows {j}", _follows, i, j)
+                yield Atom(f"{i} follows {j}", _follows, (i, j))
             if i < j:
-                yield _atom(f"{i} and {j} lead in one term", _lead_together, i, j)
-
-
-def _atom(name: str, predicate: Callable[..., bool], *arguments: Any) -> Atom:
-    return Atom(name, predicate, arguments)
+                yield Atom(f"{i} and {j} lead in one term", _lead_together, (i, j))
 
 
 def _can_elect(m: Election) -> bool:

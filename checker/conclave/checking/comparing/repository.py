@@ -56,9 +56,8 @@ def _git_list(root: Path, command: str, *args: str) -> list[str]:
 
 def _git(folder: Path, *args: str, environment: dict[str, str] | None = None) -> str:
     try:
-        process = subprocess.run(
-            ["git", *args], cwd=folder, env={**os.environ, **(environment or {})}, capture_output=True, check=False
-        )
+        variables = {**os.environ, **(environment or {})}
+        process = subprocess.run(["git", *args], cwd=folder, env=variables, capture_output=True, check=False)
     except OSError:
         raise UsageError("versions are looked up with git, which is not installed") from None
     if process.returncode:

@@ -15,6 +15,9 @@ import numpy as np
 from conclave.base.deadline import check_deadlines
 from conclave.checking.comparing.bisimulation import Ints, ObservedGraph, sorted_unique
 
+_Pair = tuple[int, frozenset[int]]
+"""A state of the first graph, and the states of the second graph that match it."""
+
 
 class _Quotient:
     """The quotient of a state graph by its bisimulation classes."""
@@ -22,9 +25,8 @@ class _Quotient:
     def __init__(self, g: ObservedGraph, classes: Ints) -> None:
         sources = np.repeat(np.arange(len(g.observations)), np.diff(g.offsets))
         count = int(classes.max(initial=0)) + 1
-        sources, targets = np.divmod(
-            sorted_unique(classes[sources] * count + classes[g.targets.astype(np.int64)]), count
-        )
+        edges = sorted_unique(classes[sources] * count + classes[g.targets.astype(np.int64)])
+        sources, targets = np.divmod(edges, count)
         self._starts = np.searchsorted(sources, np.arange(count + 1)).tolist()
         self._targets: list[int] = targets.tolist()
         observations = np.zeros(count, np.int64)
@@ -59,11 +61,11 @@ def find_unmatched_run(a: ObservedGraph, b: ObservedGraph, classes_a: Ints, clas
         """Return the states in which ``b`` may be after the next observation."""
         return qb.closure(t for s in states for t in qb.successors(s) if qb.observations[t] == observation)
 
-    parents: dict[tuple[int, frozenset[int]], tuple[int, frozenset[int]] | None] = {}
-    queue: deque[tuple[int, frozenset[int]]] = deque()
+    parents: dict[_Pair, _Pair | None] = {}
+    queue: deque[_Pair] = deque()
 
-    def visit(pair: tuple[int, frozenset[int]], parent: tuple[int, frozenset[int]] | None) -> bool:
-        """Record a pair (state of ``a``, matching states of ``b``). Return whether no state matches."""
+    def visit(pair: _Pair, parent: _Pair | None) -> bool:
+        """Record a pair, and return whether no state of ``b`` matches."""
         if pair not in parents:
             parents[pair] = parent
             if pair[0] not in pair[1]:  # a bisimilar state matches every continuation
@@ -83,7 +85,7 @@ def find_unmatched_run(a: ObservedGraph, b: ObservedGraph, classes_a: Ints, clas
             next_matches = matches if observation == qa.observations[state] else advance(matches, observation)
             if visit((target, next_matches), pair):
                 path = [target]
-                ancestor: tuple[int, frozenset[int]] | None = pair
+                ancestor: _Pair | None = pair
                 while ancestor is not None:
                     path.append(ancestor[0])
                     ancestor = parents[ancestor]

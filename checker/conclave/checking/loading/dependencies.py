@@ -48,10 +48,8 @@ _PACKAGE = Path(__file__).parents[2]
 @cache
 def checker_files() -> tuple[Path, ...]:
     """Return the checker's source files, including the election properties but not the shipped models."""
-    files = {
-        *_PACKAGE.glob("**/*.py"),
-        *(_PACKAGE / "specs").rglob("*.py"),
-    }  # specs may be a link, which ** does not follow
+    # ``specs`` may be a symbolic link, which ** does not follow.
+    files = {*_PACKAGE.glob("**/*.py"), *(_PACKAGE / "specs").rglob("*.py")}
     return tuple(sorted(files - {*_PACKAGE.glob("models/*.py")}))
 
 
@@ -113,9 +111,7 @@ def _normalized_code(path: Path) -> str:
     tree = ast.parse(path.read_bytes())
     for node in ast.walk(tree):
         if isinstance(node, ast.Module | ast.ClassDef | ast.FunctionDef):
-            node.body = [
-                stmt for stmt in node.body if not (isinstance(stmt, ast.Expr) and isinstance(stmt.value, ast.Constant))
-            ]
+            node.body = [s for s in node.body if not (isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant))]
     return ast.unparse(tree)
 
 

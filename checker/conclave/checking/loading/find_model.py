@@ -164,9 +164,8 @@ def _select_model(path: Path, class_name: str) -> type[Model]:
     if len(concrete := [model for model in models if model not in refined]) == 1:
         return concrete[0]
     if not models:
-        raise UsageError(
-            f"{path} defines no model: a subclass of conclave.Model with at least one @rule, or of conclave.Actor"
-        )
+        expected = "a subclass of conclave.Model with at least one @rule, or of conclave.Actor"
+        raise UsageError(f"{path} defines no model: {expected}")
     names = " or ".join(f"{path}:{model.__name__}" for model in models)
     raise UsageError(f"{path} defines {len(models)} models; say which: {names}")
 

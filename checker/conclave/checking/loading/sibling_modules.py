@@ -129,9 +129,8 @@ def is_user_module(module: ModuleType) -> bool:
 
 @cache
 def is_library(path: str) -> bool:
-    return f"{path}{os.sep}".startswith(LIBRARY_DIRS) or not {"site-packages", "dist-packages"}.isdisjoint(
-        Path(path).parts
-    )
+    is_installed = not {"site-packages", "dist-packages"}.isdisjoint(Path(path).parts)
+    return is_installed or f"{path}{os.sep}".startswith(LIBRARY_DIRS)
 
 
 def sibling_module(folder: Path, name: str) -> ModuleType | None:

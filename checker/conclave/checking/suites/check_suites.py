@@ -72,15 +72,14 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
             },
             has_company=True,
         )
-        res = run_engine(
-            request if configuration.engine == EXPLORER else replace(request, options={}), configuration.engine
-        )
-        checked = compare(configuration, res, options.properties)
+        engine = configuration.engine
+        result = run_engine(request if engine == EXPLORER else replace(request, options={}), engine)
+        checked = compare(configuration, result, options.properties)
         if not options.engines or checked.interrupted:
             return checked
         from conclave.checking.suites.cross_check import run_cross_checks
 
-        return add_cross_checks(checked, *run_cross_checks(res, options.engines, options.seconds, options.memory))
+        return add_cross_checks(checked, *run_cross_checks(result, options.engines, options.seconds, options.memory))
     except (UsageError, ModelMistake) as mistake:
         return SuiteResult(configuration, None, (), str(mistake), position=getattr(mistake, "position", None))
 
@@ -121,25 +120,25 @@ def bound_model(configuration: Configuration) -> Model:
 
 
 def check_all(
-    configurations: Sequence[Configuration], opts: SuiteOptions, processes: int | None = None
+    configurations: Sequence[Configuration], options: SuiteOptions, processes: int | None = None
 ) -> Iterator[SuiteResult]:
     """Yield the results in the given order, using at most ``processes`` processes (default: all cores).
 
     Raise ``KeyboardInterrupt`` if a configuration other than the last is interrupted.
     """
-    if opts.cluster:
-        yield from _check_on_cluster(configurations, opts)
+    if options.cluster:
+        yield from _check_on_cluster(configurations, options)
         return
     count = min(processes or usable_cores(), len(configurations))
     if count <= 1:
         for remaining, config in zip(range(len(configurations) - 1, -1, -1), configurations, strict=True):
-            checked = check_one(config, opts)
+            checked = check_one(config, options)
             yield checked
             if remaining and checked.interrupted:
                 raise KeyboardInterrupt
         return
     is_remote = [_can_delegate(c) for c in configurations]  # also loads each model once, before forking
-    shared = replace(opts, memory=opts.memory // count)
+    shared = replace(options, memory=options.memory // count)
     with process_pool(count) as pool:
         with uninterrupted():  # a child interrupted before it ignores SIGINT may hang
             futures = [

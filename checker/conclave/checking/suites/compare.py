@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from conclave.base.errors import Position, UsageError
@@ -99,11 +99,8 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
         length = configuration.counterexamples.get(name)
         if length is not None and verdict.trace is not None and len(verdict.trace) != length:
             differences.append(Mismatch(f"counterexample to {name}", f"{length} steps", f"{len(verdict.trace)} steps"))
-        if (
-            verdict.vacuous
-            and name not in configuration.vacuous
-            and not _predates_vacuity_check(configuration, result, verdict)
-        ):
+        is_vacuity_expected = name in configuration.vacuous or _predates_vacuity_check(configuration, result, verdict)
+        if verdict.vacuous and not is_vacuity_expected:
             remedy = f'if that is fine, write vacuous = ["{name}"]'
             differences.append(Mismatch(name, "holds", f"that it holds only vacuously: {verdict.vacuous}; {remedy}"))
         if not verdict.vacuous and name in configuration.vacuous and verdict.outcome is Outcome.HOLDS:
@@ -123,14 +120,13 @@ def checked_properties(result: Run) -> list[str]:
     return [normalize_property_name(v.property) for v in result.verdicts if v.property != NO_MODEL_ERROR.name]
 
 
-def _dropped_properties(configuration: Configuration, res: Run) -> list[Mismatch]:
-    """Return a mismatch for each recorded property that is no longer checked."""
-    checked = {normalize_property_name(v.property) for v in res.verdicts}
-    return [
-        Mismatch(name, "to be checked", f"that it is not: {res.left_out.get(name, 'the model has no such property')}")
-        for name in configuration.properties
-        if name not in checked
-    ]
+def _dropped_properties(configuration: Configuration, result: Run) -> Iterator[Mismatch]:
+    """Yield a mismatch for each recorded property that is no longer checked."""
+    checked = {normalize_property_name(verdict.property) for verdict in result.verdicts}
+    for name in configuration.properties:
+        if name not in checked:
+            reason = result.left_out.get(name, "the model has no such property")
+            yield Mismatch(name, "to be checked", f"that it is not: {reason}")
 
 
 def _predates_vacuity_check(configuration: Configuration, result: Run, verdict: Verdict) -> bool:
@@ -141,11 +137,7 @@ def _predates_vacuity_check(configuration: Configuration, result: Run, verdict: 
 
 
 def _require_known(
-    configuration: Configuration,
-    kind: str,
-    named: Iterable[str],
-    existing: Iterable[str],
-    left_out: Mapping[str, str],
+    configuration: Configuration, kind: str, named: Iterable[str], existing: Iterable[str], left_out: Mapping[str, str]
 ) -> None:
     unknown = set(named) - set(existing)
     if unknown:

@@ -102,9 +102,8 @@ def _parse_comparison(path: Path, place: str, entry: dict[str, Any]) -> Comparis
         if entry[key] not in allowed:
             raise UsageError(f"{place}: {key} = {entry[key]!r}; it is one of {', '.join(allowed)}")
     left, right = _parse_side(entry["left"], place), _parse_side(entry["right"], place)
-    return Comparison(
-        path, str(entry["name"]), left, right, entry["what"], entry["of"], entry["expect"], str(entry["because"])
-    )
+    name, because = str(entry["name"]), str(entry["because"])
+    return Comparison(path, name, left, right, entry["what"], entry["of"], entry["expect"], because)
 
 
 def _parse_side(entry: Any, place: str) -> ComparisonSide:

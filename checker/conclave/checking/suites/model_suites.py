@@ -18,11 +18,8 @@ def suites_for(model: type[Model], extra: Sequence[Suite] = ()) -> list[Suite]:
     """
     file = Path(getattr(sys.modules[model.__module__], "__file__", None) or "-").resolve()
     adjacent = [read_suite(path) for path in suites_in(file.parent)]
-    matching = [
-        suite
-        for suite in (*adjacent, *(s for s in extra if s.path.parent != file.parent))
-        if _refers_to(suite, file, model)
-    ]
+    elsewhere = [suite for suite in extra if suite.path.parent != file.parent]
+    matching = [suite for suite in (*adjacent, *elsewhere) if _refers_to(suite, file, model)]
     if matching:
         return matching
     shipped = [suite for suite in map(read_suite, suite_files()) if suite.model == name_of(model)]

@@ -9,7 +9,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import tomlkit
 
@@ -31,23 +31,37 @@ from conclave.runs.election_properties import normalize_property_name
 from conclave.runs.verdict import Outcome, Run
 
 
+class _Change(NamedTuple):
+    """A change to one key of a configuration. None stands for an absent key."""
+
+    path: KeyPath
+    old: Any
+    new: Any
+
+    def __str__(self) -> str:
+        return f"{' '.join(self.path)}: {self._format(self.old)} -> {self._format(self.new)}"
+
+    def _format(self, value: Any) -> str:
+        if value is None:
+            return Outcome.HOLDS.value if self.path[0] == "expect" else "nothing"
+        return ", ".join(value) if self.path == ("properties",) else str(value)
+
+
+def _title(checked: SuiteResult) -> str:
+    return f"{checked.configuration.suite.name}: {checked.configuration.name}"
+
+
 def describe_changes(checked: Sequence[SuiteResult]) -> list[str]:
     """Return one line for each change that recording would make, except empty reasons (see ``unexplained``)."""
-    return [
-        f"{r.configuration.suite.name}: {r.configuration.name}: {' '.join(place)}: {_format_change(place, old, new)}"
-        for r in checked
-        for place, old, new in _changes(r)
-        if new != ""
-    ]
+    return [f"{_title(result)}: {change}" for result in checked for change in _changes(result) if change.new != ""]
 
 
 def unexplained(checked: Sequence[SuiteResult]) -> list[str]:
     """Return one line for each configuration in which recording leaves violations without a reason."""
     lines = []
     for result in checked:
-        names = [place[1] for place, _, new in _changes(result) if new == ""]
-        if names:
-            lines.append(f"{result.configuration.suite.name}: {result.configuration.name}: {', '.join(names)}")
+        if names := [change.path[1] for change in _changes(result) if change.new == ""]:
+            lines.append(f"{_title(result)}: {', '.join(names)}")
     return lines
 
 
@@ -58,7 +72,7 @@ def is_recordable(checked: SuiteResult) -> bool:
 
 def unfinished(checked: Sequence[SuiteResult]) -> list[str]:
     """Return one line for each configuration whose check is incomplete and so cannot be recorded."""
-    return [f"{r.configuration.suite.name}: {r.configuration.name}" for r in checked if _complete_result(r) is None]
+    return [_title(result) for result in checked if _complete_result(result) is None]
 
 
 def record(checked: Sequence[SuiteResult]) -> None:
@@ -72,9 +86,8 @@ def record(checked: Sequence[SuiteResult]) -> None:
         by_file.setdefault(result.configuration.suite, []).append(result)
     changed = [line for path, results in by_file.items() for line in _record_in(path, results)]
     if changed:
-        raise UsageError(
-            f"not recorded, since it has changed while it was checked: {', '.join(changed)}; check it again"
-        )
+        names = ", ".join(changed)
+        raise UsageError(f"not recorded, since it has changed while it was checked: {names}; check it again")
 
 
 def _record_in(path: Path, checked: Sequence[SuiteResult]) -> list[str]:
@@ -122,12 +135,9 @@ def _update_document(document: Any, checked: Sequence[SuiteResult], configuratio
         complete = _complete_result(result)
         if complete is not None:
             vacuous[result.configuration.index] = {*_vacuous(result.configuration, complete)}
-    shared = [
-        name
-        for name in document.get("vacuous", [])
-        if all(normalize_property_name(name) in listed for listed in vacuous.values())
-    ]
-    if len(shared) < len(document.get("vacuous", [])):
+    everywhere = document.get("vacuous", [])
+    shared = [name for name in everywhere if all(normalize_property_name(name) in names for names in vacuous.values())]
+    if len(shared) < len(everywhere):
         set_names(document, "vacuous", shared)
     for index, names in vacuous.items():
         listed = {*map(normalize_property_name, entries[index].get("vacuous", []))}
@@ -144,14 +154,13 @@ def _complete_result(checked: SuiteResult) -> Run | None:
     return result if is_complete else None
 
 
-def _changes(checked: SuiteResult) -> Iterator[tuple[KeyPath, Any, Any]]:
-    """Yield (key path, old value, new value) for each change. None stands for an absent key."""
+def _changes(checked: SuiteResult) -> Iterator[_Change]:
     result = _complete_result(checked)
     if result is not None:
         old, new = _old_entries(checked.configuration), _new_entries(checked.configuration, result)
-        for place in {**new, **old}:
-            if old.get(place) != new.get(place):
-                yield place, old.get(place), new.get(place)
+        for path in {**new, **old}:
+            if old.get(path) != new.get(path):
+                yield _Change(path, old.get(path), new.get(path))
 
 
 def _old_entries(configuration: Configuration) -> dict[KeyPath, Any]:
@@ -225,14 +234,6 @@ def _flatten(
 
 def _in_table(key: str, table: Mapping[str, Any]) -> dict[KeyPath, Any]:
     return {(key, name): value for name, value in table.items()}
-
-
-def _format_change(place: KeyPath, old: Any, new: Any) -> str:
-    absent = Outcome.HOLDS.value if place[0] == "expect" else "nothing"
-    return " -> ".join(
-        absent if value is None else ", ".join(value) if place == ("properties",) else str(value)
-        for value in (old, new)
-    )
 
 
 @contextlib.contextmanager

@@ -61,16 +61,14 @@ class _Writer(pickle.Pickler):
 class _Reader(pickle.Unpickler):
     def __init__(self, source: io.BytesIO, make_model: Callable[[], Model]) -> None:
         super().__init__(source)
-        self._model_for = cache(
-            lambda sizes, dead: ignoring_dead_counters(_with_sizes(make_model(), dict(sizes)), dead)
-        )
+        self._model_for = cache(lambda sizes, dead: ignoring_dead_counters(_with_sizes(make_model(), sizes), dead))
 
     def persistent_load(self, key: _ModelKey) -> Model:
         return self._model_for(*key)
 
 
-def _with_sizes(model: Model, sizes: dict[str, int]) -> Model:
-    return model if sizes == size_overrides(model) else resized(model, sizes)
+def _with_sizes(model: Model, sizes: tuple[tuple[str, int], ...]) -> Model:
+    return model if dict(sizes) == size_overrides(model) else resized(model, dict(sizes))
 
 
 def _rebuild_trace(model: Model, initial: list[Any], steps: list[Any], loop_start: int | None, remark: str) -> Trace:

@@ -24,7 +24,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -43,20 +43,9 @@ UNTIL = "until"
 """The key in ``chances`` that names the goal predicate."""
 
 _KEYS = {
-    "name",
-    "parameters",
-    "expect",
-    "because",
-    "never",
-    "properties",
-    "large",
-    "engine",
-    "vacuous",
-    "counterexamples",
-    "bounds",
-    "chances",
-    *SIZES,
-}
+    "name", "parameters", "expect", "because", "never", "properties", "large", "engine", "vacuous", "counterexamples",
+    "bounds", "chances", *SIZES,
+}  # fmt: skip
 
 
 @dataclass(frozen=True)
@@ -88,9 +77,8 @@ class Configuration:
         """The line (from 1) at which the table begins, or 1 if that cannot be determined."""
         with suppress(OSError, UnicodeError, IndexError):
             lines = self.suite.read_text("utf-8-sig").splitlines()
-            return [k for k, line in enumerate(lines, 1) if re.match(r"\s*\[\[\s*configuration\s*\]\]", line)][
-                self.index
-            ]
+            starts = [k for k, line in enumerate(lines, 1) if re.match(r"\s*\[\[\s*configuration\s*\]\]", line)]
+            return starts[self.index]
         return 1
 
     def expected(self, name: str) -> Outcome:
@@ -134,10 +122,8 @@ def find_suite(name: str) -> Path:
         raise UsageError(f"{name} is a folder, not a suite; conclave check {name} checks the suites in it")
     by_name = {file.stem: file for file in suite_files()}
     if name not in by_name:
-        shipped = ", ".join(by_name)
-        raise UsageError(
-            f"there is no suite {name or repr(name)}; shipped are {shipped}; a suite of your own is a .toml file"
-        )
+        remedy = f"shipped are {', '.join(by_name)}; a suite of your own is a .toml file"
+        raise UsageError(f"there is no suite {name or repr(name)}; {remedy}")
     return by_name[name]
 
 
@@ -179,6 +165,10 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         except ValueError:
             allowed = ", ".join(f'"{outcome.value}"' for outcome in Outcome)
             raise UsageError(f"{place}: {key} = {value!r}; an expectation is one of {allowed}") from None
+
+    def by_property(key: str, parse: Callable[[Any, str, str], Any]) -> dict[str, Any]:
+        return {normalize_property_name(k): parse(value, k, place) for k, value in get_table(entry, key, place).items()}
+
     return Configuration(
         path,
         index,
@@ -186,17 +176,11 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         name,
         get_table(entry, "parameters", place),
         expect,
-        {
-            normalize_property_name(key): as_text(value, key, place)
-            for key, value in get_table(entry, "because", place).items()
-        },
+        by_property("because", as_text),
         get_names(entry, "never", place),
         get_flag(entry, "large", place),
         {key: as_int(entry[key], key, place) for key in SIZES if key in entry},
-        {
-            normalize_property_name(key): as_int(value, key, place)
-            for key, value in get_table(entry, "counterexamples", place).items()
-        },
+        by_property("counterexamples", as_int),
         (*map(normalize_property_name, vacuous), *map(normalize_property_name, get_names(entry, "vacuous", place))),
         _parse_bounds(entry, place),
         {key: str(value) for key, value in get_table(entry, "chances", place).items()} if "chances" in entry else None,

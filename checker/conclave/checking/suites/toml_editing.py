@@ -16,10 +16,8 @@ KeyPath = tuple[str, ...]
 def set_value(table: Any, path: KeyPath, value: Any) -> None:
     """Set the value at ``path``, or remove it if ``value`` is None."""
     first, *rest = path
-    key = next(
-        (existing for existing in table if normalize_property_name(existing) == normalize_property_name(first)),
-        first.replace(" ", "_"),
-    )
+    spellings = (key for key in table if normalize_property_name(key) == normalize_property_name(first))
+    key = next(spellings, first.replace(" ", "_"))
     trailer = _detach_trailer(table)
     if rest:
         inner = table.get(key, {})

@@ -1,1 +1,1 @@
-"""What ``conclave new`` writes, under another name: a model, its suite and its test."""
+"""The templates of ``conclave new``: a model, its suite and its test."""

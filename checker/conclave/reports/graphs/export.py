@@ -13,14 +13,8 @@ def to_networkx(graph: SmallGraph) -> networkx.MultiDiGraph[int]:
     """Convert the graph to networkx, with numbered vertices and their data as attributes."""
     exported: networkx.MultiDiGraph[int] = networkx.MultiDiGraph(name=graph.title)
     for k, vertex in enumerate(graph.vertices):
-        exported.add_node(
-            k,
-            label=vertex.tooltip,
-            group=vertex.group,
-            count=vertex.count,
-            initial=vertex.is_initial,
-            terminal=vertex.is_terminal,
-        )
+        flags = {"initial": vertex.is_initial, "terminal": vertex.is_terminal}
+        exported.add_node(k, label=vertex.tooltip, group=vertex.group, count=vertex.count, **flags)
     for k, edge in enumerate(graph.edges):  # GraphML uses the keys as ids, so they must be unique.
         exported.add_edge(
             edge.source, edge.target, key=k, label=edge.text, rule=edge.rule, fault=edge.is_fault, count=edge.count
@@ -59,10 +53,7 @@ def to_aldebaran(graph: SmallGraph) -> str:
 
 
 def aldebaran_lines(
-    states: int,
-    transitions: Iterable[tuple[int, int, str]],
-    initial: Sequence[int],
-    transition_count: int,
+    states: int, transitions: Iterable[tuple[int, int, str]], initial: Sequence[int], transition_count: int
 ) -> Iterator[str]:
     """Stream the lines of an ``.aut`` file from (source, target, step) triples.
 

@@ -24,13 +24,9 @@ def _graphviz_layout(graph: SmallGraph, sizes: BoxSizes) -> GraphLayout | None:
     if program is None or not graph.vertices:
         return None
     try:
+        source, command = _dot_input(graph, sizes), [program, "-Tjson0"]
         process = subprocess.run(
-            [program, "-Tjson0"],
-            input=_dot_input(graph, sizes),
-            capture_output=True,
-            text=True,
-            timeout=_DOT_TIMEOUT_SECONDS,
-            check=True,
+            command, input=source, capture_output=True, text=True, timeout=_DOT_TIMEOUT_SECONDS, check=True
         )
         return _parse_layout(json.loads(process.stdout), graph)
     except (OSError, subprocess.SubprocessError, ValueError, KeyError):
@@ -48,10 +44,8 @@ def _dot_input(graph: SmallGraph, sizes: BoxSizes) -> str:
         f"{{rank=min; {' '.join(f'{k};' for k, vertex in enumerate(graph.vertices) if vertex.is_initial)}}}",
     ]
     for k, (edge, (width, height)) in enumerate(zip(graph.edges, sizes.labels, strict=True)):
-        placeholder = (
-            f'<TABLE BORDER="0" FIXEDSIZE="TRUE" WIDTH="{width:.0f}" HEIGHT="{height:.0f}"><TR><TD></TD></TR></TABLE>'
-        )
-        label = f", label=<{placeholder}>" if width else ""
+        size = f'WIDTH="{width:.0f}" HEIGHT="{height:.0f}"'
+        label = f', label=<<TABLE BORDER="0" FIXEDSIZE="TRUE" {size}><TR><TD></TD></TR></TABLE>>' if width else ""
         lines.append(f"{edge.source} -> {edge.target} [id={k}{label}];")
     return "\n".join([*lines, "}"])
 

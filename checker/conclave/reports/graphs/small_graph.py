@@ -11,7 +11,7 @@ from conclave.base.numerals import plural
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.reports.flow import query_view
+from conclave.reports.flow import is_live_leader
 from conclave.runs.interpreter import Interpreter, Message
 from conclave.runs.parties import node_type
 from conclave.runs.trace import Trace
@@ -90,23 +90,14 @@ def describe_leaders(model: Model, state: State) -> tuple[str, str]:
     if nodes is None or not hasattr(type(model), "is_leader"):
         return "", ""
     view = Trace(model, state, ())
-    leaders = [
-        node
-        for node in nodes.values()
-        if query_view(view, state, "is_leader", node) is True and query_view(view, state, "is_alive", node) is not False
-    ]
-    names = [short_node_name(model, node) for node in leaders]
+    names = [short_node_name(model, node) for node in nodes.values() if is_live_leader(view, state, node)]
     if not names:
         return "nobody leads", "–"
     return f"{' and '.join(names)} {'leads' if len(names) == 1 else 'lead'}", ",".join(names)
 
 
 def build_graph(
-    model: Model,
-    title: str,
-    states: Sequence[State],
-    transitions: Iterable[tuple[int, int, Step]],
-    initial: Iterable[int],
+    model: Model, title: str, states: Sequence[State], transitions: Iterable[tuple[int, int, Step]], initial: list[int]
 ) -> SmallGraph:
     """Build a graph from states and (source, target, step) triples."""
     faults = {rule.name for rule in model.rules if rule.kind is RuleKind.FAULT}
@@ -134,9 +125,7 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
     """
     interpreter = Interpreter(model)
     numbers: dict[State, int] = {}
-    initial = []
-    for state in model.initial_states():
-        initial.append(numbers.setdefault(state, len(numbers)))
+    initial = [numbers.setdefault(state, len(numbers)) for state in model.initial_states()]
     queue = deque(numbers)
     transitions: list[tuple[int, int, Step]] = []
     while queue:
@@ -166,16 +155,9 @@ def fold_graph(graph: SmallGraph, key: Callable[[int, GraphVertex], str] | None 
         members = [vertex for k, vertex in enumerate(graph.vertices) if keys[k] == name]
         count = sum(vertex.count for vertex in members)
         tooltip = f"{name or 'all states'}\n{plural(count, 'state')}"
-        vertices.append(
-            GraphVertex(
-                tooltip,
-                members[0].group if len({m.group for m in members}) == 1 else "",
-                name or "all",
-                count,
-                any(vertex.is_initial for vertex in members),
-                all(vertex.is_terminal for vertex in members),
-            )
-        )
+        group = members[0].group if len({vertex.group for vertex in members}) == 1 else ""
+        is_initial, is_terminal = any(v.is_initial for v in members), all(v.is_terminal for v in members)
+        vertices.append(GraphVertex(tooltip, group, name or "all", count, is_initial, is_terminal))
     merged: dict[tuple[int, int], list[GraphEdge]] = {}
     for edge in graph.edges:
         ends = numbers[keys[edge.source]], numbers[keys[edge.target]]

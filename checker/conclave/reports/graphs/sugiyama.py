@@ -117,12 +117,9 @@ def _assign_layers(graph: SmallGraph) -> list[int]:
 
 def _insert_dummies(upper: _Box, crossed: Sequence[list[_Box]], lower: _Box, label_size: Point) -> list[_Box]:
     """Add an edge's dummy vertices to the ``crossed`` layers and return its chain. The middle dummy holds the label."""
-    chain = [
-        upper,
-        *(_Box(*(label_size if k == len(crossed) // 2 else (0.0, 0.0))) for k in range(len(crossed))),
-        lower,
-    ]
-    for layer, dummy in zip(crossed, chain[1:-1], strict=True):
+    dummies = [_Box(*(label_size if k == len(crossed) // 2 else (0.0, 0.0))) for k in range(len(crossed))]
+    chain = [upper, *dummies, lower]
+    for layer, dummy in zip(crossed, dummies, strict=True):
         layer.append(dummy)
     for parent, child in pairwise(chain):
         if parent is not child:

@@ -30,10 +30,10 @@ def small_graph_svg(graph: SmallGraph) -> str:
         shown = fold_graph(graph)
     names = list(dict.fromkeys(vertex.group for vertex in shown.vertices))
     colors = {name: f"g{k % _COLORS}" for k, name in enumerate(sorted(names, key=_legend_order))}
-    size, labels = _vertex_size(shown), [_edge_label(edge) if _has_edge_labels(shown) else "" for edge in shown.edges]
-    layout = layout_graph(
-        shown, BoxSizes(size, [(len(text) * _LABEL_CHAR_WIDTH + 6, 13.0) if text else (0.0, 0.0) for text in labels])
-    )
+    size, has_labels = _vertex_size(shown), len(shown.vertices) <= _MAX_LABELED_VERTICES
+    labels = [truncate(edge.label, _MAX_EDGE_CHARS) if has_labels else "" for edge in shown.edges]
+    label_sizes = [(len(text) * _LABEL_CHAR_WIDTH + 6, 13.0) if text else (0.0, 0.0) for text in labels]
+    layout = layout_graph(shown, BoxSizes(size, label_sizes))
     width = max(layout.width + 2 * _MARGIN, 300.0)
     bottom = layout.height + 2 * _MARGIN
     height = bottom + 22 * len(colors) + 10
@@ -89,22 +89,11 @@ def _draw_edge(edge: GraphEdge, route: EdgeRoute) -> Markup:
     start, *rest = (f"{x:g},{y:g}" for x, y in route.points)
     (x1, y1), (x2, y2) = route.points[-1], route.tip
     across, along = (y2 - y1) / 2, (x2 - x1) / 2
-    parts = [
-        element("title", f"{edge.text}\n{edge.count} steps" if edge.count > 1 else edge.text),
-        element("path", class_="shaft", d=f"M{start} C{' '.join(rest)}"),
-        element(
-            "path", class_="tip", d=f"M{x2:g},{y2:g} L{x1 + across:g},{y1 - along:g} {x1 - across:g},{y1 + along:g} Z"
-        ),
-    ]
-    return element("g", *parts, class_="edge fault" if edge.is_fault else "edge")
-
-
-def _edge_label(edge: GraphEdge) -> str:
-    return truncate(edge.label, _MAX_EDGE_CHARS)
-
-
-def _has_edge_labels(graph: SmallGraph) -> bool:
-    return len(graph.vertices) <= _MAX_LABELED_VERTICES
+    title = element("title", f"{edge.text}\n{edge.count} steps" if edge.count > 1 else edge.text)
+    shaft = element("path", class_="shaft", d=f"M{start} C{' '.join(rest)}")
+    tip = f"M{x2:g},{y2:g} L{x1 + across:g},{y1 - along:g} {x1 - across:g},{y1 + along:g} Z"
+    style = "edge fault" if edge.is_fault else "edge"
+    return element("g", title, shaft, element("path", class_="tip", d=tip), class_=style)
 
 
 def _draw_vertex(vertex: GraphVertex, center: tuple[float, float], size: tuple[float, float], color: str) -> Markup:

@@ -16,12 +16,7 @@ def live_page(title: str, summary: str, model: str = "", warnings: Sequence[Mode
     Its script gets all data through ``askModel``. That function queries the server, unless ``model`` is given: a script
     that implements it and makes the page standalone.
     """
-    keys = [
-        ("←", "one step back"),
-        ("→", "one step on"),
-        ("1", "… 9: take that step"),
-        ("Backspace", "undo"),
-    ]
+    keys = [("←", "one step back"), ("→", "one step on"), ("1", "… 9: take that step"), ("Backspace", "undo")]
     shortcuts = [element("span", element("kbd", key), f" {action}") for key, action in keys]
     body = element(
         "main",

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from conclave.base.errors import ModelFault
 from conclave.language.model import State
 from conclave.language.properties import Property, is_checked_if_enabled
-from conclave.reports.flow import query_view
+from conclave.reports.flow import is_live_leader
 from conclave.reports.live.simulator import StepSimulator
 from conclave.runs.trace import Trace
 
@@ -56,11 +56,9 @@ def look_ahead(
 
 def _path_to(parents: dict[State, tuple[State, str] | None], state: State) -> list[str]:
     steps = []
-    parent = parents[state]
-    while parent is not None:
+    while (parent := parents[state]) is not None:
         state, name = parent
         steps.append(name)
-        parent = parents[state]
     return steps[::-1]
 
 
@@ -72,11 +70,7 @@ def new_leader_goal(simulator: StepSimulator, start: State) -> Callable[[State],
 
 def live_leaders(simulator: StepSimulator, state: State) -> frozenset[object]:
     view = Trace(simulator.model, state, ())
-    return frozenset(
-        node
-        for node in view.nodes
-        if query_view(view, state, "is_leader", node) is True and query_view(view, state, "is_alive", node) is not False
-    )
+    return frozenset(node for node in view.nodes if is_live_leader(view, state, node))
 
 
 def is_in_scope(simulator: StepSimulator, prop: Property, state: State) -> bool:

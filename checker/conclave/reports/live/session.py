@@ -40,10 +40,7 @@ class ExplorerSession:
     """
 
     def __init__(
-        self,
-        model: Model,
-        properties: Sequence[Property] = (),
-        check: Callable[[], Run] | None = None,
+        self, model: Model, properties: Sequence[Property] = (), check: Callable[[], Run] | None = None
     ) -> None:
         self.model = model
         self._simulator = StepSimulator(model)
@@ -89,9 +86,8 @@ class ExplorerSession:
             trace = self._trace(request)
             flow = message_flow(trace)
             caption, width = self._caption(trace), request.get("room")
-            drawing = draw_sequence(
-                flow, caption, caption.startswith("✗"), max_width=width if isinstance(width, int) else DESKTOP_WIDTH
-            )
+            max_width = width if isinstance(width, int) else DESKTOP_WIDTH
+            drawing = draw_sequence(flow, caption, caption.startswith("✗"), max_width=max_width)
             return {"picture": f"{drawing.head}{drawing.body}", "data": trace_data(flow, is_whole=True)}
 
     def next(self, request: Mapping[str, Any]) -> dict[str, Any]:
@@ -138,10 +134,8 @@ class ExplorerSession:
                     entry["ending"] = printable(trace_caption(verdict))
                 entries.append(entry)
         shown = warnings_of(self.model)  # The page already shows these; the compiler may add more.
-        return {
-            "verdicts": entries,
-            "warnings": [_describe_warning(w) for w in self._result.warnings if w not in shown],
-        }
+        warnings = [_describe_warning(warning) for warning in self._result.warnings if warning not in shown]
+        return {"verdicts": entries, "warnings": warnings}
 
     def _trace(self, request: Mapping[str, Any]) -> Trace:
         initial, steps = request.get("initial", 0), request.get("steps", [])

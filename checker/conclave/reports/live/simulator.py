@@ -48,12 +48,10 @@ class StepSimulator:
         """Describe each initial state by the variables that have several initial values."""
         values = self.model.initial_values
         varying = [name for name, v in values.items() if v.kind is not InitialKind.LISTED or len(v.listed) > 1]
-        names = list(self.model.variables)
-        descriptions = []
+        types, descriptions = self.model.variables, []
         for state in self.initial:
-            parts = [
-                f"{name}: {format_variable(self.model.variables[name], state[names.index(name)])}" for name in varying
-            ]
+            by_name = dict(zip(types, state, strict=True))
+            parts = [f"{name}: {format_variable(types[name], by_name[name])}" for name in varying]
             descriptions.append(printable("; ".join(parts)) or "the initial state")
         return descriptions
 

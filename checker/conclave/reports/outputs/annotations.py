@@ -40,15 +40,11 @@ def _row_errors(row: SuiteRow) -> Iterator[str]:
         for difference in row.differences_of(verdict.property):
             reason = f". {verdict.reason}" if verdict.reason else ""
             title = f"{row.title}: {verdict.property}"
-            yield _annotation(
-                _visible_position(blame_position(verdict, row.run), row),
-                title,
-                f"{difference}{reason} ({row.run.title})",
-            )
+            position = _visible_position(blame_position(verdict, row.run), row)
+            yield _annotation(position, title, f"{difference}{reason} ({row.run.title})")
     for difference in row.other_differences():
-        yield _annotation(
-            _visible_position(class_position(type(row.run.model)), row), row.title, f"{difference} ({row.run.title})"
-        )
+        position = _visible_position(class_position(type(row.run.model)), row)
+        yield _annotation(position, row.title, f"{difference} ({row.run.title})")
 
 
 def _visible_position(position: Position | None, row: SuiteRow) -> Position | None:
@@ -67,11 +63,8 @@ def _workspace_path(position: Position) -> str:
 def _annotation(position: Position | None, title: str, message: str, level: str = "error") -> str:
     parts = [f"title={_escape(printable(title), True)}"]
     if position is not None:
-        parts = [
-            f"file={_escape(_workspace_path(position) or position.short_file, True)}",
-            f"line={position.line}",
-            *parts,
-        ]
+        file = _escape(_workspace_path(position) or position.short_file, True)
+        parts = [f"file={file}", f"line={position.line}", *parts]
     return f"::{level} {','.join(parts)}::{_escape(printable(message))}"
 
 

@@ -72,9 +72,8 @@ def trace_itf(trace: Trace) -> str:
 
 
 def _variables(trace: Trace, state: State) -> dict[str, Any]:
-    return {
-        name: itf_value(typ, value) for (name, typ), value in zip(trace.model.variables.items(), state, strict=True)
-    }
+    variables = zip(trace.model.variables.items(), state, strict=True)
+    return {name: itf_value(typ, value) for (name, typ), value in variables}
 
 
 def itf_value(typ: Type, value: Plain) -> Any:
@@ -103,9 +102,7 @@ def itf_value(typ: Type, value: Plain) -> Any:
             pairs = zip(typ.keys, value, strict=True)
             return {"#map": [[itf_value(typ.domain, key), itf_value(typ.element_type, v)] for key, v in pairs]}
         case SetType():
-            return {
-                "#set": [itf_value(typ.element_type, element) for element in sorted(value, key=typ.element_type.index)]
-            }
+            return {"#set": [itf_value(typ.element_type, item) for item in sorted(value, key=typ.element_type.index)]}
         case BagType() | FifoType():
             return [itf_value(typ.element_type, element) for element in value]
     raise TypeError(f"no form for {typ}")

@@ -15,9 +15,5 @@ def _render_run(run: Run) -> str | None:
 
 
 OUTPUT = OutputFormat(
-    "picture",
-    "write the diagram of the first counterexample alone",
-    "FILE.svg|png",
-    of_run=_render_run,
-    is_picture=True,
+    "picture", "write the diagram of the first counterexample alone", "FILE.svg|png", _render_run, is_picture=True
 )

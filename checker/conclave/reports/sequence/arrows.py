@@ -58,19 +58,14 @@ def _start(layout: SequenceLayout, arrow: Arrow) -> Point:
 def _path(layout: SequenceLayout, arrow: Arrow, start: Point) -> tuple[Point, ...]:
     """Return the path from ``start`` to the receiving step. The path of a lost message stops short."""
     assert arrow.end is not None
-    sign, x, y = (
-        arrow_direction(layout, arrow),
-        layout.lane_x(layout.flow.lane(arrow.message.target)),
-        layout.row_y(arrow.end),
-    )
+    sign = arrow_direction(layout, arrow)
+    x, y = layout.lane_x(layout.flow.lane(arrow.message.target)), layout.row_y(arrow.end)
     box = layout.boxes.get(arrow.end)
     half_width = DOT_SIZE / 2 if box is None else box.width / 2
     if arrow.message.source == arrow.message.target:
         bulge = max(start.x, x + half_width) + 24
-        tip = (
-            (Point(bulge, y),) if arrow.outcome is MessageOutcome.LOST else (Point(bulge, y), Point(x + half_width, y))
-        )
-        return (start, Point(bulge, start.y + 8), *tip)
+        tip = () if arrow.outcome is MessageOutcome.LOST else (Point(x + half_width, y),)
+        return (start, Point(bulge, start.y + 8), Point(bulge, y), *tip)
     if arrow.outcome is MessageOutcome.VANISHED:
         end = Point(x - sign * 9, start.y + abs(x - start.x) * _VANISHED_SLOPE)
     elif arrow.outcome is MessageOutcome.DROPPED:

@@ -152,6 +152,5 @@ def box_text(step: TraceStep, max_chars: int) -> str:
     args = ", ".join(a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k not in implied and a.is_shown)
     if not args:
         return truncate(printable(step.step.rule), max_chars)
-    return truncate(
-        f"{truncate(printable(step.step.rule), max(max_chars - len(args) - 1, 6))} {printable(args)}", max_chars
-    )
+    rule = truncate(printable(step.step.rule), max(max_chars - len(args) - 1, 6))
+    return truncate(f"{rule} {printable(args)}", max_chars)

@@ -39,12 +39,8 @@ class Rect:
         return Rect(self.left - margin, self.top - margin, self.right + margin, self.bottom + margin)
 
     def is_inside(self, other: Rect) -> bool:
-        return (
-            other.left <= self.left
-            and self.right <= other.right
-            and other.top <= self.top
-            and self.bottom <= other.bottom
-        )
+        fits_across = other.left <= self.left and self.right <= other.right
+        return fits_across and other.top <= self.top and self.bottom <= other.bottom
 
     def overlaps(self, other: Rect) -> bool:
         is_apart = self.right <= other.left or other.right <= self.left
@@ -127,10 +123,8 @@ class OccupancyMap:
 
     def is_free(self, area: Rect) -> bool:
         """Return whether the area touches neither an occupied rectangle nor a line."""
-        strips = self._strips(area.top, area.bottom)
-        return self.has_only_lines(area) and not any(
-            area.is_crossed(a, b) for strip in strips for a, b in self._lines[strip]
-        )
+        segments = (segment for strip in self._strips(area.top, area.bottom) for segment in self._lines[strip])
+        return self.has_only_lines(area) and not any(area.is_crossed(a, b) for a, b in segments)
 
     def has_only_lines(self, area: Rect) -> bool:
         """Return whether the area is free except for lines."""

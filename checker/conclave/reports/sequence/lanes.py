@@ -39,10 +39,8 @@ def draw_bands(layout: SequenceLayout) -> list[Markup]:
             if rival.lane != span.lane and rival.term == span.term
         ]
         name = node_name(flow.trace.model, flow.lanes[span.lane])
-        for first, last, style in [
-            (span.first, span.last, "band"),
-            *((a, b, "band rivals") for a, b in rivals if a <= b),
-        ]:
+        bands = [(span.first, span.last, "band"), *((a, b, "band rivals") for a, b in rivals if a <= b)]
+        for first, last, style in bands:
             top, bottom = layout.extent(first, last)
             tooltip = f"{name} leads" + (", and so does another" if style != "band" else "")
             rect = element("rect", element("title", tooltip), class_=style, x=x - BAND_WIDTH / 2, y=top, rx=4,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
-from itertools import accumulate
+from itertools import accumulate, product
 
 from conclave.reports.flow import MessageFlow, drop_idle_lanes
 from conclave.reports.partitions import partition_spans, wrap_partition_labels
@@ -57,23 +57,17 @@ def layout_sequence(
     margin = max((max(len(line), 7) * CHAR_WIDTH + 20 for lines in spans.values() for line in lines), default=0.0)
     label_lengths = [len(format_content(flow.trace.model, arrow.message)) for arrow in flow.arrows]
     name_lengths = [len(box_text(step, 19)) for step in flow.trace]
-    preferred = (
-        max(name_lengths, default=6) * BOX_CHAR_WIDTH / 2 + (max(label_lengths, default=0) + 6) * CHAR_WIDTH + 40
-    )
+    half_box = max(name_lengths, default=6) * BOX_CHAR_WIDTH / 2
+    preferred = half_box + (max(label_lengths, default=0) + 6) * CHAR_WIDTH + 40
     available = (max_width - GUTTER - margin) / len(flow.lanes)
     spacing = max(min(preferred, available, _MAX_SPACING), _MIN_SPACING)
     right = GUTTER + spacing * len(flow.lanes)
     heights = [row_height(number, folded) for number in range(len(flow.trace) + 1)]
     for retries in range(_MAX_ROW_GROWTHS, -1, -1):
         tops = tuple(accumulate(heights, initial=0.0))
-        layout = SequenceLayout(
-            flow, spacing, right + margin, tops[-1] + TAIL_HEIGHT + FOOTER_HEIGHT, folded=folded, tops=tops
-        )
-        layout.partitions, layout.partition_x, layout.visible_width = (
-            spans,
-            right,
-            min(layout.width, max(max_width, GUTTER + 2 * _MIN_SPACING)),
-        )
+        layout = SequenceLayout(flow, spacing, right + margin, tops[-1] + TAIL_HEIGHT + FOOTER_HEIGHT)
+        layout.folded, layout.tops, layout.partitions, layout.partition_x = folded, tops, spans, right
+        layout.visible_width = min(layout.width, max(max_width, GUTTER + 2 * _MIN_SPACING))
         crowded = set(_place_all(layout, may_hide=retries == 0))
         if not crowded:
             break
@@ -91,9 +85,8 @@ def _place_all(layout: SequenceLayout, may_hide: bool) -> Iterator[int]:
             layout.boxes[step.number] = step_box(layout, step, Point(layout.lane_x(lane), layout.row_y(step.number)))
     lines = completed_lines(layout)
     lanes = [layout.lane_x(k) for k in range(len(flow.lanes))]
-    placer = LabelPlacer(
-        _initial_occupancy(layout, lines), Rect(GUTTER, 0, layout.partition_x, layout.bottom), lanes, may_hide
-    )
+    bounds = Rect(GUTTER, 0, layout.partition_x, layout.bottom)
+    placer = LabelPlacer(_initial_occupancy(layout, lines), bounds, lanes, may_hide)
     yield from _label_global_steps(layout, placer)
     yield from _label_duplications(layout, lines, placer)
     unlabeled = _redundant_labels(layout, lines)
@@ -190,9 +183,8 @@ def _label_in_transit(layout: SequenceLayout, lines: list[ArrowLine], placer: La
     groups: dict[tuple[int, int | None, int], list[Arrow]] = {}
     for arrow in layout.flow.arrows:
         if arrow.outcome is MessageOutcome.UNDERWAY:
-            groups.setdefault((arrow.sent, arrow.duplicated_at, layout.flow.lane(arrow.message.source)), []).append(
-                arrow
-            )
+            key = arrow.sent, arrow.duplicated_at, layout.flow.lane(arrow.message.source)
+            groups.setdefault(key, []).append(arrow)
     for group in groups.values():
         stubs = list(_stubs(_sender_area(layout, group[0], lines), arrow_direction(layout, group[0])))
         candidates = {
@@ -204,28 +196,17 @@ def _label_in_transit(layout: SequenceLayout, lines: list[ArrowLine], placer: La
         }
         label = placer.place_first(candidates)
         free = [stub for stub in stubs if placer.occupancy.is_free(_bounding_box(*stub))] or stubs
-        layout.lines.append(
-            ArrowLine(tuple(group), candidates[replace(label, is_opaque=False)] if label else free[0], label)
-        )
+        path = candidates[replace(label, is_opaque=False)] if label else free[0]
+        layout.lines.append(ArrowLine(tuple(group), path, label))
         if label is None:
             yield group[0].duplicated_at or group[0].sent
 
 
 def _stubs(sender: Rect, direction: float) -> Iterator[tuple[Point, Point]]:
     """Yield candidate stubs: horizontal ones first, preferring ``direction``, then ones that reach further down."""
-    middle, inset = (
-        (sender.top + sender.bottom) / 2,
-        sorted((0, (sender.right - sender.left - BAND_WIDTH) / 2 - 1, 10))[1],
-    )
-    for dy, dx in (
-        (0, _STUB_LENGTH),
-        (12, _STUB_LENGTH),
-        (12, 4),
-        (24, _STUB_LENGTH),
-        (24, 4),
-        (36, _STUB_LENGTH),
-        (36, 4),
-    ):
+    middle = (sender.top + sender.bottom) / 2
+    inset = min(max((sender.right - sender.left - BAND_WIDTH) / 2 - 1, 0), 10)
+    for dy, dx in ((0, _STUB_LENGTH), *product((12, 24, 36), (_STUB_LENGTH, 4))):
         for side in (direction, -direction):
             x = sender.right if side > 0 else sender.left
             start = Point(x - side * inset, sender.bottom) if dy else Point(x, middle)
@@ -247,11 +228,7 @@ def _in_transit_texts(layout: SequenceLayout, group: list[Arrow]) -> Iterator[st
     for arrow in group:
         name = short_node_name(flow.trace.model, arrow.message.target)
         targets.setdefault(format_content(flow.trace.model, arrow.message), []).append(name)
-    received = [
-        sibling
-        for sibling in flow.arrows
-        if sibling.sent == group[0].sent and sibling.outcome is MessageOutcome.RECEIVED
-    ]
+    received = [a for a in flow.arrows if a.sent == group[0].sent and a.outcome is MessageOutcome.RECEIVED]
     if not targets.keys() <= {_arrow_text(layout, sibling) for sibling in received}:
         yield "; ".join(f"to {', '.join(names)}: {text}" for text, names in targets.items())
     yield f"to {', '.join(dict.fromkeys(name for names in targets.values() for name in names))}"

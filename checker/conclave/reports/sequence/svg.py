@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from itertools import pairwise
 
 from conclave.reports.flow import MessageFlow, message_flow
 from conclave.reports.markup import EMPTY, Markup, element, join
@@ -98,12 +99,7 @@ def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False) -> str
 
 
 def _svg_attributes(width: float, height: float, name: str) -> dict[str, object]:
-    return {
-        "class_": f"sequence {name}",
-        "width": width,
-        "height": height,
-        "viewBox": f"0 0 {width:g} {height:g}",
-    }
+    return {"class_": f"sequence {name}", "width": width, "height": height, "viewBox": f"0 0 {width:g} {height:g}"}
 
 
 def _lane_names(layout: SequenceLayout) -> Markup:
@@ -120,18 +116,10 @@ def _lane_names(layout: SequenceLayout) -> Markup:
 
 
 def _row_backgrounds(layout: SequenceLayout) -> list[Markup]:
-    flow, rows = layout.flow, []
-    for number in range(len(flow.trace) + 1):
-        y = layout.tops[number]
-        height = layout.tops[number + 1] - y
-        rows.append(
-            element(
-                "g",
-                element("rect", x=0.0, y=y, width=layout.width, height=height),
-                class_="row",
-                data_step=number,
-            )
-        )
+    rows = []
+    for number, (top, bottom) in enumerate(pairwise(layout.tops)):
+        background = element("rect", x=0.0, y=top, width=layout.width, height=bottom - top)
+        rows.append(element("g", background, class_="row", data_step=number))
     return rows
 
 
@@ -205,12 +193,9 @@ def _draw_box(layout: SequenceLayout, box: StepBox) -> Markup:
     step, flow = box.step, layout.flow
     x, y, width, height = box.center.x, box.center.y, box.width, box.height
     icon = step_icon(flow, step)
-    parts = [
-        element("title", format_step(flow.trace.model, step)),
-        element(
-            "rect", x=x - width / 2, y=y - height / 2, width=width, height=height, rx=5 if box.text else height / 2
-        ),
-    ]
+    radius = 5 if box.text else height / 2
+    rect = element("rect", x=x - width / 2, y=y - height / 2, width=width, height=height, rx=radius)
+    parts = [element("title", format_step(flow.trace.model, step)), rect]
     lines = box.text.split("\n") if box.text else []
     for k, line in enumerate(lines):
         baseline = y + 4 + (k - (len(lines) - 1) / 2) * (BOX_LINE_HEIGHT + 1)

@@ -98,14 +98,10 @@ class _TextDiagram:
 
     def _partition_margin(self, number: int) -> list[str]:
         """Return the next line of the label of the current partition, if any."""
-        return next(
-            (
-                [*f"╎ {next(lines, '')}"]
-                for span, lines in self.pending_labels.items()
-                if span.first <= number <= span.last
-            ),
-            [],
-        )
+        for span, lines in self.pending_labels.items():
+            if span.first <= number <= span.last:
+                return [*f"╎ {next(lines, '')}"]
+        return []
 
     def _lane_char(self, lane: int, number: int) -> str:
         if any(span.lane == lane and span.first <= number <= span.last for span in self.flow.leading):
@@ -171,9 +167,8 @@ class _TextDiagram:
                 yield from self._lost_message(arrow, step, step.number - 1)
         line = self._blank_line(number)
         lane = self.flow.lane_of(step)
-        ended = [
-            a for a in arrows if a.end == step.number and a.outcome in (MessageOutcome.RECEIVED, MessageOutcome.LOST)
-        ]
+        ending_outcomes = (MessageOutcome.RECEIVED, MessageOutcome.LOST)
+        ended = [arrow for arrow in arrows if arrow.end == step.number and arrow.outcome in ending_outcomes]
         box = None
         if lane is not None:
             box = self._put_centered(line, lane, self._step_label(step, ended))
@@ -181,9 +176,7 @@ class _TextDiagram:
             self._put_across(line, self._step_label(step, ended))
         elif not ended:
             self._put(line, self.gutter, _truncate(format_step(self.model, step), self._width() - self.gutter))
-        overflow = [
-            (arrow, self._put_arrow(line, arrow, step, arrow.outcome is MessageOutcome.LOST, box)) for arrow in ended
-        ]
+        overflow = [(a, self._put_arrow(line, a, step, a.outcome is MessageOutcome.LOST, box)) for a in ended]
         yield self._with_gutter(line, step, is_first=True)
         for arrow, text in overflow:
             yield from self._overflow_line(arrow, text, step, number)
@@ -232,9 +225,7 @@ class _TextDiagram:
     def _put_arrow(
         self, line: list[str], arrow: Arrow, step: TraceStep, is_lost: bool, box: tuple[int, int] | None = None
     ) -> str:
-        """Draw a message to its target lane or box, stopping short if it is lost. Return the label if it did not
-        fit.
-        """
+        """Draw a message to its lane or box, stopping short if it is lost. Return the label if it did not fit."""
         source, target = self.flow.lane(arrow.message.source), self.flow.lane(arrow.message.target)
         text = self._message_label(arrow, step)
         if source == target:

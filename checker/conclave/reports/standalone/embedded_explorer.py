@@ -34,11 +34,9 @@ class EmbeddedExplorer:
     @property
     def markup(self) -> Markup:
         """The hidden element with the compressed page."""
-        return (
-            EMPTY
-            if self.page is None
-            else element("div", compressed_markup(Markup(self.page.html)), id=self.element_id, hidden=True)
-        )
+        if self.page is None:
+            return EMPTY
+        return element("div", compressed_markup(Markup(self.page.html)), id=self.element_id, hidden=True)
 
     @cached_property
     def _simulator(self) -> StepSimulator:

@@ -47,9 +47,7 @@ class JavaScriptPrinter:
         self._columns: dict[Column, str] = {}
 
     def step_function(self, instance: Instance) -> str:
-        """Return a function that writes the successor to ``o`` and returns 1, or 0 if disabled, or 2 on a model
-        error.
-        """
+        """Return a function that writes the successor to ``o`` and returns 1; 0 if disabled, 2 on a model error."""
         body = _FunctionBody(self)
         common, error, guard = split_guard(instance)
         for group in cheap_first(common):
@@ -132,10 +130,8 @@ class _FunctionBody:
         self.text_of.update(self.named)
         for expr in order:
             args = [(self.named[arg], 0) if arg in self.named else inlined[arg] for arg in expr.args]
-            text, depth = (
-                self._translate_node(expr, [text for text, _ in args]),
-                1 + max((d for _, d in args), default=0),
-            )
+            text = self._translate_node(expr, [text for text, _ in args])
+            depth = 1 + max((depth for _, depth in args), default=0)
             if not expr.is_const and (uses[expr] > 1 or depth > 40):
                 name = f"v{len(self.named)}"
                 self.emit(f"const {name}={text}")
@@ -149,9 +145,8 @@ class _FunctionBody:
         op, data = expr.op, expr.data
         if expr.kind is Sort.INT and max(-expr.low, expr.high) >= _SAFE_INT_LIMIT:
             raise UsageError("numbers of this model are too large for a page: messages hold more than 53 bits")
-        fits_int32 = all(
-            term.kind is not Sort.INT or max(-term.low, term.high) < _INT32_LIMIT for term in (expr, *expr.args)
-        )
+        integers = [term for term in (expr, *expr.args) if term.kind is Sort.INT]
+        fits_int32 = all(max(-term.low, term.high) < _INT32_LIMIT for term in integers)
         if op is Op.CONST:
             return str(data) if data >= 0 else f"({data})"
         if op is Op.CELL:
@@ -300,9 +295,7 @@ def packing_functions(system: TransitionSystem) -> str:
 def cell_encodings(system: TransitionSystem) -> list[object]:
     """Return the ``queue_encoding`` of each non-constant queue cell, and 0 for each scalar."""
     leaves = [system.cells[number].leaf for number in system.variable_cells]
-    return [
-        [*map(int, queue_encoding(leaf.bits, leaf.capacity))] if hasattr(leaf, "capacity") else 0 for leaf in leaves
-    ]
+    return [[*map(int, queue_encoding(x.bits, x.capacity))] if isinstance(x, FifoLeaf) else 0 for x in leaves]
 
 
 def as_script(printer: JavaScriptPrinter, functions: dict[str, list[str]]) -> str:

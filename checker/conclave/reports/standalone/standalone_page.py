@@ -85,9 +85,8 @@ def standalone_page(
     data = ModelData(system, properties, title, _verdicts_json(system.model, check(names)) if names else ())
     summary = " ".join((type(model).__doc__ or "").split("\n\n")[0].split())
     script = model_script(data)
-    return StandalonePage(
-        title, live_page(title, summary, script, warnings_of(model)), (script, client_script()), system.model
-    )
+    html = live_page(title, summary, script, warnings_of(model))
+    return StandalonePage(title, html, (script, client_script()), system.model)
 
 
 def model_script(data: ModelData) -> str:
