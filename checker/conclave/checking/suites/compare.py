@@ -76,7 +76,7 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
     Raise ``UsageError`` if the suite mentions a property or rule that the model does not have.
     """
     verdicts = {verdict.property: verdict for verdict in result.verdicts}
-    differences = []
+    differences: list[Mismatch] = []
     vacuous = {*configuration.vacuous} - {*result.left_out}  # a skipped property counts as vacuous
     named = {*configuration.expect, *configuration.because, *configuration.counterexamples, *vacuous}
     if not selected:
