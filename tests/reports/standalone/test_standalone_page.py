@@ -251,3 +251,29 @@ def test_page_without_all_initial_states_reports_verdicts_for_all(chromium: Brow
     opened(chromium, tmp_path / "page.html", Many)
     told = {one["property"]: one["outcome"] for one in asked(chromium, "check", {})["verdicts"]}
     assert told == {"small": "violated", "below": "holds"}
+
+
+def wide_model(low: int, high: int) -> type[Model]:
+    """Return a model whose variable goes from ``low`` to ``high`` in two steps."""
+
+    class Wide(Model):
+        x = Var(Range(low, high + 1))
+
+        @rule
+        def jump(self) -> None:
+            when(self.x in (low, high - 1))
+            self.x = high - 1 if self.x == low else high
+
+        @invariant
+        def below_top(self) -> bool:
+            return self.x != high
+
+    return Wide
+
+
+@pytest.mark.parametrize("low", [5, 0, -5, -(2**30), 1 - 2**31])
+def test_wide_integers_survive_packing(chromium: Browser, tmp_path: Path, low: int) -> None:
+    for high in (9, 2**30, 2**31 - 2):
+        opened(chromium, tmp_path / f"{high}.html", wide_model(low, high))
+        verdict = next(v for v in asked(chromium, "check", {})["verdicts"] if v["property"] == "below top")
+        assert (verdict["outcome"], len(verdict.get("steps", ()))) == ("violated", 2), high

@@ -286,7 +286,8 @@ def packing_functions(system: TransitionSystem) -> str:
         free[index] -= bits
         word_terms[index].append(f"(o[{k}]{subtract_low})<<{offset}" if offset else f"(o[{k}]{subtract_low})")
         word = f"w[a+{index}]>>>{offset}" if offset else f"w[a+{index}]"
-        unpack_lines.append(f"s[{k}]=({word}&{(1 << bits) - 1}){add_low}" if bits < 32 else f"s[{k}]=w[a+{index}]")
+        unsigned = f"{word}&{(1 << bits) - 1}" if bits < 32 else f"{word}>>>0"  # JavaScript's & yields a signed number
+        unpack_lines.append(f"s[{k}]=({unsigned}){add_low}")
     writes = ";".join(f"w[a+{j}]={'|'.join(parts)}" for j, parts in enumerate(word_terms))
     reads = ";".join(unpack_lines)
     return f"const WORDS={len(free)};\nconst pack=(o,w,a)=>{{{writes}}};\nconst unpackState=(w,a,s)=>{{{reads}}};\n"
