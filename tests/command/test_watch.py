@@ -86,3 +86,22 @@ def test_a_line_for_each_configuration_that_has_changed(tmp_path: Path, capsys: 
     PreviousCheck(file).report_changes({"three": {"agreement": "holds", "states": "8"}})
     PreviousCheck(file).report_changes({"four": {"agreement": "holds", "states": "7"}})  # known from before
     assert capsys.readouterr().out == "changed: holds now: agreement; states: 7 → 8\nchanged: holds now: agreement\n"
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="needs process groups")
+@pytest.mark.parametrize("names", [["."], ["suites"], ["suites", "counter.toml"]])
+def test_folders_of_suites_are_watched(tmp_path: Path, names: list[str]) -> None:
+    (tmp_path / "suites").mkdir()
+    (tmp_path / "counter.py").write_text(MODEL)
+    (tmp_path / "sizes.py").write_text("SIZE = 3\n")
+    for suite, model in (("counter.toml", "counter.py"), ("suites/nested.toml", "../counter.py")):
+        (tmp_path / suite).write_text(f'model = "{model}"\n[[configuration]]\nname = "only"\n')
+    command = [sys.executable, "-m", "conclave", "check", *names, "--watch"]
+    process = subprocess.Popen(command, cwd=tmp_path, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    try:
+        assert "all as expected" in read_until(process, "waiting for")
+        (tmp_path / "sizes.py").write_text("SIZE = 5\n")
+        assert "violated now: small" in read_until(process, "waiting for")
+    finally:
+        process.terminate()
+        process.communicate()

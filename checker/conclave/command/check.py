@@ -142,12 +142,11 @@ def _report_changes_first(checks: Iterator[SuiteResult], previous: PreviousCheck
 
 def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration], int]:
     """Return the configurations to check and the number of large ones skipped. Raise ``UsageError`` if none is left."""
-    from conclave.checking.suites.suite import read_suite, suite_files
+    from conclave.checking.suites.suite import read_suite, select_suites
 
-    files = list(dict.fromkeys(file for name in args.suites for file in _suite_files(name))) or suite_files()
     configurations: list[Configuration] = []
     left_out = 0
-    for file in files:
+    for file in select_suites(args.suites):
         for config in read_suite(file).configurations:
             if args.only and args.only.lower() not in f"{config.model} {config.name}".lower():
                 continue
@@ -159,17 +158,6 @@ def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration
         hint = f": the name of none contains {args.only!r}" if args.only and not left_out else ""
         raise UsageError(f"nothing to check: no configuration is chosen{' (see --large)' if left_out else hint}")
     return configurations, left_out
-
-
-def _suite_files(name: str) -> list[Path]:
-    from conclave.checking.suites.suite import find_suite, suites_in
-
-    if not Path(name).is_dir():
-        return [find_suite(name)]
-    files = suites_in(Path(name))
-    if not files:
-        raise UsageError(f"there is no suite in {name}: conclave new NAME writes an election with one")
-    return files
 
 
 def _shipped_banner(count: int) -> str:

@@ -95,9 +95,9 @@ def _snapshot(roots: Sequence[Path]) -> _Snapshot:
 
 
 def _suites(args: argparse.Namespace) -> list[Path]:
-    from conclave.checking.suites.suite import find_suite, suite_files
+    from conclave.checking.suites.suite import select_suites
 
-    return [] if hasattr(args, "model") else [find_suite(name) for name in args.suites] or suite_files()
+    return [] if hasattr(args, "model") else select_suites(args.suites)
 
 
 def _roots(args: argparse.Namespace, suites: Sequence[Path]) -> Iterator[Path]:

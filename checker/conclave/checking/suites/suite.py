@@ -127,6 +127,17 @@ def find_suite(name: str) -> Path:
     return by_name[name]
 
 
+def select_suites(names: Sequence[str]) -> list[Path]:
+    """Resolve paths, folders and shipped names to suite files. Without names, return all shipped suites."""
+    files = []
+    for name in names:
+        suites = suites_in(Path(name)) if Path(name).is_dir() else [find_suite(name)]
+        if not suites:
+            raise UsageError(f"there is no suite in {name}: conclave new NAME writes an election with one")
+        files += suites
+    return list(dict.fromkeys(files)) or suite_files()
+
+
 def read_suite(path: Path) -> Suite:
     """Parse a suite. Raise ``UsageError`` with the location if it is invalid."""
     table = read_toml(path)
