@@ -18,11 +18,12 @@ from conclave.runs.trace_text import budget_names
 from tests.frontend.beside_python import load
 
 HEADER = """\
+import copy
 import random
 from dataclasses import dataclass, replace
 from conclave import *
 
-@dataclass(frozen=True)
+@dataclass
 class Item:
     version: Range(3)
 
@@ -84,6 +85,10 @@ CASES = [
     ("«y = Range(3)»", "y = Var(...)", "Range(3)"),
     ("«y = Range(3)»", "Y = ...", "Range(3)"),
     ("«Round = Var(Range(3))»", "round = ...", "Var(Range(3))"),
+    ("@rule(old=Item, by=None)\ndef step(self, old):\n    «new = old»\n    new.version = 1", "new = copy.deepcopy(old)"),
+    ("@rule(old=Record(version=Range(3)), by=None)\ndef step(self, old):\n    «new = old»\n    new.version = 1", "new = copy.deepcopy(old)"),
+    ("@rule(old=Set(Node), by=None)\ndef step(self, old):\n    «new = old»\n    new.add(0)", "new = copy.deepcopy(old)"),
+    ("y = Var(Record(version=Range(3)))\n" + STEP + "old = self.y\n    «new = replace(old, version=0)»\n    new.version = 1\n    self.y = new", "new = copy.deepcopy(old)"),
     ("«y = x»", "y = Var(...)", "Range(3)"),
     ("«is_alive = True»", "def is_alive(self, i): return self.alive[i]"),
     ("k = Param(2)\ny = Map(«k», Bool)", "Range(k)"),

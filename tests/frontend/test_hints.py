@@ -67,7 +67,7 @@ HINTS = [
     (f"us = {MADE}\nself.out = us.pop()", "x = min(s), then s.remove(x)", f"us = {MADE}\nself.out = min(us)\nus.remove(self.out)"),
     ("self.entry.term = 1", "make a new one", "self.entry = Entry(1, self.entry.done)"),
     ("when(isinstance(self.message, Ask))\nself.message.term = 1", "dataclasses.replace", "when(isinstance(self.message, Ask))\nself.message = dataclasses.replace(self.message, term=1)"),
-    ("self.peer[0] = dataclasses.replace(self.peer[1], term=1)", "old.copy()", "new = copy.deepcopy(self.peer[1])\nnew.term = 1\nself.peer[0] = new"),
+    ("self.peer[0] = dataclasses.replace(self.peer[1], term=1)", "copy.deepcopy(old)", "new = copy.deepcopy(self.peer[1])\nnew.term = 1\nself.peer[0] = new"),
     ("COST[1] = 2", "declare a variable", "self.a[1] = 2"),
     ("us = {1}\nself.s = us\nus.add(2)", "assign a .copy()", "us = {1}\nself.s = us.copy()\nus.add(2)"),
     ("us = self.s\nself.s = set()\nus.add(1)", "through self again", "self.s = set()\nus = self.s\nus.add(1)"),

@@ -471,7 +471,7 @@ class Evaluator(ABC):
         if isinstance(obj, Place):
             return obj
         if not isinstance(obj, Box):
-            remedy = "change a copy, and assign that: new = old.copy()"
+            remedy = "change a copy, and assign that: new = copy.deepcopy(old)"
             if isinstance(obj, Aggregate) and obj.kind in ("tuple", "record"):
                 remedy = "make a new one" + (": dataclasses.replace(old, field=...)" if obj.kind == "record" else "")
             raise self.refuse(f"{node.text} changes {describe(obj)} that cannot change", remedy, node)

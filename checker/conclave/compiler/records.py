@@ -120,9 +120,8 @@ def new_object(evaluator: Evaluator, plain: Any) -> Any:
 def replace_fields(evaluator: Evaluator, record: Any, fields: dict[str, Any], node: Node) -> Any:
     old = evaluator.rvalue(record, node)
     if not isinstance(old, Aggregate) or old.kind == "dict" or old.cls is None:
-        raise evaluator.refuse(
-            f"{node.text} on {describe(old)}", "change a copy: new = old.copy(), then new.field = ...", node
-        )
+        remedy = "change a copy: new = copy.deepcopy(old), then new.field = ..."
+        raise evaluator.refuse(f"{node.text} on {describe(old)}", remedy, node)
     keywords = dict(zip(field_names(old.cls), old.items, strict=True)) | fields
     if old.kind == "tuple" and len(keywords) == len(old.items):  # _replace does not call __new__
         as_builtin(evaluator, old, ["__iter__", "_make"], node)
