@@ -17,6 +17,7 @@ from conclave.language.bytecode import is_user_class
 from conclave.language.model import State
 from conclave.language.referenced_names import reachable_names
 from conclave.language.steps import Step
+from conclave.language.tables import has_tables
 from conclave.native.kernels.structs import PER_CHECK
 from conclave.native.predicates import ERROR_BIT
 from conclave.native.probes import Sample
@@ -30,7 +31,7 @@ Words = NDArray[np.uint64]
 def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     """Compare the compiled model with Python, and return the lines of the author's rules that no step ran.
 
-    Call it when the search is complete and all predicates have been evaluated. Raises ``AuditError``.
+    Call it when the search is complete. Raises ``AuditError``.
     """
     samples = list(exploration.native.samples(exploration.search.remote_records()))
     audit = _SearchAudit(exploration)
@@ -40,7 +41,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     if exploration.has_random_access:
         for state in _in_random_order(exploration):
             audit.check_state(state)
-            if not has_time():
+            if not has_time() or exploration.is_out_of_time:
                 break
     else:
         RandomRunAudit(exploration.system, ()).confirm((), exploration.seconds)
@@ -51,6 +52,14 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
 
     taken = (sample.branches for sample in samples if not isinstance(sample.subjects[0], RuleExecution))
     return unreached_lines(exploration.system, {node for branches in taken for node, _ in branches})
+
+
+def audit_atoms(exploration: Exploration) -> None:
+    """Compare the predicates that were evaluated after the search, such as the atoms of temporal formulas."""
+    if not has_tables(exploration.model):
+        audit = _SearchAudit(exploration)
+        for sample in exploration.native.samples(only_later=True):
+            audit.check_sample(sample)
 
 
 def _in_random_order(exploration: Exploration) -> Iterator[Words]:

@@ -13,20 +13,50 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
+from enum import Enum
 from types import FrameType
 
 from conclave.base.errors import UsageError
 
 
+class Cause(Enum):
+    """Why there is no result. The values are those of the key ``cause`` in ``--json``."""
+
+    TIME = "time"
+    MEMORY = "memory"
+    DISK = "disk"
+    INTERRUPT = "interrupt"
+    HORIZON = "horizon"
+    UNBOUNDED = "unbounded"
+    UNSUPPORTED = "unsupported"
+    MODEL_ERROR = "model error"
+    NOT_NEEDED = "not needed"
+    INCONCLUSIVE = "inconclusive"
+
+
 class GaveUp(Exception):
     """The work ended without a result. The message gives the reason."""
 
+    cause = Cause.INCONCLUSIVE
+
+
+class OutOfTime(GaveUp):
+    cause = Cause.TIME
+
+    @classmethod
+    def after(cls, deadline: Deadline) -> OutOfTime:
+        return cls(f"out of time after {deadline.elapsed:.0f} s")
+
+
+class OutOfMemory(GaveUp):
+    cause = Cause.MEMORY
+
 
 class Interrupted(GaveUp):
-    """The work was interrupted."""
+    cause = Cause.INTERRUPT
 
 
-class NoProcessor(GaveUp):
+class NoProcessor(OutOfTime):
     """The deadline passed before a cluster had a free processor."""
 
 
@@ -43,6 +73,8 @@ class Deadline:
     is_interrupted: bool = False
     is_reported: bool = False
     """Whether the interrupt has been raised."""
+    is_cancelled: bool = False
+    """Set this, from any thread, if the result is not needed any more: it ends the time at once."""
 
     def __post_init__(self) -> None:
         if self.seconds is None:
@@ -59,6 +91,8 @@ class Deadline:
     @property
     def remaining(self) -> float | None:
         """Seconds until the deadline, at least 0; None without a limit."""
+        if self.is_cancelled:
+            return 0.0
         return None if self.seconds is None else max(0.0, self.seconds - self.elapsed)
 
     @contextmanager
@@ -73,8 +107,8 @@ class Deadline:
         if self.is_interrupted:
             self.is_reported = True
             raise Interrupted(f"interrupted after {self.elapsed:.0f} s")
-        if self.seconds is not None and self.elapsed > self.seconds:
-            raise GaveUp(f"out of time after {self.elapsed:.0f} s")
+        if self.is_cancelled or (self.seconds is not None and self.elapsed > self.seconds):
+            raise OutOfTime.after(self)
 
 
 _deadlines: ContextVar[tuple[Deadline, ...]] = ContextVar("deadlines", default=())
@@ -181,7 +215,7 @@ def time_limit(deadline: Deadline) -> Iterator[None]:
     except KeyboardInterrupt:
         if deadline.remaining != 0:
             raise
-        raise GaveUp(f"out of time after {deadline.elapsed:.0f} s") from None
+        raise OutOfTime.after(deadline) from None
     finally:
         _deadlines.set(_deadlines.get()[: len(outer)])  # an interrupt may have skipped the block's own cleanup
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import pickle
 import selectors
+import signal
 import subprocess
 import sys
 import weakref
@@ -13,7 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from conclave.base.deadline import GaveUp, check_deadlines
+from conclave.base.deadline import GaveUp, OutOfMemory, check_deadlines
 from conclave.base.parent import end_with_parent
 
 _POLL_SECONDS = 0.05
@@ -39,7 +40,7 @@ def command_for(function: Callable[[], None], memory: int | None = None, may_out
 class SubprocessWorker:
     """A proxy for an object that ``factory`` creates in a new process, limited to ``memory`` bytes.
 
-    shares_session: the process receives the terminal's signals, and its priority is ranked against this process.
+    shares_session: the process competes for cores like a thread of this one, and can be paused.
     """
 
     def __init__(self, factory: Callable[[], object], memory: int | None = None, shares_session: bool = False) -> None:
@@ -49,6 +50,7 @@ class SubprocessWorker:
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,
             start_new_session=not shares_session,  # only this process handles Ctrl-C
+            process_group=0 if shares_session else None,  # the system ends a paused group when its parent dies
         )
         self._memory = memory
         self.close = weakref.finalize(self, _terminate, self._process, os.getpid())
@@ -67,7 +69,7 @@ class SubprocessWorker:
         except (EOFError, OSError, pickle.UnpicklingError):
             self.close()
             if self._memory is not None and self._process.returncode == 1:
-                raise GaveUp(f"out of memory: the solver needs more than {self._memory >> 20} MB") from None
+                raise OutOfMemory(f"out of memory: the solver needs more than {self._memory >> 20} MB") from None
             raise GaveUp(f"the solver's process ended with status {self._process.returncode}") from None
         except BaseException:
             self.close()
@@ -86,6 +88,9 @@ class SubprocessWorker:
                     yield message
         finally:
             self.close()
+
+    def set_paused(self, is_paused: bool) -> None:
+        self._process.send_signal(signal.SIGSTOP if is_paused else signal.SIGCONT)
 
     def kill(self) -> None:
         """Kill the process, which also ends a stream that another thread is reading."""

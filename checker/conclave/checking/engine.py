@@ -6,8 +6,10 @@ them through ``engines()``.
 
 from __future__ import annotations
 
+import math
 from abc import ABC, abstractmethod
 from collections.abc import Mapping
+from dataclasses import dataclass, field
 from functools import cache
 from importlib import import_module
 from pkgutil import iter_modules
@@ -30,6 +32,25 @@ PHASE_SETS, PHASE_EXACT, PHASE_CONFIRM = (
 """The phases that the engine ``bdd`` reports as its progress."""
 
 
+@dataclass(frozen=True)
+class PortfolioRole:
+    """How an engine takes part in the default engine; see ``portfolio/scheduler.py``.
+
+    trial_seconds: how long it may work at first without showing progress.
+    memory_share: the share of the memory that it may use until the explorer needs that.
+    start_seconds: the explorer's head start. Most checks end within it.
+    max_idle_seconds: it never works longer than this without showing progress.
+    outlasts_search: whether it is still of use when the explorer has all states.
+    """
+
+    trial_seconds: float
+    memory_share: float
+    start_seconds: float = 3.0
+    max_idle_seconds: float = math.inf
+    outlasts_search: bool = False
+    options: Mapping[str, Any] = field(default_factory=dict)
+
+
 class Engine(ABC):
     """A method of checking the properties of a model."""
 
@@ -41,6 +62,8 @@ class Engine(ABC):
     """Whether it can prove a property without enumerating states."""
     is_cross_checker: ClassVar[bool] = False
     """Whether cross-checks compare its verdicts with those of the explorer."""
+    role: ClassVar[PortfolioRole | None] = None
+    """Set this to have the default engine run it beside the explorer."""
 
     def supports(self, formula: Formula | None) -> bool:
         """Return whether the engine handles this temporal formula. None stands for state properties."""

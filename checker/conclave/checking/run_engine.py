@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from conclave.base.deadline import GaveUp, time_limit
+from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.engine import EXPLORER, engines
@@ -14,7 +14,7 @@ from conclave.language.sizes import open_sizes
 from conclave.language.tables import has_tables
 from conclave.language.warnings import sorted_warnings, warnings_of
 from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
+from conclave.runs.verdict import Outcome, Run, Stop
 
 
 def run_engine(request: Request, name: str = EXPLORER) -> Run:
@@ -30,11 +30,16 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
         supporting = [e.name for e in available.values() if option in {opt.name for opt in e.options}]
         hint = f"it is for --engine {' or '.join(supporting)}" if supporting else "there is no such option"
         raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")
+    partial_results: list[Run] = []
+    if request.deadline.seconds is not None:
+        request = replace(request, on_partial_result=partial_results.append)
     try:
         with time_limit(request.deadline):
             result = _add_missing_verdicts(request, name, call_on_large_stack(lambda: dispatch(request, name)))
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
-        result = all_unknown(request, name, f"{problem}; give more with --seconds")
+        result = all_unknown(
+            request, name, Stop(problem.cause, f"{problem}; give more with --seconds"), partial_results
+        )
     for trace in [v.trace for v in result.verdicts if v.outcome is Outcome.MODEL_ERROR and v.trace is not None]:
         from conclave.checking.hints.out_of_range import out_of_range_hint
 
@@ -65,5 +70,6 @@ def _add_missing_verdicts(request: Request, name: str, result: Run) -> Run:
     requested = {p.name for p in request.selection.states} | {p.name for p, _ in request.selection.temporal}
     if {NO_MODEL_ERROR.name, *requested} <= covered:
         return result
-    unknown = all_unknown(request, name, f"--engine {name} cannot check this property; use --engine {EXPLORER}")
+    reason = f"--engine {name} cannot check this property; use --engine {EXPLORER}"
+    unknown = all_unknown(request, name, Stop(Cause.UNSUPPORTED, reason))
     return replace(result, verdicts=(*result.verdicts, *(v for v in unknown.verdicts if v.property not in covered)))

@@ -61,6 +61,14 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
         "verdict": verdict.outcome.value,
         "scope": verdict.scope,
         "engine": verdict.engine,
+        "cause": verdict.cause and verdict.cause.value,
+        "extent": {
+            "method": verdict.extent.method.value,
+            "states": verdict.extent.states,
+            "steps": verdict.extent.steps if verdict.depth is None else verdict.depth,
+            "horizon": bool(verdict.horizon),
+            "confirmed": verdict.extent.is_confirmed,
+        },
         "trace": None if verdict.trace is None else verdict.trace.names,
     }
     if verdict.trace is not None and verdict.trace.loop_start is not None:

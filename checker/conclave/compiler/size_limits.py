@@ -80,12 +80,12 @@ def require_enumerable_initial(model: Model) -> None:
         raise UsageError(f"{problem}, or use --engine auto")
 
 
-def too_many_initial(model: Model) -> str:
+def too_many_initial(model: Model, with_remedy: bool = True) -> str:
     """Return a message with a remedy if the initial states are too many to enumerate, else an empty string."""
     if count_initial(model) <= MAX_INITIAL:
         return ""
-    remedy = _remedy(model, lambda resized: count_initial(resized) <= MAX_INITIAL)
-    return f"there are more than ten million initial states, too many to search one by one; {remedy}"
+    remedy = f"; {_remedy(model, lambda resized: count_initial(resized) <= MAX_INITIAL)}" if with_remedy else ""
+    return f"there are more than ten million initial states, too many to search one by one{remedy}"
 
 
 @dataclass

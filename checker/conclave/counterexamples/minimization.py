@@ -70,7 +70,8 @@ class _Minimizer:
             number = target
         initial = exploration.system.decode(unpack(search.state(path.initial)))
         trace = replay(exploration.model, initial, steps)
-        return confirm_violation(VerdictBuilder(verdict.engine, verdict.scope), prop, trace)
+        builder = VerdictBuilder(verdict.engine, trace.model, verdict.extent, horizon=verdict.horizon)
+        return confirm_violation(builder, prop, trace)
 
     def _violating(self, k: int, prop: Property) -> BoolArray:
         part, bit = divmod(k, PER_CHECK)

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.deadline import GaveUp
+from conclave.base.deadline import OutOfTime
 from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.system import CutOffStep, Predicate
 from conclave.language.counters import counter_types
@@ -310,7 +310,7 @@ def _reporter(exploration: Exploration) -> Callable[[int, int], None]:
         if request.on_progress is not None:
             request.on_progress(replace(progress, has_all_states=True))
         if exploration.is_out_of_time:
-            raise GaveUp(f"out of time after {request.deadline.elapsed:.0f} s")
+            raise OutOfTime.after(request.deadline)
 
     return report
 

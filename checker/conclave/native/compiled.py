@@ -149,13 +149,16 @@ class NativeSystem:
         self._extra_code.append((code, probes))
         return code.address("holds")
 
-    def samples(self, remote_records: Sequence[bytes] = ()) -> Iterator[Sample]:
-        """Yield the samples that the probes recorded here and in other processes that ran the same ``assembly``."""
+    def samples(self, remote_records: Sequence[bytes] = (), only_later: bool = False) -> Iterator[Sample]:
+        """Yield the samples that the probes recorded here and in other processes that ran the same ``assembly``.
+
+        only_later: yield only those of the predicates that were compiled after the search.
+        """
         assert self._probes is not None
         for records in remote_records:
             yield from self._probes.samples(records)
         main_code = [(code, self._probes) for code in dict.fromkeys([self._initial_code, self._code])]
-        for code, probes in [*main_code, *self._extra_code]:
+        for code, probes in self._extra_code if only_later else [*main_code, *self._extra_code]:
             if probes is not None:
                 yield from probes.samples(read_records(code.address("recorded")))
 

@@ -3,22 +3,48 @@
 Level sizes usually follow a bell curve. The squared growth rate then falls linearly in the logarithm of the number of
 states found, and the search ends roughly where a least-squares fit reaches 0. Most searches have a longer tail, so the
 estimate tends to be low.
+
+The forecast sets the budget of all speculative work: other engines, and the detection of symmetry.
 """
 
 from __future__ import annotations
 
 import math
+from dataclasses import replace
 
 from conclave.runs.progress import Progress
 
 _WINDOW = math.log(30)
 """The fit uses the samples since the search had 30 times fewer states."""
 _MAX_STATES = 1e30
+_TAIL_FACTOR = 2
+"""The states that are still to come are about this many times the estimate."""
+_GRAPH_FACTOR = 3
+"""Temporal properties multiply the time of a search by about this."""
+_MAX_STATE_BYTES = 25
+"""Memory per forecast state. A state takes 10 to 16 bytes, and the forecast is too low by at least half."""
+
+
+def speculation_budget(expected_seconds: float, share: float = 0.25) -> float:
+    """Return the seconds by which speculative work may delay a search that is expected to take so long."""
+    return share * expected_seconds
 
 
 class Forecast:
-    def __init__(self) -> None:
+    """The forecast of a search that began ``started`` seconds into the check."""
+
+    def __init__(self, started: float = 0.0, needs_graph: bool = False) -> None:
         self._samples: list[tuple[float, float]] = []
+        self._started, self._needs_graph = started, needs_graph
+
+    def added_to(self, progress: Progress, search_seconds: float) -> Progress:
+        """Record a report, and return it with the forecast. ``search_seconds`` is the time spent on searching."""
+        self.record(progress)
+        found, estimate = max(1, progress.states), self.states
+        growth = 1 + _TAIL_FACTOR * max(0.0, estimate / found - 1) if estimate else _TAIL_FACTOR
+        seconds = self._started + search_seconds * growth * (_GRAPH_FACTOR if self._needs_graph else 1)
+        state_bytes = min(_MAX_STATE_BYTES, 2 * progress.memory / found)  # with symmetry, most states take no memory
+        return replace(progress, expected_seconds=seconds, will_fit=estimate * state_bytes <= progress.limit)
 
     def record(self, progress: Progress) -> None:
         if 0 < progress.frontier < progress.states and not progress.is_reclaiming:

@@ -39,6 +39,10 @@ class Progress:
     """The properties that turned out not to be checked in this configuration."""
     is_promising: bool = False
     """Whether the engine will probably find a proof."""
+    expected_seconds: float = 0.0
+    """The explorer's forecast of its total time."""
+    will_fit: bool = True
+    """False if the explorer's states will probably not fit into memory."""
 
 
 ProgressCallback = Callable[[Progress], None]

@@ -14,7 +14,7 @@ from conclave.language.parameter_text import title_of
 from conclave.runs.memory_limit import default_memory
 from conclave.runs.progress import ProgressCallback
 from conclave.runs.property_selection import PropertySelection, select_properties
-from conclave.runs.verdict import Verdict
+from conclave.runs.verdict import Run, Verdict
 
 T = TypeVar("T")
 
@@ -76,6 +76,8 @@ class Request:
     """Receives progress reports."""
     on_verdict: Callable[[Verdict], None] | None = None
     """Receives each violation as soon as it is confirmed. Some engines also report properties that hold."""
+    on_partial_result: Callable[[Run], None] | None = None
+    """Receives the verdicts of a finished phase, which stand even if the time ends in a later one."""
     has_company: bool = False
     """Whether other concurrent requests already keep all cores busy."""
 

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+from enum import Enum
+
+from conclave.base.numerals import format_count, plural
 from conclave.language.additions import is_leftover_parameter, is_shadowed
 from conclave.language.fault_bounds import budget_parameter
 from conclave.language.model import Model, Rule
@@ -11,6 +15,35 @@ from conclave.language.params import UNLIMITED
 from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind
+
+
+class Method(Enum):
+    """How the runs of a configuration were covered. The values are those of ``--json``."""
+
+    NONE = "none"
+    EXHAUSTIVE = "exhaustive"
+    PARTIAL = "partial"
+    SYMBOLIC = "symbolic"
+    EVERY_N = "every n"
+    RANDOM_RUNS = "random runs"
+
+
+@dataclass(frozen=True)
+class Extent:
+    """The scope of a verdict, as data.
+
+    states: the number of states that the explorer found.
+    steps: the maximum length of a random run.
+    is_confirmed: False if Z3 did not finish checking a proof with decision diagrams.
+    details: further phrases for the reader, such as "by Z3".
+    """
+
+    method: Method
+    states: int | None = None
+    steps: int | None = None
+    is_confirmed: bool = True
+    details: tuple[str, ...] = ()
+
 
 _FAULTS = {
     "crashes": ("crash", "crashes"),
@@ -73,14 +106,14 @@ def _effective_faults(model: Model) -> list[str]:
 def absent_faults(model: Model) -> list[str]:
     """Return the plural names of the model's faults that these parameters turn off."""
     faults = _effective_faults(model)
-    return [plural for name, (_, plural) in _FAULTS.items() if name in faults and model.parameters[name] == 0]
+    return [many for name, (_, many) in _FAULTS.items() if name in faults and model.parameters[name] == 0]
 
 
 def _describe_budget(budget: int, name: str) -> str:
-    singular, plural = _FAULTS[name]
+    singular, many = _FAULTS[name]
     if budget == UNLIMITED:
-        return f"any number of {plural}"
-    return f"at most {budget} {singular if budget == 1 else plural}" if budget else ""
+        return f"any number of {many}"
+    return f"at most {budget} {singular if budget == 1 else many}" if budget else ""
 
 
 def _has_budget(model: Model, rule: Rule) -> bool:
@@ -93,9 +126,11 @@ def belongs_to_environment(rule: Rule) -> bool:
     return rule.function is None or rule.function.__module__.startswith(shared)
 
 
-def describe_scope(model: Model) -> str:
-    """Return text such as "all interleavings, n=4, at most 1 crash"."""
-    parts = ["all interleavings"]
+def describe_scope(model: Model, extent: Extent | None = None) -> str:
+    """Return text such as "all interleavings, n=4, at most 1 crash, 1 204 331 states, exhaustive"."""
+    extent = extent or Extent(Method.NONE)
+    is_random, is_every_n = extent.method is Method.RANDOM_RUNS, extent.method is Method.EVERY_N
+    parts = [f"random runs of up to {plural(extent.steps or 0, 'step')}" if is_random else "all interleavings"]
     suppressed = {
         budget_parameter(override.name, model.declared_parameters) for override in suppressed_steps(type(model))
     }
@@ -103,8 +138,11 @@ def describe_scope(model: Model) -> str:
     for name, parameter in model.declared_parameters.items():
         value = model.parameters[name]
         if name not in covered and (name == "n" or parameter.show(value) != parameter.show(parameter.default)):
-            parts.append(f"{name}={parameter.show(value)}")
+            parts.append("every n" if is_every_n and name == "n" else f"{name}={parameter.show(value)}")
     faults = describe_faults(model)
     if faults != NO_FAULTS or any(name in model.declared_parameters for name in _FAULTS):
         parts.append(faults)
-    return ", ".join(parts)
+    if extent.method in (Method.EXHAUSTIVE, Method.PARTIAL):
+        coverage = "exhaustive" if extent.method is Method.EXHAUSTIVE else "not exhaustive"
+        parts += [f"{format_count(extent.states or 0)} states", coverage]
+    return ", ".join([*parts, *extent.details])

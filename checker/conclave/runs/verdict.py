@@ -7,9 +7,11 @@ from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import Enum
+from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 
+from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, Position, UsageError
 from conclave.base.numerals import plural
 from conclave.language.model import Model
@@ -20,6 +22,7 @@ from conclave.language.warnings import ModelWarning
 from conclave.runs.coverage import UnreachedLines, coverage_note
 from conclave.runs.display_hooks import render_picture
 from conclave.runs.election_properties import normalize_property_name
+from conclave.runs.scope_text import Extent, Method, describe_scope
 from conclave.runs.trace import Trace
 
 if TYPE_CHECKING:
@@ -85,6 +88,16 @@ class Verdict:
     """The model bounds that cut runs short (see ``within``). The property holds only up to them."""
     overflow: Overflow | None = None
     """The model error, if it is the overflow of a size."""
+    cause: Cause | None = None
+    """Why the outcome is unknown; None for all other outcomes."""
+    extent: Extent = field(default=Extent(Method.NONE))
+    """The scope as data."""
+    exceeded: str = ""
+    """The open size that would need more capacity than there can be, if that is the cause."""
+
+    def __post_init__(self) -> None:
+        cause = (self.cause or Cause.INCONCLUSIVE) if self.outcome is Outcome.UNKNOWN else None
+        object.__setattr__(self, "cause", cause)
 
     @builtins.property
     def has_witness(self) -> bool:
@@ -112,6 +125,13 @@ TRUE_INITIALLY = "is true in every initial state"
 """The end of the vacuity reason for a property whose goal already holds initially."""
 
 
+class Stop(NamedTuple):
+    """Why an engine has no answer: the cause, and a sentence that also says how to continue."""
+
+    cause: Cause
+    reason: str
+
+
 @dataclass(frozen=True)
 class VerdictBuilder:
     """Builds the verdicts of one engine for one configuration, all with the same scope.
@@ -121,13 +141,22 @@ class VerdictBuilder:
     """
 
     engine: str
-    scope: str
+    model: Model
+    extent: Extent = field(default=Extent(Method.NONE))
     finds_shortest: bool = True
     horizon: str = ""
+
+    @cached_property
+    def scope(self) -> str:
+        return describe_scope(self.model, self.extent)
+
+    def unknown(self, prop: Property | TemporalProperty, stop: Stop, **evidence: Any) -> Verdict:
+        return self.build(prop, Outcome.UNKNOWN, stop.reason, cause=stop.cause, **evidence)
 
     def build(self, prop: Property | TemporalProperty, outcome: Outcome, reason: str = "", **evidence: Any) -> Verdict:
         """Return the verdict for ``prop``. ``evidence`` sets further fields of it."""
         if isinstance(prop, Property) and prop.is_witness:
+            evidence |= {"cause": Cause.HORIZON} if outcome is Outcome.HOLDS else {}
             outcome, reason = self._invert_for_witness(outcome, reason)
         return Verdict(
             prop.name,
@@ -138,6 +167,7 @@ class VerdictBuilder:
             reason=reason,
             is_shortest=self.finds_shortest,
             horizon=self.horizon,
+            extent=self.extent,
             **evidence,
         )
 

@@ -17,6 +17,7 @@ from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope
 from conclave.language.steps import Step
 from conclave.language.tables import has_tables
+from conclave.runs.forecast import Forecast
 from conclave.runs.progress import Progress, RateMeter
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
@@ -168,49 +169,44 @@ def explore(
     decided_after = _MIN_TRANSITIONS if stop_when_decided else None
     driver: SearchDriver
     persistent: PersistentSearch | None = None
+    reduction: SymmetryReduction | None = None
     if persistence is not None:
         driver = persistent = persistence.begin(request, properties, native, problem, footprints, decided_after)
     else:
         new_search = partial(problem.search, request.memory, request.threads, footprints, decided_after, for_graph)
-        driver = (
-            SymmetryReduction(request, native, problem, new_search, decided_after, for_graph)
-            if may_reduce
-            else new_search()
-        )
+        if may_reduce:
+            reduction = SymmetryReduction(request, native, problem, new_search, decided_after, for_graph)
+        driver = reduction or new_search()
     exploration = Exploration(request, system, native, driver.current, tuple(properties), persistent=persistent)
     started = time.perf_counter()
     optimizer = BackgroundCompile(native, driver, has_company)
     violated: list[str] = []
     witnesses = {prop.name for prop in properties if prop.is_witness}
+    forecast, search_seconds = Forecast(deadline.elapsed, for_graph), 0.0
     try:
         last, rate = started, RateMeter(started)
         while driver.advance(min(_FIRST_SLICE + (last - started), _SLICE)) is SearchStatus.RUNNING:
-            search = exploration.search = driver.current
             now = time.perf_counter()
-            optimizer.poll(now - started)
+            search_seconds += min(now - last, 2 * _SLICE)  # a longer slice was spent on detecting symmetry
+            if driver.current is not exploration.search:
+                forecast, search_seconds = Forecast(deadline.elapsed, for_graph), 0.0
+            search = exploration.search = driver.current
             first_violation = search.first_violation
             for k, prop in enumerate(properties):
                 if first_violation[k] >= 0 and prop.name not in violated:
                     violated.append(prop.name)
                     if on_violation is not None:
                         on_violation(exploration, k)
+            counts = search.states, search.transitions, search.depth, search.frontier, search.memory, request.memory
+            speed, refuted = rate.update(now, search.transitions), tuple(n for n in violated if n not in witnesses)
+            progress = Progress(request.title, *counts, speed, deadline.elapsed, search.is_resizing, refuted)
+            progress = forecast.added_to(progress, search_seconds)
+            optimizer.poll(now - started)
+            if reduction is not None:
+                reduction.expected_seconds = progress.expected_seconds
             if request.on_progress is not None:
-                request.on_progress(
-                    Progress(
-                        request.title,
-                        search.states,
-                        search.transitions,
-                        search.depth,
-                        search.frontier,
-                        search.memory,
-                        request.memory,
-                        rate.update(now, search.transitions),
-                        deadline.elapsed,
-                        search.is_resizing,
-                        tuple(name for name in violated if name not in witnesses),
-                    )
-                )
-            last = now
+                request.on_progress(progress)
+            last = time.perf_counter()
             if exploration.is_out_of_time or (request.max_states is not None and search.states > request.max_states):
                 break
     except KeyboardInterrupt:

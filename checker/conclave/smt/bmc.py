@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from conclave.base.deadline import GaveUp, Interrupted
+from conclave.base.deadline import Cause, GaveUp
 from conclave.base.numerals import format_count
 from conclave.runs.verdict import Outcome
 from conclave.smt import sat
@@ -65,7 +65,7 @@ class BoundedSearch:
             return self._search(depth)
         except GaveUp as error:
             progress = "" if self._safe_depth < 0 else f", no violation within {self._safe_depth} steps"
-            return self._unknown(f"{error}{progress}", isinstance(error, Interrupted))
+            return self._unknown(f"{error}{progress}", error.cause)
 
     def _search(self, depth: int) -> SymbolicResult:
         rounds = self._rounds
@@ -138,5 +138,5 @@ class BoundedSearch:
     def _proved(self, reason: str) -> SymbolicResult:
         return SymbolicResult(Outcome.HOLDS, reason, self._depth)
 
-    def _unknown(self, reason: str, interrupted: bool = False) -> SymbolicResult:
-        return SymbolicResult(Outcome.UNKNOWN, reason, self._depth, listed=self._enumerated, interrupted=interrupted)
+    def _unknown(self, reason: str, cause: Cause = Cause.INCONCLUSIVE) -> SymbolicResult:
+        return SymbolicResult(Outcome.UNKNOWN, reason, self._depth, listed=self._enumerated, cause=cause)

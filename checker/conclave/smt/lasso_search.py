@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import z3
 
-from conclave.base.deadline import GaveUp, Interrupted, check_deadlines
+from conclave.base.deadline import Cause, GaveUp, check_deadlines
 from conclave.language.formula import Atom, Formula, atoms_of
 from conclave.language.negation_normal_form import (
     Literal,
@@ -65,7 +65,7 @@ class LassoSearch:
                     return self._conclude_exhausted()
         except GaveUp as error:
             progress = f", no violation by a lasso of up to {self._safe_depth} steps" if self._safe_depth >= 0 else ""
-            return self._unknown(f"{error}{progress}", isinstance(error, Interrupted))
+            return self._unknown(f"{error}{progress}", error.cause)
 
     def _assume_no_error(self) -> list[Term]:
         """Return assumptions that no step and no atom has a model error in any frame."""
@@ -94,9 +94,9 @@ class LassoSearch:
         depth = self._safe_depth if self._safe_depth >= 0 else None
         return SymbolicResult(Outcome.VIOLATED, "a fair run violates it", depth, initial, steps, start)
 
-    def _unknown(self, reason: str, interrupted: bool = False) -> SymbolicResult:
+    def _unknown(self, reason: str, cause: Cause = Cause.INCONCLUSIVE) -> SymbolicResult:
         depth = self._safe_depth if self._safe_depth >= 0 else None
-        return SymbolicResult(Outcome.UNKNOWN, reason, depth, interrupted=interrupted)
+        return SymbolicResult(Outcome.UNKNOWN, reason, depth, cause=cause)
 
 
 class _LassoConstraints:

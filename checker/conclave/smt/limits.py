@@ -7,7 +7,7 @@ from typing import Any
 
 import z3
 
-from conclave.base.deadline import Deadline, GaveUp, Interrupted, deadline_scope
+from conclave.base.deadline import Deadline, GaveUp, Interrupted, OutOfMemory, OutOfTime, deadline_scope
 from conclave.smt.numbers import Term
 from conclave.smt.solvers import check
 
@@ -34,7 +34,7 @@ class Limits(Deadline):
     def check_memory(self) -> None:
         """Raise ``GaveUp`` if Z3 is already at the limit, since it may crash when memory runs out in a constructor."""
         if self.memory is not None and z3.Z3_get_estimated_alloc_size() >= self.memory << 20:
-            raise GaveUp(self.describe("memory"))
+            raise OutOfMemory(self.describe("memory"))
 
     def solver(self) -> Any:
         """Create an incremental solver for Booleans and bit-vectors."""
@@ -67,11 +67,11 @@ class Limits(Deadline):
             return ConflictLimitReached(self.describe(reason))
         is_late = self.seconds is not None and self.elapsed >= self.seconds
         if "timeout" in reason or ("canceled" in reason and is_late):
-            return GaveUp(f"out of time after {self.elapsed:.0f} s")
+            return OutOfTime.after(self)
         if "interrupted" in reason or "canceled" in reason:
             self.is_reported = True
             return Interrupted(f"interrupted after {self.elapsed:.0f} s")
-        return GaveUp(self.describe(reason))
+        return (OutOfMemory if "memory" in reason else GaveUp)(self.describe(reason))
 
     def describe(self, reason: object) -> str:
         """Translate Z3's reason for stopping to a message for the user."""

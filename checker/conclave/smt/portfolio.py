@@ -12,7 +12,7 @@ from dataclasses import replace
 from functools import cached_property
 from itertools import count
 
-from conclave.base.deadline import GaveUp, Interrupted
+from conclave.base.deadline import Cause, GaveUp
 from conclave.compiler.system import Predicate
 from conclave.runs.verdict import Outcome
 from conclave.smt import sat
@@ -83,10 +83,7 @@ class Portfolio:
                     break
         except GaveUp as error:
             progress = "" if self._safe_depth is None else f", no violation within {self._safe_depth} steps"
-            is_interrupted = isinstance(error, Interrupted)
-            return proved or SymbolicResult(
-                Outcome.UNKNOWN, f"{error}{progress}", self._safe_depth, interrupted=is_interrupted
-            )
+            return proved or SymbolicResult(Outcome.UNKNOWN, f"{error}{progress}", self._safe_depth, cause=error.cause)
         return proved or SymbolicResult(Outcome.UNKNOWN, "no short proof found")
 
     def _without_lemmas(self) -> Attempts:
@@ -143,7 +140,7 @@ class Portfolio:
         search = BoundedSearch(self._goal, self._rounds(self._limits), self._limits, effort, max_conflicts=conflicts)
         result = search.search(FIRST_ROUNDS * scale)
         self._record_depth(result.depth)
-        if result.outcome is not Outcome.UNKNOWN or result.interrupted or result.reason.startswith("out of memory"):
+        if result.outcome is not Outcome.UNKNOWN or result.cause in (Cause.INTERRUPT, Cause.MEMORY):
             yield result.with_method("bounded model checking")
         self._limits.check_time()
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
 
+from conclave.base.deadline import Cause
 from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.runs.verdict import Outcome
@@ -24,7 +25,7 @@ class SymbolicResult:
     invariant: conditions over the encoding's ``now`` that are inductive together with the property and type
         correctness. Empty if no strengthening is needed; None if the proof has another form.
     listed: the number of enumerated states that the result relies on; 0 if the solver alone found it.
-    interrupted: whether the user stopped the engine.
+    cause: why the outcome is unknown, if it is.
     method: the name of the method that found the run.
     is_normalized: whether the run was found with growing counters, then translated back to the given model.
     """
@@ -38,9 +39,13 @@ class SymbolicResult:
     is_shortest: bool = True
     invariant: tuple[Term, ...] | None = field(default=None, repr=False)
     listed: int = 0
-    interrupted: bool = False
+    cause: Cause = Cause.INCONCLUSIVE
     method: str = ""
     is_normalized: bool = False
+
+    @property
+    def interrupted(self) -> bool:
+        return self.cause is Cause.INTERRUPT
 
     def with_method(self, method: str) -> SymbolicResult:
         """Attribute the result to ``method``. For a proof, the method becomes part of the reason."""

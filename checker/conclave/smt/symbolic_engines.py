@@ -9,7 +9,7 @@ from functools import cached_property
 
 import z3
 
-from conclave.base.deadline import GaveUp, Interrupted, interruptible
+from conclave.base.deadline import Cause, GaveUp, Interrupted, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.compiler.system import Predicate, TransitionSystem
 from conclave.language.formula import Formula
@@ -146,13 +146,13 @@ def _run_limited(effort: Effort, work: Callable[[Limits], SymbolicResult]) -> Sy
         with memory_limit(effort.memory), interruptible(limits):
             return work(limits)
     except (KeyboardInterrupt, Interrupted):
-        return SymbolicResult(Outcome.UNKNOWN, "interrupted", interrupted=True)
+        return SymbolicResult(Outcome.UNKNOWN, "interrupted", cause=Cause.INTERRUPT)
     except GaveUp as error:
-        return SymbolicResult(Outcome.UNKNOWN, str(error))
+        return SymbolicResult(Outcome.UNKNOWN, str(error), cause=error.cause)
     except MemoryError:
-        return SymbolicResult(Outcome.UNKNOWN, "out of memory")
+        return SymbolicResult(Outcome.UNKNOWN, "out of memory", cause=Cause.MEMORY)
     except z3.Z3Exception as error:
-        return SymbolicResult(Outcome.UNKNOWN, limits.describe(error))
+        return SymbolicResult(Outcome.UNKNOWN, limits.describe(error), cause=limits.exception_for(str(error)).cause)
 
 
 def _bounded(engines: SymbolicEngines, goal: SafetyGoal, effort: Effort, limits: Limits) -> SymbolicResult:

@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-import math
 import time
-from collections.abc import Callable
 
 import pytest
 
 from conclave import Map, Model, Param, Range, invariant, rule, when
-from conclave.base.deadline import Deadline, time_limit
+from conclave.base.deadline import Cause, Deadline, time_limit
 from conclave.base.errors import ConclaveError
 from conclave.checking.engines import auto
 from conclave.checking.engines.auto import Portfolio
 from conclave.checking.engines.explorer import ExplorerEngine
-from conclave.checking.portfolio import scheduler, worker
+from conclave.checking.portfolio.scheduler import Schedule
 from conclave.checking.portfolio.worker import WorkerVerdict
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts import states
@@ -26,7 +24,7 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict
 from conclave.search.exploration import Exploration
 from tests.examples.coin import Greedy
 
@@ -55,12 +53,15 @@ class Counting(Model):
         return not self.is_full()
 
 
+def only(monkeypatch: pytest.MonkeyPatch, *names: str) -> None:
+    """Let these engines work beside the explorer from the start, whatever the forecast says."""
+    monkeypatch.setattr(auto, "schedule", lambda *_: Schedule(frozenset(names)))
+
+
 @pytest.fixture
 def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Bounded search begins with the explorer, on any machine, and no other engine does."""
-    monkeypatch.setattr(scheduler, "FAR_FACTOR", math.inf)
-    monkeypatch.setattr(scheduler, "SLOW_SECONDS", math.inf)
-    monkeypatch.setattr(worker, "HEAD_START_SECONDS", 0)
+    only(monkeypatch, "bmc")
     monkeypatch.setattr(auto, "has_spare_core", lambda: True)
 
 
@@ -80,7 +81,7 @@ def test_a_deep_violation_ends_the_search() -> None:
     assert (found.outcome, found.engine) == (Outcome.VIOLATED, "bmc")
     assert found.trace is not None and len(found.trace) == 63
     assert [one.property for one in told] == ["something left"]
-    assert run.verdict("no model error").reason == auto.ALL_DECIDED
+    assert run.verdict("no model error").cause is Cause.NOT_NEEDED
     assert run.notes == ("something left: decided by bmc, which searched beside the explorer",)
     assert not run.interrupted
 
@@ -93,7 +94,7 @@ class Patient(ExplorerEngine):
     def check(self, request: Request) -> Run:
         while request.deadline.remaining != 0 and request.deadline.elapsed < 100:
             time.sleep(0.01)
-        return all_unknown(request, "explorer", "out of time")
+        return all_unknown(request, "explorer", Stop(Cause.TIME, "out of time"))
 
 
 @pytest.mark.usefixtures("at_once")
@@ -112,7 +113,9 @@ class Swift(ExplorerEngine):
     def check(self, request: Request) -> Run:
         assert request.on_progress is not None
         request.on_progress(Progress("", 9, 9, 2, 3, 0, request.memory, 1.0, 1.0, False, ("uniqueness",)))
-        return all_unknown(request, "explorer", "stopped" if request.deadline.remaining == 0 else "goes on")
+        time.sleep(0.3)
+        reason = "stopped" if request.deadline.remaining == 0 else "goes on"
+        return all_unknown(request, "explorer", Stop(Cause.TIME, reason))
 
 
 def test_the_explorer_chooses_among_the_shortest_counterexamples_in_peace() -> None:
@@ -128,26 +131,17 @@ def test_options_select_the_explorer_alone(monkeypatch: pytest.MonkeyPatch) -> N
         assert run_engine(Request(ChangRoberts(n=2), **asked), "auto").holds  # type: ignore[arg-type]
 
 
-def says(outcome: Outcome) -> Callable[..., object]:
-    """A companion that says this of uniqueness, at once, and shows a run of no step."""
+def bmc_says(monkeypatch: pytest.MonkeyPatch, outcome: Outcome) -> None:
+    """Let a stand-in for the worker say this of uniqueness, as soon as the portfolio is made."""
+    trace = run_engine(Request(Greedy(n=2))).verdict("uniqueness").trace if outcome is Outcome.VIOLATED else None
+    create = Portfolio.__init__
 
-    class Hasty:
-        def __init__(
-            self, request: Request, engine: str, memory: int, hear: Callable[[WorkerVerdict], None], **_
-        ) -> None:
-            self.request = request
-            hear(WorkerVerdict("uniqueness", outcome, b""))
+    def with_answer(self: Portfolio, request: Request) -> None:
+        create(self, request)
+        self._received.append(WorkerVerdict("uniqueness", outcome, b""))
 
-        def verdict(self, found: WorkerVerdict) -> Verdict:
-            trace = None
-            if outcome is Outcome.VIOLATED:
-                trace = run_engine(Request(Greedy(n=2))).verdict("uniqueness").trace
-            return Verdict("uniqueness", outcome, "", "bmc", trace=trace)
-
-        def stop(self) -> None:
-            pass
-
-    return Hasty
+    monkeypatch.setattr(Portfolio, "__init__", with_answer)
+    monkeypatch.setattr(auto, "decode", lambda *_: Verdict("uniqueness", outcome, "", "bmc", trace=trace))
 
 
 class Late(Patient):
@@ -159,7 +153,7 @@ class Late(Patient):
 
 
 def test_a_violation_is_reported_although_the_explorer_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(auto, "PortfolioWorker", says(Outcome.VIOLATED))
+    bmc_says(monkeypatch, Outcome.VIOLATED)
     monkeypatch.setattr(auto, "has_spare_core", lambda: True)
     request = Request(Greedy(n=2), memory=MUCH, deadline=Deadline(0.01))
     with time_limit(request.deadline):
@@ -172,7 +166,7 @@ def test_a_violation_is_reported_although_the_explorer_times_out(monkeypatch: py
 def test_the_two_may_not_contradict_each_other(
     model: type[Model], outcome: Outcome, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(auto, "PortfolioWorker", says(outcome))
+    bmc_says(monkeypatch, outcome)
     monkeypatch.setattr(auto, "has_spare_core", lambda: True)
     with pytest.raises(ConclaveError, match="explorer and bmc contradict each other about uniqueness"):
         run_engine(Request(model(n=2), memory=MUCH), "auto")

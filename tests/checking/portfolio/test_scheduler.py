@@ -1,167 +1,101 @@
-"""Without ``--engine``, decision diagrams decide what the explorer will not get to."""
+"""The scheduler on recorded and generated histories, without a clock or a process."""
 
 from __future__ import annotations
 
-import math
-import subprocess
-import sys
 from dataclasses import replace
+from random import Random
 
+import numpy as np
 import pytest
 
-from conclave import Map, Model, Network, Range, eventually, invariant, receive, rule, temporal, when
-from conclave.base.deadline import Deadline
-from conclave.checking.engines import auto
-from conclave.checking.loading.find_model import find_model
-from conclave.checking.portfolio import scheduler, worker
-from conclave.checking.run_engine import run_engine
-from conclave.checking.suites.serialization import to_bytes
-from conclave.models.randomized import Randomized
+from conclave.checking.engine import PortfolioRole, engines
+from conclave.checking.portfolio.scheduler import SLOWDOWN, EngineStatus, Schedule, advanced, schedule
+from conclave.runs.forecast import Forecast
 from conclave.runs.progress import Progress
-from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+
+TICK, MEMORY = 0.1, 16 << 30
+ROLES = {name: engine.role for name, engine in engines().items() if engine.role}
+
+# Thousands of states and of frontier states, recorded from the explorer, which finds two million states a second.
+BULLY = [(38, 19), (146, 58), (301, 115), (559, 197), (810, 261), (1129, 332), (1489, 401), (2022, 480), (2594, 534),
+         (3260, 543), (4099, 606), (5183, 563), (6510, 371), (7485, 1)]  # fmt: skip
+BULLY_WITH_A_CRASH = [(40, 22), (153, 72), (335, 145), (615, 241), (1063, 392), (1804, 602), (2942, 900), (3777, 1077),
+                      (4750, 1269), (5944, 1496), (7483, 1745), (9375, 2009), (11797, 2298), (14033, 2500)]  # fmt: skip
 
 
-class Dials(Model):
-    """More than 10**14 states, no two alike."""
+def recorded(history, needs_graph):
+    """The reports of a search, as a function of the time for which it has worked."""
+    forecast, (states, frontiers) = Forecast(0.4, needs_graph), np.array(history).T * 1000
 
-    Dial = Range(14)
-    number = Map(Dial, Range(20))
-    net = Network(Range(2), carries=bool, capacity=1)
+    def report(seconds):
+        found = int(min(states[-1], 2e6 * seconds))
+        progress = Progress("", found, 0, 0, int(np.interp(found, states, frontiers)), 10 * found, MEMORY, 0, 0)
+        return forecast.added_to(progress, seconds)
 
-    @rule(k=Dial)
-    def turn(self, k):
-        when(self.number[k] < 6 + k)
-        self.number[k] += 1
-        if k == 0 and self.number[k] == 6:
-            self.net.send(0, 1, True)
-
-    @receive(net)
-    def on_message(self, i, sender, message):
-        pass
-
-    def is_done(self):
-        return all(self.number[k] == 6 + k for k in self.Dial)
-
-    @invariant
-    def in_range(self):
-        return all(self.number[k] <= 6 + k for k in self.Dial)
-
-    @temporal
-    def ends(self):
-        return eventually(self.is_done)
+    return report
 
 
-@pytest.fixture(autouse=True)
-def without_bounded_search(monkeypatch) -> None:
-    monkeypatch.setattr(worker, "HEAD_START_SECONDS", 1000)
-    monkeypatch.setattr(scheduler, "HEAD_START_SECONDS", 0)
-    monkeypatch.setattr(auto, "has_spare_core", lambda: True)
-
-
-def request(names: list[str]) -> Request:
-    """A second process proves things only of a model whose file it knows to be the same."""
-    return Request(find_model(f"{__file__}:Dials")(), "model", names, 2 << 30, Deadline(100))
-
-
-def test_the_search_ends_when_bdds_have_decided_all() -> None:
-    run = run_engine(request(["in range", "ends"]), "auto")
-    for name in ("in range", "ends"):
-        assert (run.verdict(name).outcome, run.verdict(name).engine) == (Outcome.HOLDS, "bdd")
-    assert run.holds
-    assert any("decided by bdd" in note and "no capacity, confirmed by Z3" in note for note in run.notes)
-
-
-def test_it_stops_if_open_properties_need_more_states_than_will_fit(monkeypatch) -> None:
-    hear = auto.Portfolio._on_verdict
-    monkeypatch.setattr(
-        auto.Portfolio, "_on_verdict", lambda self, found: found.property == "no model error" or hear(self, found)
+def steady(expected_seconds, will_fit=True, memory=0):
+    return lambda _: Progress(
+        "", 1, 0, 0, 0, memory, MEMORY, 0, 0, expected_seconds=expected_seconds, will_fit=will_fit
     )
-    run = run_engine(request([]), "auto")
-    assert run.verdict("ends").outcome is Outcome.HOLDS
-    assert run.verdict("no model error").reason == auto.TOO_MANY_STATES
 
 
-class StandIn:
-    """A companion without a process."""
-
-    def __init__(self, request, engine, memory, hear, is_eager) -> None:
-        self.engine, self.progress, self.has_ended = engine, None, False
-
-    def stop(self) -> None:
-        self.has_ended = True
-
-
-def at_work(monkeypatch, states: float, bytes_each: float, promising: range) -> dict[int, set[str]]:
-    """Who works in each second beside an explorer that will have so many states."""
-    made, clock, seen = [], [0], {}
-    monkeypatch.setattr(scheduler, "PortfolioWorker", lambda *a, **k: made.append(StandIn(*a, **k)) or made[-1])
-    monkeypatch.setattr(Deadline, "elapsed", property(lambda self: clock[0]))
-    monkeypatch.setattr(scheduler.Forecast, "states", states)
-    turns = scheduler.PortfolioScheduler(request([]), print)
-    for clock[0] in range(1, 60):
-        progress = Progress("", 10**6, 0, 0, 0, int(bytes_each * 10**6), 0, 0, clock[0])
-        for one in made:
-            one.progress = replace(progress, activity="sets", is_promising=clock[0] in promising)
-        turns.update(progress)
-        explorer = set() if turns.should_pause(progress) else {"explorer"}
-        seen[clock[0]] = explorer | {one.engine for one in made if not one.has_ended}
-    return seen
+def play(report, work_seconds, promising=lambda name, worked: False, proves_after=None, roles=ROLES):
+    """Return who works in each tick, until the explorer has worked so long, or ``bdd`` for ``proves_after`` seconds."""
+    statuses = {name: EngineStatus(role) for name, role in roles.items()}
+    worked, last, ticks = dict.fromkeys(["explorer", *roles], 0.0), Schedule(), []
+    while worked["explorer"] < work_seconds and (proves_after is None or worked["bdd"] < proves_after):
+        last = schedule(replace(report(worked["explorer"]), seconds=TICK * len(ticks)), statuses, last, TICK)
+        ticks.append(last.running | (set() if last.explorer_waits else {"explorer"}))
+        worked["explorer"] += 0 if last.explorer_waits else TICK / (1 + SLOWDOWN * len(last.running))
+        for name, status in statuses.items():
+            worked[name] += TICK * (name in last.running)
+            status = advanced(status, name in last.running, TICK)
+            statuses[name] = replace(status, is_promising=worked[name] > 0 and promising(name, worked[name]))
+    return ticks
 
 
-@pytest.mark.parametrize(("states", "bytes_each"), [(5e7, 12), (1e9, 0.3)])
-def test_unpromising_bdds_yield_to_an_explorer_that_will_fit(states, bytes_each, monkeypatch) -> None:
-    seen = at_work(monkeypatch, states, bytes_each, range(0))
-    assert seen[3] == {"explorer", "bdd"}
-    assert seen[10] == seen[40] == {"explorer"}
-    assert seen[50] == {"explorer", "bdd", "simulate"}
+def test_nobody_disturbs_a_search_that_is_about_to_end():
+    assert set().union(*play(recorded(BULLY, needs_graph=False), 3.7)) == {"explorer"}
 
 
-def test_all_work_if_the_states_will_not_fit(monkeypatch) -> None:
-    assert at_work(monkeypatch, 1e9, 12, range(0))[10] == {"explorer", "bdd", "simulate"}
+def test_bdds_get_to_prove_bully_with_a_crash_long_before_the_explorer():
+    ticks = play(recorded(BULLY_WITH_A_CRASH, True), 33, lambda name, worked: name == "bdd" and worked > 1, 5)
+    assert TICK * len(ticks) < 9
+    assert ticks[-1] == {"bdd"}
 
 
-def test_the_explorer_waits_while_bdds_are_promising(monkeypatch) -> None:
-    seen = at_work(monkeypatch, 5e7, 12, range(4, 20))
-    assert (seen[15], seen[21], seen[30]) == ({"bdd"}, {"explorer", "bdd"}, {"explorer"})
+@pytest.mark.parametrize("seed", range(40))
+def test_speculation_costs_at_most_three_tenths_and_only_progress_makes_the_explorer_wait(seed):
+    random = Random(seed)
+    seconds, begin = random.uniform(2, 60), random.uniform(0, 8)
+    end = begin + random.choice([0, 1, 3])
+    ticks = play(steady(seconds), seconds, lambda name, worked: name == "bdd" and begin < worked < end)
+    assert TICK * len(ticks) <= 1.3 * seconds + TICK
+    assert TICK * sum("explorer" not in tick for tick in ticks) <= end - begin + 2 * TICK
 
 
-def test_no_graph_is_built_for_properties_that_others_have_refuted(monkeypatch) -> None:
-    monkeypatch.setattr(scheduler, "FAR_FACTOR", math.inf)
-    asked = Request(Randomized(n=3, crashes=1), "randomized", ["uniqueness", "termination"], 2 << 30, Deadline(100))
-    refuted = run_engine(replace(asked, properties=["termination"]), "bmc").verdict("termination")
-    both = auto.Portfolio(asked)
-    both._worker.stop()
-    both._on_verdict(worker.WorkerVerdict("termination", refuted.outcome, to_bytes(refuted)))
-    progress = Progress("", 100, 0, 0, 0, 0, 1 << 30, 0, 0)
-    both._on_progress(progress)
-    assert both._explorer_request.deadline.remaining > 0
-    both._on_progress(replace(progress, has_all_states=True))
-    assert both._explorer_request.deadline.remaining == 0
+def test_a_promise_that_is_never_kept_does_not_hold_up_the_explorer_for_long():
+    ticks = play(steady(40), 40, lambda name, worked: name == "bdd")
+    assert TICK * sum("explorer" not in tick for tick in ticks) < 0.26 * 40
 
 
-def test_the_building_of_a_graph_ends_at_the_deadline() -> None:
-    deadline = Deadline()
-
-    def end_at_the_graph(progress: Progress) -> None:
-        deadline.seconds = 0.0 if progress.has_all_states else None
-
-    asked = Request(Randomized(n=2), "randomized", ["uniqueness", "termination"], 1 << 28, deadline)
-    run = run_engine(replace(asked, on_progress=end_at_the_graph), "explorer")
-    assert run.verdict("uniqueness").outcome is Outcome.HOLDS and not run.interrupted
-    assert run.verdict("termination").reason.startswith("out of time after all states were found")
+def test_an_engine_without_progress_pauses_after_its_trial_and_gets_a_tenth_later():
+    ticks = play(steady(1000), 100)
+    assert "bdd" in ticks[40] and "bdd" not in ticks[105]
+    assert TICK * sum("bdd" in tick for tick in ticks) == pytest.approx(6 + 0.1 * TICK * len(ticks), abs=1.5)
 
 
-@pytest.mark.skipif(sys.platform != "linux", reason="elsewhere, threads have the priority of their process")
-def test_a_worker_lowers_the_priority_of_its_solver_thread() -> None:
-    program = """
-import os, signal
-from concurrent.futures import ThreadPoolExecutor
-from conclave.checking.portfolio.worker import _schedule_priority_drop as _give_way_later
-solver = ThreadPoolExecutor(1)
-solver.submit(int).result()
-_give_way_later()
-signal.raise_signal(signal.SIGXCPU)
-print(solver.submit(os.nice, 0).result())
-"""
-    assert subprocess.check_output([sys.executable, "-c", program], text=True) == "19\n"
+def test_all_work_if_the_states_will_not_fit():
+    ticks = play(steady(1e6, will_fit=False), 30)
+    assert (ticks[20], ticks[110]) == ({"explorer"}, {"explorer", "bmc", "bdd", "simulate"})
+    assert ticks[-1] == {"explorer", "bmc", "bdd"}
+
+
+def test_an_engine_ends_when_the_explorer_needs_its_memory():
+    assert set().union(*play(steady(1e6, will_fit=False, memory=0.6 * MEMORY), 5)) == {"explorer", "bmc"}
+
+
+def test_a_new_engine_needs_only_a_role():
+    assert "new" in play(steady(100), 5, roles={"new": PortfolioRole(5, 0.1, start_seconds=1)})[15]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import importlib
-from functools import partial
 from pathlib import Path
 
 from conclave import Model, Range, Var, invariant, rule
@@ -36,7 +35,7 @@ class Clock(Model):
 
 def answers(question: WorkerJob) -> list[WorkerVerdict]:
     """All that a process says before it ends."""
-    return list(SubprocessWorker(partial(WorkerProcess, True)).stream("answer", question))
+    return list(SubprocessWorker(WorkerProcess).stream("answer", question))
 
 
 def test_it_imports_the_model_from_the_working_directory(tmp_path: Path, monkeypatch) -> None:
@@ -75,7 +74,7 @@ def test_a_class_within_a_function_cannot_be_found() -> None:
 
 
 def test_a_run_of_another_engine_leaves_the_explorers_model_as_it_is() -> None:
-    from conclave.checking.portfolio.worker import PortfolioWorker
+    from conclave.checking.portfolio.worker import decode
     from conclave.checking.suites.serialization import to_bytes
     from conclave.language.counters import ignoring_dead_counters
     from conclave.runs.replay import replay
@@ -85,7 +84,5 @@ def test_a_run_of_another_engine_leaves_the_explorers_model_as_it_is() -> None:
     mine = ignoring_dead_counters(mine, ["round"])
     trace = replay(theirs, next(iter(theirs.initial_states())), [])
     data = to_bytes(Verdict("uniqueness", Outcome.VIOLATED, "", "bmc", trace=trace))
-    companion = PortfolioWorker(Request(mine), "bmc", MEMORY, lambda found: None)
-    companion.stop()
-    assert companion.decode(WorkerVerdict("uniqueness", Outcome.VIOLATED, data)) is not None
+    assert decode(WorkerVerdict("uniqueness", Outcome.VIOLATED, data), mine) is not None
     assert [one.name for one in mine.counting if one.ignores_dead] == ["round"]

@@ -1,47 +1,52 @@
 """The default engine: a portfolio of the explorer and, for longer searches, other engines in parallel.
 
 If the states can be enumerated, enumeration is fastest and decides every property. So the explorer starts with all
-cores and all memory, and most checks end before a second process exists. After a few seconds, bounded model checking
-(``smt/rounds.py``) and induction join it. If the explorer is far from finishing, BDDs and random simulation also get
-time slices (``portfolio/scheduler.py``). The search ends when every property is decided, or when the remaining ones
-need more states than will fit into memory.
+cores and all memory, and most checks end before a second process exists. Later, ``portfolio/scheduler.py`` gives time
+to each engine that declares a ``PortfolioRole``. The search ends when every property is decided, or when the remaining
+ones need more states than will fit into memory.
 """
 
 from __future__ import annotations
 
+import threading
 import time
 from dataclasses import replace
 from functools import partial
+from typing import Any
 
-from conclave.base.deadline import Deadline, GaveUp, cancel_alarm, check_deadlines
+from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, cancel_alarm, check_deadlines
 from conclave.base.errors import ConclaveError
 from conclave.checking.engine import AUTO, BDD, EXPLORER, Engine, engines
 from conclave.checking.engines.explorer import ExplorerEngine
 from conclave.checking.engines.symbolic import TRY_PROOFS, BoundedSearchEngine
-from conclave.checking.portfolio.scheduler import PortfolioScheduler
-from conclave.checking.portfolio.worker import MIN_WORKER_BYTES, PortfolioWorker, WorkerVerdict, has_spare_core
+from conclave.checking.portfolio.scheduler import EngineStatus, Schedule, advanced, schedule
+from conclave.checking.portfolio.worker import MIN_WORKER_BYTES, PortfolioWorker, WorkerVerdict, decode, has_spare_core
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.unknown import STOPPED_AT_ERROR, all_unknown
+from conclave.checking.verdicts.unknown import STOPPED_AT_ERROR, all_unknown, out_of_time
 from conclave.compiler.size_limits import too_many_initial
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.runs.progress import Progress
 from conclave.runs.property_selection import state_properties
 from conclave.runs.request import Request
-from conclave.runs.scope_text import describe_scope
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict
 from conclave.smt.effort import BOUNDED, INDUCTION
 
 SOLVER_SECONDS = 60.0
 """The default time limit of the solvers if the model has too many initial states for the explorer."""
-ALL_DECIDED = "the search ended when all that was asked was decided; add --exhaustive to search on"
-TOO_MANY_STATES = (
-    "it needs all states, and these will probably not fit into memory; add --exhaustive to search on, with --disk DIR "
-    "if need be"
+ALL_DECIDED = Stop(
+    Cause.NOT_NEEDED, "the search ended when all that was asked was decided; add --exhaustive to search on"
 )
-MEMORY_DIVISOR = 4
-"""Bounded model checking may use ``memory // MEMORY_DIVISOR`` bytes until the explorer needs them."""
-_POLL_SECONDS = 0.1
-"""Polling interval of the explorer while it is paused."""
+TOO_MANY_STATES = Stop(
+    Cause.MEMORY,
+    "it needs all states, and these will probably not fit into memory; add --exhaustive to search on, with --disk DIR "
+    "if need be",
+)
+GIVE_UP_SECONDS = 120.0
+"""After this time, the other engines are not expected to decide an open temporal property."""
+_MIN_EXPECTED_FACTOR = 1.5
+"""Whatever the forecast says, a search that is still running is expected to take this many times as long."""
+_TICK_SECONDS = 0.1
+"""Interval between two decisions of the scheduler."""
 
 
 class AutoEngine(Engine):
@@ -55,25 +60,19 @@ class AutoEngine(Engine):
         explorer = engines()[EXPLORER]
         if request.options or request.has_company:
             return explorer.check(request)
-        problem = too_many_initial(request.model)
-        if problem:
-            return _check_with_solvers(request, problem)
-        if request.threads == 1 or request.memory < MEMORY_DIVISOR * MIN_WORKER_BYTES or not has_spare_core():
+        if too_many_initial(request.model):
+            return _check_with_solvers(request)
+        if request.threads == 1 or request.memory < 4 * MIN_WORKER_BYTES or not has_spare_core():
             return explorer.check(request)
         return Portfolio(request).check(explorer)
 
 
-def _with_proofs(request: Request) -> Request:
-    return replace(request, options={TRY_PROOFS.name: True})
-
-
-def _check_with_solvers(request: Request, problem: str) -> Run:
+def _check_with_solvers(request: Request) -> Run:
     if request.deadline.seconds is None:
         BoundedSearchEngine().prepare(request)  # fail early if compiling would take minutes
         request = replace(request, deadline=Deadline(SOLVER_SECONDS))
-    result = run_engine(_with_proofs(request), BOUNDED)
-    if all(verdict.outcome is not Outcome.UNKNOWN for verdict in result.verdicts):
-        problem, _, _remedy = problem.partition("; ")
+    result = run_engine(replace(request, options={TRY_PROOFS.name: True}), BOUNDED)
+    problem = too_many_initial(request.model, with_remedy=any(verdict.cause for verdict in result.verdicts))
     return replace(result, notes=(*result.notes, f"{BOUNDED} and {INDUCTION} worked alone: {problem}"))
 
 
@@ -81,93 +80,116 @@ class Portfolio:
     """Runs the explorer in this process and other engines in workers, and merges their verdicts."""
 
     def __init__(self, request: Request) -> None:
-        deadline = Deadline(request.deadline.seconds, request.deadline.started)
-        self._request = request
-        self._explorer_request = replace(request, deadline=deadline, on_progress=self._on_progress)
-        self._explorer_violations: tuple[str, ...] = ()
-        self._has_all_states = False
+        self._request, self._deadline = request, Deadline(request.deadline.seconds, request.deadline.started)
+        self._progress = Progress(request.title, 0, 0, 0, 0, 0, request.memory, 0, 0)
+        self._statuses = {name: EngineStatus(engine.role) for name, engine in engines().items() if engine.role}
+        self._schedule = Schedule()
+        self._workers: dict[str, PortfolioWorker] = {}
         self._received: list[WorkerVerdict] = []
         self._decoded: list[Verdict | None] = []
-        self._stop_reason = ALL_DECIDED
-        self._scheduler = PortfolioScheduler(request, self._on_verdict)
-        self._memory = request.memory // MEMORY_DIVISOR
-        self._worker = PortfolioWorker(
-            _with_proofs(request), BOUNDED, self._memory, self._on_verdict, may_wait=lambda: self._scheduler.is_near_end
-        )
+        self._stop = ALL_DECIDED
 
     def check(self, explorer: Engine) -> Run:
+        request, is_over = self._request, threading.Event()
+        partial_results: list[Run] = []
+        ticker = threading.Thread(target=self._tick_until, args=(is_over,), daemon=True)
+        ticker.start()
         try:
-            result = explorer.check(self._explorer_request)
-            if self._request.deadline.remaining == 0:
+            callbacks: dict[str, Any] = {"on_progress": self._on_progress, "on_partial_result": partial_results.append}
+            result = explorer.check(replace(request, deadline=self._deadline, **callbacks))
+            if request.deadline.remaining == 0:
                 cancel_alarm()
-        except (GaveUp, KeyboardInterrupt):
-            if self._request.deadline.remaining != 0:
+        except (GaveUp, KeyboardInterrupt) as problem:
+            is_cancelled = self._deadline.is_cancelled and isinstance(problem, OutOfTime)
+            if request.deadline.remaining != 0 and not is_cancelled:
                 raise
             cancel_alarm()  # the workers' verdicts still count
-            reason = f"out of time after {self._request.deadline.elapsed:.0f} s; give more with --seconds"
-            result = all_unknown(self._request, EXPLORER, reason)
+            result = all_unknown(request, EXPLORER, out_of_time(request.deadline), partial_results)
         finally:
-            self._worker.stop()
-            self._scheduler.stop()
+            is_over.set()
+            ticker.join()
+            for worker in self._workers.values():
+                worker.stop()
         return self._merge(result)
 
-    # Callbacks during the search.
+    # During the search.
 
-    def _on_verdict(self, message: WorkerVerdict) -> None:
-        """Record a worker's verdict. Called from a background thread."""
-        self._received.append(message)
-        self._stop_if_decided()
+    def _tick_until(self, is_over: threading.Event) -> None:
+        """Apply the scheduler's decisions. This runs in a thread, since the explorer does not always report."""
+        last = time.perf_counter()
+        while not is_over.wait(_TICK_SECONDS):
+            interval, last = time.perf_counter() - last, time.perf_counter()
+            for name, worker in self._workers.items():
+                status = advanced(self._statuses[name], name in self._schedule.running, interval)
+                is_promising = worker.progress is not None and worker.progress.is_promising
+                self._statuses[name] = replace(status, is_finished=worker.is_finished, is_promising=is_promising)
+            seconds = self._deadline.elapsed
+            expected = max(self._progress.expected_seconds, _MIN_EXPECTED_FACTOR * seconds)
+            explorer = replace(self._progress, seconds=seconds, expected_seconds=expected)
+            self._apply(schedule(explorer, self._statuses, self._schedule, interval))
+            self._stop_if_decided()
+
+    def _apply(self, new: Schedule) -> None:
+        old, self._schedule = self._schedule, new
+        for name in new.running - self._workers.keys():
+            role = self._statuses[name].role
+            request, memory = (
+                replace(self._request, options=role.options),
+                int(role.memory_share * self._request.memory),
+            )
+            self._workers = {**self._workers, name: PortfolioWorker(request, name, memory, self._received.append)}
+        for name in old.running ^ new.running:
+            self._workers[name].set_paused(name not in new.running)
+        for name in (new.stopped - old.stopped) & self._workers.keys():
+            self._workers[name].stop()
 
     def _on_progress(self, progress: Progress) -> None:
-        """Handle the explorer's progress report, and block while the scheduler gives priority to another engine."""
-        if progress.has_all_states or progress.memory > progress.limit - self._memory:
-            self._worker.stop()
-        self._explorer_violations = progress.violated or self._explorer_violations
-        self._has_all_states |= progress.has_all_states
+        """Handle the explorer's progress report, and block while the scheduler lets it wait."""
+        known = self._progress
+        if progress.has_all_states:  # the graph is being built; these reports have no forecast and no violations
+            progress = replace(progress, expected_seconds=known.expected_seconds, violated=known.violated)
+        self._progress = progress
         self._forward_progress(progress)
-        while self._scheduler.should_pause(progress) and self._explorer_request.deadline.remaining != 0:
-            time.sleep(_POLL_SECONDS)
+        while self._schedule.explorer_waits and self._deadline.remaining != 0:
+            time.sleep(_TICK_SECONDS)
             try:
                 check_deadlines()
             except GaveUp:  # the explorer notices the deadline itself and reports its progress
                 return
-            self._forward_progress(
-                replace(progress, seconds=self._request.deadline.elapsed, activity=self._scheduler.phase, memory=0)
-            )
+            reports = [worker.progress for name, worker in self._workers.items() if name in self._schedule.running]
+            activity = next((report.activity for report in reports if report is not None), "")
+            self._forward_progress(replace(progress, seconds=self._deadline.elapsed, activity=activity, memory=0))
 
     def _forward_progress(self, progress: Progress) -> None:
-        self._scheduler.update(progress)
-        self._stop_if_decided()
         refuted = [v.property for v in self._worker_verdicts() if v.outcome is Outcome.VIOLATED]
         if self._request.on_progress is not None:
             violated = tuple(dict.fromkeys([*progress.violated, *refuted]))
             self._request.on_progress(replace(progress, violated=violated))
 
     def _stop_if_decided(self) -> None:
-        """Stop the explorer, by zeroing its deadline, once it can decide nothing more in the available memory."""
-        chosen, latest = self._explorer_request.selection, {m.property: m for m in list(self._received)}
-        requested = {p.name for p in chosen.states} | {p.name for p, _ in chosen.temporal}
-        if chosen.errors:
-            requested.add(NO_MODEL_ERROR.name)
-        has_error = any(m.outcome is Outcome.MODEL_ERROR for m in latest.values())
-        if requested <= {*self._explorer_violations}:
-            return  # the explorer stops by itself once it has the clearest counterexample
-        todo = requested - latest.keys() - {*self._explorer_violations} - self._scheduler.left_out
-        if self._has_all_states:
-            todo &= {prop.name for prop, _ in chosen.temporal}
-        temporal = {p.name for p, _ in chosen.temporal} if self._scheduler.is_exhausted else set()
-        # The rest can only be decided by a complete search, which will not fit into memory.
-        hopeless = (
-            bool(latest or temporal) and todo <= {NO_MODEL_ERROR.name, *temporal} and self._scheduler.will_not_fit()
+        """Stop the explorer once it can decide nothing more in the available memory."""
+        chosen, progress, received = self._request.selection, self._progress, list(self._received)
+        temporal = {prop.name for prop, _ in chosen.temporal}
+        requested = (
+            {prop.name for prop in chosen.states} | temporal | ({NO_MODEL_ERROR.name} if chosen.errors else set())
         )
-        if has_error or not todo or hopeless:
-            self._stop_reason = TOO_MANY_STATES if todo and not has_error else ALL_DECIDED
-            self._explorer_request.deadline.seconds = 0.0
+        if requested <= {*progress.violated}:
+            return  # the explorer stops by itself once it has the clearest counterexample
+        left_out = (name for worker in self._workers.values() if worker.progress for name in worker.progress.left_out)
+        todo = requested - {*progress.violated, *left_out, *(message.property for message in received)}
+        todo &= temporal if progress.has_all_states else requested
+        is_exhausted = self._deadline.elapsed > GIVE_UP_SECONDS and not self._schedule.explorer_waits
+        needs_all_states = {NO_MODEL_ERROR.name, *(temporal if is_exhausted else ())}
+        is_hopeless = not progress.will_fit and todo <= needs_all_states and bool(received or todo & temporal)
+        has_error = any(message.outcome is Outcome.MODEL_ERROR for message in received)
+        if has_error or (received and not todo) or is_hopeless:
+            self._stop = TOO_MANY_STATES if todo and not has_error else ALL_DECIDED
+            self._deadline.is_cancelled = True
 
     def _worker_verdicts(self) -> list[Verdict]:
         """Return the workers' verdicts so far, and report new violations to the request's callback."""
         for message in self._received[len(self._decoded) :]:
-            verdict = self._worker.decode(message)
+            verdict = decode(message, self._request.model)
             is_new = all(v is None or v.property != message.property for v in self._decoded)
             self._decoded.append(verdict)
             if is_new and verdict is not None and verdict.outcome is Outcome.VIOLATED and self._request.on_verdict:
@@ -191,39 +213,26 @@ class Portfolio:
             raise ConclaveError(f"{EXPLORER} and {missed.engine} contradict each other about {missed.property}")
         best = {v.property: v for v in sorted(others, key=lambda v: -len(v.trace or ()))}
         decided = [v.property for v in result.verdicts if not v.is_final and v.property in best]
-        was_stopped = self._explorer_request.deadline.seconds != self._request.deadline.seconds
-        if not decided and self._stop_reason == ALL_DECIDED:
+        if not decided and self._stop is ALL_DECIDED:
             return result
-        reason = (
-            STOPPED_AT_ERROR
-            if NO_MODEL_ERROR.name in decided and best[NO_MODEL_ERROR.name].trace is not None
-            else self._stop_reason
-        )
-        verdicts = [
-            best[verdict.property]
-            if verdict.property in decided
-            else replace(verdict, reason=reason)
-            if not verdict.is_final and was_stopped
-            else verdict
-            for verdict in result.verdicts
-        ]
+        has_error = NO_MODEL_ERROR.name in decided and best[NO_MODEL_ERROR.name].trace is not None
+        stop = (STOPPED_AT_ERROR if has_error else self._stop)._asdict() if self._deadline.is_cancelled else {}
+        verdicts = [v if v.is_final else best.get(v.property, replace(v, **stop)) for v in result.verdicts]
         requested = [v for v in verdicts if v.property != NO_MODEL_ERROR.name]
         is_proved = all(v.outcome is Outcome.HOLDS for v in requested) and any(v.engine == BDD for v in requested)
-        if (
-            is_proved and not self._request.selection.errors
-        ):  # model errors were not requested, so "unknown" is no failure
+        if is_proved and not self._request.selection.errors:  # then an unknown about model errors is no failure
             verdicts = [v for v in verdicts if v.outcome is not Outcome.UNKNOWN]
         by_engine: dict[str, list[str]] = {}
         for name in decided:
-            by_engine.setdefault(_credit(result, best[name]), []).append(name)
+            by_engine.setdefault(_credit(best[name]), []).append(name)
         notes = (f"{', '.join(names)}: {credit}" for credit, names in by_engine.items())
         return replace(result, verdicts=tuple(verdicts), notes=(*result.notes, *notes))
 
 
-def _credit(result: Run, verdict: Verdict) -> str:
+def _credit(verdict: Verdict) -> str:
     """Describe which engine decided a property and, for a BDD proof, its scope."""
     credit = f"decided by {verdict.engine}, which searched beside the explorer"
-    scope = verdict.scope.removeprefix(describe_scope(result.model)).removeprefix(", ")
+    scope = ", ".join(verdict.extent.details)
     return f"{credit}: {scope}" if verdict.engine == BDD and verdict.outcome is Outcome.HOLDS else credit
 
 

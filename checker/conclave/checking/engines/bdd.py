@@ -5,7 +5,7 @@ from __future__ import annotations
 from importlib.util import find_spec
 
 from conclave.base.errors import UsageError
-from conclave.checking.engine import BDD, Engine
+from conclave.checking.engine import BDD, Engine, PortfolioRole
 from conclave.checking.engines.symbolic import CERTIFICATE
 from conclave.runs.request import Request
 from conclave.runs.verdict import Run
@@ -30,6 +30,7 @@ class BddEngine(Engine):
     )
     options = (CERTIFICATE,)
     can_prove = True
+    role = PortfolioRole(trial_seconds=6, memory_share=0.5, outlasts_search=True) if has_bdd_library() else None
 
     def check(self, request: Request) -> Run:
         require_bdd_library()

@@ -7,13 +7,14 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.deadline import GaveUp, Interrupted, interruptible
+from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.checking.certificates.writing import parameters_except_n, write_every_n_certificate
 from conclave.checking.engine import Engine
 from conclave.checking.engines.symbolic import CERTIFICATE
 from conclave.checking.verdicts.small_instances import small_violations
 from conclave.checking.verdicts.termination import TerminationVerdicts
+from conclave.checking.verdicts.unknown import stopped_by
 from conclave.language.coordination import FILES
 from conclave.language.formula import Formula, is_ctl
 from conclave.language.lemmas import check_lemma_targets
@@ -22,7 +23,7 @@ from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.language.sizes import open_sizes
 from conclave.runs.property_selection import state_properties, temporal_properties
 from conclave.runs.request import Request
-from conclave.runs.scope_text import describe_scope
+from conclave.runs.scope_text import Extent, Method
 from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
 
 if TYPE_CHECKING:
@@ -55,7 +56,7 @@ class EveryNEngine(Engine):
         names = [prop.name for prop in state_properties(request.model)]
         names += [prop.name for prop in temporal_properties(request.model)]
         check_lemma_targets(request.model, names)
-        builder = VerdictBuilder(self.name, describe_proof_scope(request.model))
+        builder = VerdictBuilder(self.name, request.model, proof_extent(request.model))
         verdicts: list[Verdict] = []
         notes: list[str] = []
         interrupted = False
@@ -76,13 +77,11 @@ class EveryNEngine(Engine):
             _check_predicates(request)
             raise
         except GaveUp as problem:
-            is_late = request.deadline.remaining == 0
-            interrupted = isinstance(problem, Interrupted) and not is_late
-            timeout = f"out of time after {request.deadline.elapsed:.0f} s; give more with --seconds"
-            reason = timeout if is_late else str(problem)
+            stop = stopped_by(problem, request.deadline)
+            interrupted = stop.cause is Cause.INTERRUPT
             undecided = [*invariants, *liveness][len(verdicts) :]
-            verdicts += [builder.build(prop, Outcome.UNKNOWN, reason) for prop in undecided]
-        if any(verdict.reason.startswith("no proof found") for verdict in verdicts):
+            verdicts += [builder.unknown(prop, stop) for prop in undecided]
+        if any(verdict.cause is Cause.INCONCLUSIVE for verdict in verdicts):
             _check_predicates(request)
         verdicts = _test_proofs(request, verdicts)
         given = request.model.parameters.get("n")
@@ -113,11 +112,9 @@ def translation_error(model: Model) -> str | None:
     return None
 
 
-def describe_proof_scope(model: Model) -> str:
-    """Return a text such as "all interleavings, every n, at most 1 crash, runs without a model error"."""
-    scope = describe_scope(model).replace(f"n={model.parameters.get('n')}", "every n", 1)
+def proof_extent(model: Model) -> Extent:
     files = " in which no client has a second file" if FILES in open_sizes(model) else ""
-    return f"{scope}, runs without a model error{files}"
+    return Extent(Method.EVERY_N, details=(f"runs without a model error{files}",))
 
 
 def _check_predicates(request: Request) -> None:

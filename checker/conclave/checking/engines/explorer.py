@@ -8,14 +8,14 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import GaveUp, NoProcessor, cancel_alarm, uninterrupted
+from conclave.base.deadline import Cause, GaveUp, NoProcessor, cancel_alarm, uninterrupted
 from conclave.base.errors import UsageError
 from conclave.checking.engine import EXPLORER, Engine
 from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped
 from conclave.language.tables import has_tables
 from conclave.runs.memory_limit import memory_remedy
 from conclave.runs.request import Option, Request
-from conclave.runs.verdict import Run
+from conclave.runs.verdict import Run, Stop
 from conclave.search.persistence import CHECKPOINT_SECONDS, Persistence, SourceInfo
 
 if TYPE_CHECKING:
@@ -86,23 +86,27 @@ class ExplorerEngine(Engine):
                 for_graph=bool(chosen.temporal or bounds or chances),
             )
         except NoProcessor as problem:
-            return all_unknown(request, self.name, f"{problem}; give more with --seconds, or leave --cluster out")
+            reason = f"{problem}; give more with --seconds, or leave --cluster out"
+            return all_unknown(request, self.name, Stop(Cause.TIME, reason))
         except GaveUp as problem:
             return compilation_stopped(request, self.name, problem)
         except MemoryError as problem:
             remedy = f"{memory_remedy()}, go on with --disk DIR, or choose smaller parameters"
-            return all_unknown(request, self.name, f"out of memory before the search could begin: {problem}; {remedy}")
+            reason = f"out of memory before the search could begin: {problem}; {remedy}"
+            return all_unknown(request, self.name, Stop(Cause.MEMORY, reason))
         from conclave.audit.by_coverage import audit_search
 
         is_done = False
         try:
             result = _state_results(exploration)
+            if exploration.is_complete and not has_tables(request.model):  # the steps of actors are not compiled
+                result = replace(result, unreached=audit_search(exploration))
+                if request.on_partial_result is not None:
+                    request.on_partial_result(replace(result, left_out={**result.left_out, **chosen.left_out}))
             if chosen.temporal or bounds or chances:
                 from conclave.checking.verdicts.graph_analysis import analyze_graph
 
                 result = analyze_graph(exploration, result, bounds, _probability_query(request) if chances else None)
-            if exploration.is_complete and not has_tables(request.model):  # the steps of actors are not compiled
-                result = replace(result, unreached=audit_search(exploration))
             warn_if_trivial(exploration)
             is_done = exploration.is_over and not result.interrupted
         finally:

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import GaveUp, check_deadlines, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count, plural
-from conclave.checking.engine import Engine
+from conclave.checking.engine import Engine, PortfolioRole
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
 from conclave.language.parameter_text import shown_parameters
@@ -27,7 +27,7 @@ from conclave.runs.random_states import random_initial_state
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Option, Request
-from conclave.runs.scope_text import belongs_to_environment, describe_scope
+from conclave.runs.scope_text import Extent, Method, belongs_to_environment
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
 from conclave.search.random_walk import Walker
@@ -61,8 +61,8 @@ class Simulation:
         self.runs = self.longest = 0
         steps, seed = request.option(STEPS), request.option(SEED)
         self._run_text = f"random run{{}} of up to {plural(steps, 'step')}"
-        scope = describe_scope(request.model).replace("all interleavings", self._run_text.format("s"), 1)
-        self._builder = VerdictBuilder(SimulateEngine.name, f"{scope}, seed {seed}", finds_shortest=False)
+        extent = Extent(Method.RANDOM_RUNS, steps=steps, details=(f"seed {seed}",))
+        self._builder = VerdictBuilder(SimulateEngine.name, request.model, extent, finds_shortest=False)
         self._random, self._walker = Random(seed), Walker(native, self.properties, steps, self._on_pause)
         self._pack = lru_cache(lambda state: native.layout.pack(native.system.encode(state)))
         self._reported_at = time.perf_counter()
@@ -73,8 +73,12 @@ class Simulation:
         requested = {prop for prop in self.properties if prop.name not in self.left_out}
         if self.request.selection.errors or not requested:
             requested.add(NO_MODEL_ERROR)
-        while self.runs != runs and requested - self.violations.keys():
+        # After an overflow of an open size, the runs start again with more capacity.
+        while self.runs != runs and requested - self.violations.keys() and not self._has_overflowed():
             self._run_once()
+
+    def _has_overflowed(self) -> bool:
+        return any(verdict.overflow and verdict.overflow.size.is_open for verdict in self.violations.values())
 
     def verdicts(self) -> Iterator[Verdict]:
         reason = f"no violation in {format_count(self.runs)} {self._run_text.format('' if self.runs == 1 else 's')}"
@@ -187,6 +191,7 @@ class SimulateEngine(Engine):
     name = "simulate"
     summary = "random runs, for models that are too large for the others: finds violations, proves nothing"
     options = (RUNS, STEPS, SEED)
+    role = PortfolioRole(0, 0.125, start_seconds=10, max_idle_seconds=20, options={RUNS.name: 10**12})
 
     def check(self, request: Request) -> Run:
         from conclave.compiler.compile import compile_model

@@ -10,10 +10,10 @@ from functools import lru_cache, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from conclave.base.deadline import GaveUp, interruptible
+from conclave.base.deadline import Cause, GaveUp, OutOfTime, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
-from conclave.checking.engine import EXPLORER, Engine
+from conclave.checking.engine import EXPLORER, Engine, PortfolioRole
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
 from conclave.compiler.size_limits import compile_limits
@@ -21,8 +21,8 @@ from conclave.language.formula import is_ctl
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.runs.request import Option, Request
-from conclave.runs.scope_text import describe_scope
-from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
+from conclave.runs.scope_text import Extent, Method
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
 from conclave.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort
 
 if TYPE_CHECKING:
@@ -127,8 +127,8 @@ class SymbolicEngine(Engine):
         left_out = {**chosen.left_out, **inapplicable_properties(states, system)}
         props: list[Property | TemporalProperty] = [*states, *formulas]
         by_name = {prop.name: prop for prop in props if prop.name not in left_out}
-        builder = VerdictBuilder(self.name, describe_scope(request.model))
-        verdicts = {name: builder.build(prop, Outcome.UNKNOWN, "interrupted") for name, prop in by_name.items()}
+        builder = VerdictBuilder(self.name, request.model)
+        verdicts = {name: builder.unknown(prop, Stop(Cause.INTERRUPT, "interrupted")) for name, prop in by_name.items()}
         notes: list[str] = []
         audit = RandomRunAudit(system, states)
         stages = self.stages(request, _full_effort(request))
@@ -143,11 +143,10 @@ class SymbolicEngine(Engine):
                 verdict, result = lasso_verdict(query, prop, formulas[prop], effort)
             if result.outcome is Outcome.HOLDS:
                 audit.confirm([name], request.deadline.elapsed)
-            if result.interrupted and request.deadline.remaining == 0:
-                verdict = replace(verdict, reason=f"out of time after {request.deadline.elapsed:.0f} s")
-            elif verdict.reason.startswith("out of time"):  # the reason counts only the seconds of the last stage
-                _, comma, so_far = verdict.reason.partition(", ")
-                verdict = replace(verdict, reason=f"out of time after {request.deadline.elapsed:.0f} s{comma}{so_far}")
+            if verdict.cause is Cause.TIME or (result.interrupted and request.deadline.remaining == 0):
+                searched = "within" if isinstance(prop, Property) else "by a lasso of up to"
+                so_far = "" if result.depth is None else f", no violation {searched} {result.depth} steps"
+                verdict = replace(verdict, cause=Cause.TIME, reason=f"{OutOfTime.after(request.deadline)}{so_far}")
             if certificate is not None and isinstance(prop, Property):
                 verdict, note = _attach_certificate(certificate, request, engines, prop, verdict, result)
                 notes.append(note)
@@ -163,7 +162,7 @@ class SymbolicEngine(Engine):
             shown_parameters(request.model),
             tuple(verdicts.values()),
             notes=tuple(notes),
-            interrupted=any(verdict.reason.startswith("interrupted") for verdict in verdicts.values()),
+            interrupted=any(verdict.cause is Cause.INTERRUPT for verdict in verdicts.values()),
             left_out=left_out,
         )
 
@@ -244,10 +243,10 @@ def state_verdict(query: SymbolicQuery, k: int, effort: Effort) -> tuple[Verdict
     by_method = f"by Z3 and a list of {format_count(result.listed)} states" if result.listed else "by Z3"
     if result.method and not result.listed and result.outcome is not Outcome.UNKNOWN:
         by_method = f"by {result.method}"
-    builder = VerdictBuilder(method, f"{describe_scope(model)}, {by_method}", result.is_shortest, horizon)
+    builder = VerdictBuilder(method, model, Extent(Method.SYMBOLIC, details=(by_method,)), result.is_shortest, horizon)
     is_trivial = result.outcome is Outcome.HOLDS and query.engines.system.predicates[k].is_always_true
     vacuous = prop.lacking.missing if is_trivial and prop.lacking is not None else None
-    verdict = builder.build(prop, result.outcome, result.reason, vacuous=vacuous)
+    verdict = builder.build(prop, result.outcome, result.reason, vacuous=vacuous, cause=result.cause)
     if result.initial is not None:
         trace = replay(query.model_of(result), result.initial, result.steps)
         if trace.fault is not None:
@@ -289,10 +288,10 @@ def lasso_verdict(
         if query.growing is not None and not (by_ends and by_ends.listed)
         else " and ".join(query.engines.system.horizon)
     )
-    builder = VerdictBuilder(BOUNDED, f"{describe_scope(model)}, by Z3", horizon=cut)
+    builder = VerdictBuilder(BOUNDED, model, Extent(Method.SYMBOLIC, details=("by Z3",)), horizon=cut)
 
     def verdict_of(result: SymbolicResult) -> tuple[Verdict, SymbolicResult]:
-        verdict = builder.build(prop, result.outcome, result.reason)
+        verdict = builder.build(prop, result.outcome, result.reason, cause=result.cause)
         if result.initial is not None:
             verdict = confirm_violation(
                 verdict, replay(query.model_of(result), result.initial, result.steps, result.loop_start), prop, formula
@@ -301,7 +300,7 @@ def lasso_verdict(
 
     if by_ends is not None and by_ends.outcome is Outcome.HOLDS and cut and not _holds_at_horizon(query, formula, half):
         reason = f"runs may get to the horizon without what is owed; use --engine {EXPLORER}"
-        return verdict_of(replace(by_ends, outcome=Outcome.UNKNOWN, reason=reason))
+        return verdict_of(replace(by_ends, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason))
     if by_ends is not None and (by_ends.outcome in (Outcome.HOLDS, Outcome.VIOLATED) or by_ends.interrupted):
         with suppress(ReplayError):  # the run may have satisfied the formula before its final state
             return verdict_of(by_ends)
@@ -346,6 +345,7 @@ class BoundedSearchEngine(SymbolicEngine):
     name = BOUNDED
     summary = "bounded model checking: all runs of up to --depth rounds of steps, with Z3 or CaDiCaL"
     options = (*SymbolicEngine.options, TRY_PROOFS)
+    role = PortfolioRole(trial_seconds=15, memory_share=0.25, options={TRY_PROOFS.name: True})
 
     def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
         """Start with small depths, so that a hard property does not delay the others."""

@@ -1,132 +1,86 @@
-"""The portfolio scheduler: starts BDDs and random simulation once the explorer is far from finishing.
+"""The portfolio scheduler: a pure function from what the engines have reported to which of them work.
 
-These engines take cores from the explorer. While its states will probably fit into memory, BDDs get a short trial and
-continue only if a proof looks likely. Both get full time slices if the states will not fit or the explorer is slow.
+The explorer decides everything if it gets to the end, so all other work is speculative. It is paid from one budget
+(``runs/forecast.py``), a share of the time that the explorer is expected to take. The explorer waits only for an engine
+that reports a proof as likely. If the states will not fit into memory, the others are the only hope and have no budget.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from dataclasses import replace
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
 
-from conclave.base.deadline import Deadline
-from conclave.checking.engine import BDD, PHASE_CONFIRM
-from conclave.checking.engines.bdd import has_bdd_library
-from conclave.checking.portfolio.worker import HEAD_START_SECONDS, PortfolioWorker, WorkerVerdict
-from conclave.runs.forecast import Forecast
+from conclave.checking.engine import PortfolioRole
+from conclave.runs.forecast import speculation_budget
 from conclave.runs.progress import Progress
-from conclave.runs.request import Request
 
-SIMULATE = "simulate"
-FAR_FACTOR = 3
-"""The explorer is far from finishing if the forecast exceeds its current state count by this factor."""
-TRUST_SECONDS = 10.0
-"""A forecast that the explorer is nearly done is trusted only this early in the search."""
-SLOW_SECONDS = 30.0
-"""After this time, the explorer counts as far from finishing regardless of the forecast."""
-TRIAL_SECONDS = 5.0
-"""After this time, unpromising BDDs yield to an explorer whose states will fit."""
-MAX_PAUSE_SECONDS = 45.0
-"""How long the explorer pauses for promising BDDs. Afterwards, all engines run in parallel."""
-SIMULATE_SECONDS = 20.0
-GIVE_UP_SECONDS = 120.0
-"""After this time, the other engines are no longer expected to decide an open temporal property."""
-BYTES_PER_STATE = 25
-"""Memory per forecast state. A state takes 10 to 16 bytes, and the forecast is too low by at least half."""
+MIN_REMAINING_SECONDS = 6.0
+"""No engine starts or resumes if the explorer is expected to end sooner than this."""
+MIN_SLICE_SECONDS = 1.0
+"""No engine starts or resumes for less than this."""
+SLOWDOWN = 1 / 3
+"""Seconds that the explorer loses for each second in which another engine shares its cores."""
+LATER_SHARE = 0.1
+"""After its trial, an engine without progress works for this share of the elapsed time."""
 
 
-class PortfolioScheduler:
-    """Starts and stops the BDD and simulation workers according to the explorer's progress.
+@dataclass(frozen=True)
+class EngineStatus:
+    """What is known of an engine beside the explorer. ``idle_seconds`` counts its work since it last was promising."""
 
-    on_verdict: called with each worker's verdicts, from a background thread.
-    is_near_end: whether the forecast says that the explorer is nearly done.
-    left_out: the properties that turned out not to apply to this configuration.
+    role: PortfolioRole
+    is_running: bool = False
+    is_finished: bool = False
+    is_promising: bool = False
+    idle_seconds: float = 0.0
+
+
+@dataclass(frozen=True)
+class Schedule:
+    """The engines that work, and those that end permanently; all others pause.
+
+    delay: the seconds that all speculation has cost the explorer so far.
     """
 
-    def __init__(self, request: Request, on_verdict: Callable[[WorkerVerdict], None]) -> None:
-        self._request, self._on_verdict, self._forecast = request, on_verdict, Forecast()
-        self._clock: Deadline | None = None
-        self._bdd: PortfolioWorker | None = None
-        self._simulator: PortfolioWorker | None = None
-        self._state_bytes: float = BYTES_PER_STATE
-        self.is_near_end = False
-        self._is_postponed, self._promised_at = False, 0.0
-        self.left_out = frozenset[str]()
+    running: frozenset[str] = frozenset()
+    stopped: frozenset[str] = frozenset()
+    explorer_waits: bool = False
+    delay: float = 0.0
 
-    def update(self, progress: Progress) -> None:
-        """Update the forecast from the explorer's progress, and start or stop workers accordingly."""
-        request, memory = self._request, self._request.memory
-        if progress.memory and progress.states and not progress.has_all_states:
-            self._forecast.record(progress)
-            # With symmetry reduction, most states take no memory.
-            self._state_bytes = min(BYTES_PER_STATE, 2 * progress.memory / progress.states)
-            self.is_near_end = (
-                progress.seconds < TRUST_SECONDS and 0 < self._forecast.states <= FAR_FACTOR * progress.states
-            )
-        if self._clock is None:
-            is_time = progress.seconds > HEAD_START_SECONDS or progress.memory > memory // 4
-            if (
-                not (is_time and self._forecast.states > FAR_FACTOR * progress.states)
-                and progress.seconds < SLOW_SECONDS
-            ):
-                return
-            self._clock = Deadline()
-            self._start_bdd()
-        self.left_out |= frozenset() if self._bdd_progress is None else self._bdd_progress.left_out
-        if self._is_promising or (self.phase and self._bdd_progress is None):  # compiling is not part of the trial
-            self._promised_at = self._elapsed
-        if progress.memory > memory // 2 and not self.should_pause(progress):
-            self._is_postponed = False
-            self.stop()
-        elif self.will_not_fit() or self._elapsed > MAX_PAUSE_SECONDS:
-            if self._is_postponed:
-                self._start_bdd()
-            if self._simulator is None and self.phase != PHASE_CONFIRM and self._elapsed > TRIAL_SECONDS:
-                brief = replace(request, deadline=Deadline(SIMULATE_SECONDS))
-                self._simulator = PortfolioWorker(brief, SIMULATE, memory // 8, self._on_verdict, is_eager=True)
-        elif self._elapsed > self._promised_at + TRIAL_SECONDS and self._bdd is not None and self.phase:
-            self._bdd.stop()
-            self._is_postponed = True
 
-    def should_pause(self, progress: Progress) -> bool:
-        """Return whether the explorer should yield to a BDD proof that is likely or is the only hope."""
-        if self.phase and self._elapsed < TRIAL_SECONDS and self.will_not_fit():
-            return True
-        is_tight = progress.memory > self._request.memory // 2
-        return self._is_promising and (self.phase == PHASE_CONFIRM or self._elapsed < MAX_PAUSE_SECONDS or is_tight)
+def schedule(explorer: Progress, engines: Mapping[str, EngineStatus], last: Schedule, interval: float) -> Schedule:
+    """Return the schedule for the next moment, given the ``last`` one, which was in force for ``interval`` seconds."""
+    delay = last.delay + interval * (1.0 if last.explorer_waits else SLOWDOWN * len(last.running))
+    credit = speculation_budget(explorer.expected_seconds) - delay if explorer.will_fit else float("inf")
+    live = {name: status for name, status in engines.items() if not status.is_finished and name not in last.stopped}
+    crowded = {name for name, status in live.items() if _is_in_the_way(explorer, status.role)}
+    promising = frozenset(name for name, status in live.items() if status.is_promising)
+    stopped = last.stopped | (crowded - promising)
+    if promising and (credit > 0 or promising & crowded):
+        return Schedule(promising, stopped, True, delay)
+    trying = {name for name, status in live.items() if _may_try(explorer, status, credit)}
+    return Schedule((promising | trying) - stopped, stopped, False, delay)
 
-    @property
-    def phase(self) -> str:
-        """The current phase of the BDD worker, or "" if it is not running."""
-        if self._bdd is None or self._bdd.is_finished:
-            return ""
-        return "decision diagrams" if self._bdd_progress is None else self._bdd_progress.activity
 
-    @property
-    def is_exhausted(self) -> bool:
-        return self._elapsed > max(GIVE_UP_SECONDS, self._promised_at + TRIAL_SECONDS)
+def advanced(status: EngineStatus, is_running: bool, interval: float) -> EngineStatus:
+    """Return the status of an engine after ``interval`` seconds in which it worked or paused."""
+    idle_seconds = 0.0 if status.is_promising else status.idle_seconds + interval * is_running
+    return replace(status, is_running=is_running, idle_seconds=idle_seconds)
 
-    def will_not_fit(self) -> bool:
-        return self._clock is not None and self._forecast.states * self._state_bytes > self._request.memory
 
-    def stop(self) -> None:
-        for worker in (self._bdd, self._simulator):
-            if worker is not None:
-                worker.stop()
+def _is_in_the_way(explorer: Progress, role: PortfolioRole) -> bool:
+    """Return whether the explorer needs an engine's memory, or has done the engine's job."""
+    needs_memory = explorer.memory > explorer.limit * (1 - role.memory_share)
+    return needs_memory or (explorer.has_all_states and not role.outlasts_search)
 
-    def _start_bdd(self) -> None:
-        self._is_postponed = False
-        if has_bdd_library():
-            self._bdd = PortfolioWorker(self._request, BDD, self._request.memory // 2, self._on_verdict, is_eager=True)
 
-    @property
-    def _bdd_progress(self) -> Progress | None:
-        return None if self._bdd is None else self._bdd.progress
-
-    @property
-    def _is_promising(self) -> bool:
-        return bool(self.phase) and self._bdd_progress is not None and self._bdd_progress.is_promising
-
-    @property
-    def _elapsed(self) -> float:
-        return 0.0 if self._clock is None else self._clock.elapsed
+def _may_try(explorer: Progress, status: EngineStatus, credit: float) -> bool:
+    """Return whether an engine that has shown no progress gets time."""
+    role, slice_seconds = status.role, 0.0 if status.is_running else MIN_SLICE_SECONDS
+    if explorer.seconds < role.start_seconds or status.idle_seconds >= role.max_idle_seconds:
+        return False
+    if not explorer.will_fit:
+        return True
+    is_worth_starting = status.is_running or explorer.expected_seconds - explorer.seconds > MIN_REMAINING_SECONDS
+    allowance = role.trial_seconds + LATER_SHARE * explorer.seconds - status.idle_seconds
+    return is_worth_starting and min(allowance, credit / SLOWDOWN) > slice_seconds

@@ -1,4 +1,4 @@
-"""A portfolio worker: a second engine in its own process, started once the main engine has run for a few seconds.
+"""A portfolio worker: another engine in its own process, which the scheduler can pause.
 
 The process is spawned, not forked, because by then the search has threads and a large heap. It reloads the model from
 its source file, so a class defined in a notebook or in the main script gets no worker.
@@ -6,16 +6,12 @@ its source file, so a class defined in a notebook or in the main script gets no 
 
 from __future__ import annotations
 
-import os
 import pickle
-import resource
-import signal
 import sys
 import threading
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import partial
 from pathlib import Path
 from typing import cast
 
@@ -23,20 +19,15 @@ from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError
 from conclave.base.subprocess_worker import SubprocessWorker
-from conclave.base.waiting import POLL_SECONDS
 from conclave.checking.loading.find_model import loaded_from, models_in_file
 from conclave.checking.run_engine import run_engine
+from conclave.language.model import Model
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
 
-HEAD_START_SECONDS = 3.0
-"""How long the main engine runs alone. Most checks finish in that time."""
-FULL_PRIORITY_SECONDS = 15
-"""Processor time after which the worker lowers its priority. Most of its results come earlier."""
 MIN_WORKER_BYTES = 256 << 20
 """Minimum memory for which a worker is worth starting."""
-_MAX_NICENESS = 19
 
 
 def has_spare_core() -> bool:
@@ -57,73 +48,46 @@ class PortfolioWorker:
 
     memory: the memory limit of the process, in bytes.
     on_verdict: called with each verdict, from a background thread.
-    is_eager: start at once and keep full priority.
-    may_wait: the start is postponed while this returns True.
     """
 
-    def __init__(
-        self,
-        request: Request,
-        engine: str,
-        memory: int,
-        on_verdict: Callable[[WorkerVerdict], None],
-        is_eager: bool = False,
-        may_wait: Callable[[], bool] = lambda: False,
-    ) -> None:
-        self._may_wait = may_wait
+    def __init__(self, request: Request, engine: str, memory: int, on_verdict: Callable[[WorkerVerdict], None]) -> None:
         self.progress: Progress | None = None
-        self._is_eager = is_eager
-        self._request = request
-        self._engine = engine
-        self._memory = memory
-        self._on_verdict = on_verdict
-        self._stopped = threading.Event()
-        self._lock = threading.Lock()
         self._process: SubprocessWorker | None = None
-        self._thread = threading.Thread(target=self._listen, daemon=True)
+        job = make_job(request, engine, memory)
+        with suppress(OSError):  # no process can be started
+            self._process = None if job is None else SubprocessWorker(WorkerProcess, memory, shares_session=True)
+        self._thread = threading.Thread(target=self._listen, args=(job, on_verdict), daemon=True)
         self._thread.start()
 
-    def _listen(self) -> None:
-        if self._stopped.wait(0 if self._is_eager else HEAD_START_SECONDS):
-            return
-        while self._may_wait():
-            if self._stopped.wait(POLL_SECONDS):
-                return
-        job = make_job(self._request, self._engine, self._memory)
-        if job is None:
-            return
-        with suppress(OSError):  # no process can be started
-            with self._lock:
-                if self._stopped.is_set():
-                    return
-                self._process = SubprocessWorker(
-                    partial(WorkerProcess, self._is_eager), self._memory, shares_session=True
-                )
-            for message in self._process.stream("answer", job):
-                if isinstance(message, WorkerVerdict):
-                    self._on_verdict(message)
-                else:
-                    self.progress = message
+    def _listen(self, job: WorkerJob | None, on_verdict: Callable[[WorkerVerdict], None]) -> None:
+        for message in () if self._process is None else self._process.stream("answer", job):
+            if isinstance(message, WorkerVerdict):
+                on_verdict(message)
+            else:
+                self.progress = message
 
     @property
     def is_finished(self) -> bool:
         return not self._thread.is_alive()
 
+    def set_paused(self, is_paused: bool) -> None:
+        if self._process is not None:
+            self._process.set_paused(is_paused)
+
     def stop(self) -> None:
-        self._stopped.set()
-        with self._lock:
-            if self._process is not None:
-                self._process.kill()
+        if self._process is not None:
+            self._process.kill()
         self._thread.join()
 
-    def decode(self, message: WorkerVerdict) -> Verdict | None:
-        """Deserialize a verdict and replay its trace. Return None if the worker loaded a different model source."""
-        from conclave.checking.suites.serialization import from_bytes
 
-        try:
-            return cast(Verdict, from_bytes(message.data, lambda: self._request.model))
-        except (ConclaveError, LookupError, TypeError, ValueError):
-            return None
+def decode(message: WorkerVerdict, model: Model) -> Verdict | None:
+    """Deserialize a verdict and replay its trace. Return None if the worker loaded a different model source."""
+    from conclave.checking.suites.serialization import from_bytes
+
+    try:
+        return cast(Verdict, from_bytes(message.data, lambda: model))
+    except (ConclaveError, LookupError, TypeError, ValueError):
+        return None
 
 
 @dataclass(frozen=True)
@@ -160,11 +124,6 @@ def make_job(request: Request, engine: str, memory: int) -> WorkerJob | None:
 class WorkerProcess:
     """The half of a ``PortfolioWorker`` that lives in the child process."""
 
-    def __init__(self, is_eager: bool) -> None:
-        signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C and kills this process
-        if not is_eager:
-            _schedule_priority_drop()
-
     def answer(self, send: Callable[[WorkerVerdict | Progress], None], job: WorkerJob) -> None:
         """Run the engine, and send its verdicts and progress to the parent."""
         from conclave.checking.suites.serialization import to_bytes
@@ -193,19 +152,3 @@ class WorkerProcess:
             replace(request, options=options, on_verdict=on_verdict, on_progress=on_progress, finds_sizes=False),
             job.engine,
         )
-
-
-def _schedule_priority_drop() -> None:
-    """Drop to the lowest priority after ``FULL_PRIORITY_SECONDS`` of processor time."""
-    _, hard_limit = resource.getrlimit(resource.RLIMIT_CPU)
-
-    def drop_priority(number: int, frame: object) -> None:
-        os.nice(_MAX_NICENESS)
-        for thread in threading.enumerate() if sys.platform == "linux" else ():  # on Linux, priority is per thread
-            with suppress(ProcessLookupError):
-                os.setpriority(os.PRIO_PROCESS, thread.native_id or 0, _MAX_NICENESS)
-        resource.setrlimit(resource.RLIMIT_CPU, (hard_limit, hard_limit))
-
-    signal.signal(signal.SIGXCPU, drop_priority)
-    if hard_limit == resource.RLIM_INFINITY or hard_limit > FULL_PRIORITY_SECONDS:
-        resource.setrlimit(resource.RLIMIT_CPU, (FULL_PRIORITY_SECONDS, hard_limit))

@@ -10,6 +10,7 @@ from conclave.frontend.source import source_of
 from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import Order
 from conclave.language.sizes import NEGATIVE_INT_SIZE
+from conclave.language.tables import has_tables
 from conclave.runs.increases import Increase
 from conclave.runs.pumping import Pump
 
@@ -25,7 +26,12 @@ def describe_growth(pump: Pump, model: Model) -> str:
     if name in model.networks:
         source, target = place.removeprefix(name)[1:-1].split("][")
         place, remedy = f"the link of {name} from {source} to {target}", _link_remedy(name, pump.rule)
-        if model.networks[name].order is Order.FIFO:
+        if has_tables(model):  # actors have no rules to add a guard to
+            place = f"the link from {source} to {target}"
+            remedy = (
+                "Give duplicates= a number" if model.parameters["duplicates"] < 0 else "Bound the links with room=2"
+            )
+        elif model.networks[name].order is Order.FIFO:
             remedy += ". Without an edit, --engine bdd may prove properties for links of any length"
     else:
         remedy = _variable_remedy(pump)

@@ -10,12 +10,12 @@ import ast
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
+from typing import Any
 
-from conclave.base.deadline import GaveUp, interruptible
+from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking.engine import AUTO, BDD, EXPLORER, engines
 from conclave.checking.sizes.growth_text import describe_growth
-from conclave.checking.verdicts.unknown import all_unknown
 from conclave.frontend.source import body_of, node_position
 from conclave.language.domains import Domain, is_unbounded
 from conclave.language.model import Model
@@ -34,7 +34,7 @@ from conclave.language.sizes import (
 )
 from conclave.runs.pumping import find_pump
 from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict
 
 MAX_CAPACITY = 128
 """The largest capacity of a queue, bag or link."""
@@ -110,11 +110,13 @@ class _SizeSearch:
         try:
             return self._enlarge_until_enough(result)
         except GaveUp as problem:
-            return self._unknown(result, f"{problem}, while sizes were being found; give more with --seconds")
+            return self._unknown(
+                result, Stop(problem.cause, f"{problem}, while sizes were being found; give more with --seconds")
+            )
 
     def describe_needed(self, failed: Verdict) -> str:
         """Describe the sizes that the model should declare. ``failed`` is the verdict of the first overflow."""
-        result = self._enlarge_until_enough(replace(all_unknown(self._request, self._engine, ""), verdicts=(failed,)))
+        result = self._enlarge_until_enough(Run(self._request.model, self._request.name, {}, (failed,)))
         given = [size for size in self._minimum if not size.is_open]
         if self._growth_reason:
             return f"more room does not help, since {self._growth_reason}"
@@ -159,13 +161,15 @@ class _SizeSearch:
             place = f" (line {overflow.position.line})" if overflow.position else ""
             too_big = f"{size.name.lstrip('-')} needs more room than Conclave can give it{place}"
             if needed > (MAX_CAPACITY if size.keyword else MAX_VALUE):
-                return self._probe(result, f"{too_big}; bound it with within(...)")
+                return self._probe(result, f"{too_big}; bound it with within(...)", size.name)
             try:
                 result = self._search_larger(result.model, {**growth.needed, size.name: needed}, size)
             except ModelMistake as mistake:
-                return self._unknown(result, f"{too_big}: {mistake.problem}; use a Range, or bound it with within(...)")
+                reason = f"{too_big}: {mistake.problem}; use a Range, or bound it with within(...)"
+                return self._unknown(result, Stop(Cause.UNBOUNDED, reason), size.name)
         if failed is not None:
-            return self._unknown(result, "interrupted while sizes were being found; run it again to finish")
+            reason = "interrupted while sizes were being found; run it again to finish"
+            return self._unknown(result, Stop(Cause.INTERRUPT, reason))
         return self._with_violations(result)
 
     def _search_larger(self, model: Model, needed: Mapping[str, int], overflowed: Size) -> Run:
@@ -216,7 +220,7 @@ class _SizeSearch:
     def _overflowed(self, result: Run) -> Verdict | None:
         return next((v for v in result.verdicts if self._may_grow(v.overflow)), None)
 
-    def _probe(self, result: Run, reason: str) -> Run:
+    def _probe(self, result: Run, reason: str, exceeded: str = "") -> Run:
         """Handle an infinite state space: search for shallow violations, and report the rest as unknown."""
         self._growth_reason = reason
         requested = {prop.name for prop in self._request.selection.states}
@@ -232,12 +236,13 @@ class _SizeSearch:
                 result = self._search(larger, EXPLORER if explores else "", options=options, max_states=_PROBE_STATES)
             except (ModelMistake, GaveUp):
                 break
-        return self._unknown(result, reason)
+        return self._unknown(result, Stop(Cause.UNBOUNDED, reason), exceeded)
 
-    def _unknown(self, result: Run, reason: str) -> Run:
+    def _unknown(self, result: Run, stop: Stop, exceeded: str = "") -> Run:
         """Replace the verdicts that depend on sizes by "unknown"."""
+        changes: dict[str, Any] = {"outcome": Outcome.UNKNOWN, "exceeded": exceeded, **stop._asdict()}
         verdicts = (
-            replace(v, outcome=Outcome.UNKNOWN, reason=reason, trace=None, position=None, overflow=None)
+            replace(v, **changes, trace=None, position=None, overflow=None)
             if v.outcome is Outcome.UNKNOWN or self._may_grow(v.overflow)
             else v
             for v in result.verdicts

@@ -173,7 +173,10 @@ def _audit(request: Request, result: Run) -> Run:
     except GaveUp as problem:
         cancel_alarm()
         reason = f"{problem}, while live actors were being compared with the tables"
-        unknown = (replace(v, outcome=Outcome.UNKNOWN, reason=reason, vacuous=None) for v in result.verdicts)
+        unknown = (
+            replace(v, outcome=Outcome.UNKNOWN, cause=problem.cause, reason=reason, vacuous=None)
+            for v in result.verdicts
+        )
         verdicts = (
             new if old.outcome is Outcome.HOLDS else old for old, new in zip(result.verdicts, unknown, strict=True)
         )
@@ -207,15 +210,11 @@ def _reword_reasons(result: Run) -> Run:
     growth = result.model._tables.numbering.unbounded_reason
 
     def reason(verdict: Verdict) -> str:
-        if verdict.reason.startswith(f"{TABLES.name} needs more room"):
+        if verdict.exceeded == TABLES.name:
             return growth or "the actors keep sending new messages and setting new timers; bound them with is_within"
-        if verdict.reason.startswith("net needs more room"):
+        if verdict.exceeded == "net":
             return "messages pile up on a link. Bound the links with room=2"
-        prefix, phrase, _ = verdict.reason.partition("can be repeated forever. ")
-        remedy = (
-            "Give duplicates= a number" if result.model.parameters["duplicates"] < 0 else "Bound the links with room=2"
-        )
-        return f"{prefix.replace(' of net ', ' ', 1)}{phrase}{remedy}" if phrase else verdict.reason
+        return verdict.reason
 
     verdicts = (replace(v, reason=reason(v)) if v.outcome is Outcome.UNKNOWN else v for v in result.verdicts)
     return replace(result, verdicts=tuple(verdicts), sizes=())

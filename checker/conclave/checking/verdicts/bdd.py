@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from conclave.audit.random_runs import RandomRunAudit
-from conclave.base.deadline import GaveUp, Interrupted, interruptible
+from conclave.base.deadline import Cause, GaveUp, Interrupted, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.bdd.confirm import ConfirmationScript, read_proof, verify
 from conclave.bdd.discharge import Confirmation
@@ -19,7 +19,7 @@ from conclave.checking.certificates.writing import save_certificate
 from conclave.checking.engine import BDD, PHASE_CONFIRM, PHASE_EXACT, PHASE_SETS
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
-from conclave.checking.verdicts.unknown import STOPPED_AT_ERROR, compilation_stopped
+from conclave.checking.verdicts.unknown import STOPPED_AT_ERROR, compilation_stopped, stopped_by
 from conclave.language.formula import Formula
 from conclave.language.model import Model
 from conclave.language.network import Order
@@ -32,8 +32,8 @@ from conclave.runs.property_selection import PropertySelection, select_propertie
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Request
-from conclave.runs.scope_text import describe_scope
-from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
+from conclave.runs.scope_text import Extent, Method
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
 from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits
 from conclave.smt.script import CertificateCheck
@@ -55,7 +55,7 @@ class BddCheck:
         if certificate is not None and len(props) != 1:
             names = ", ".join(self._properties)
             raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
-        self._builder = VerdictBuilder(BDD, describe_scope(request.model))
+        self._builder = VerdictBuilder(BDD, request.model, Extent(Method.SYMBOLIC))
         self._model = request.model
         self._verdicts: dict[str, Verdict] = {}
         self._notes: list[str] = []
@@ -92,11 +92,13 @@ class BddCheck:
         except GaveUp as problem:
             stopped = problem
         is_interrupted = isinstance(stopped, Interrupted) and request.deadline.remaining != 0
-        timeout = f"out of time after {request.deadline.elapsed:.0f} s; give more with --seconds"
         for name in prover.open:
-            why = prover.reasons.get(name, "")
-            why = why if stopped is None or name in prover.given_up() else str(stopped) if is_interrupted else timeout
-            self._verdicts[name] = self._builder.build(self._properties[name], Outcome.UNKNOWN, why)
+            stop = Stop(Cause.INCONCLUSIVE, prover.reasons.get(name, ""))
+            if stopped is not None and name not in prover.given_up():
+                stop = stopped_by(stopped, request.deadline)
+            elif any(verdict.outcome is Outcome.MODEL_ERROR for verdict in self._verdicts.values()):
+                stop = stop._replace(cause=Cause.MODEL_ERROR)
+            self._verdicts[name] = self._builder.unknown(self._properties[name], stop)
         order = dict.fromkeys([NO_MODEL_ERROR.name, *self._properties])
         return Run(
             self._model,
@@ -126,7 +128,7 @@ class BddCheck:
         self._verdicts[verdict.property] = replace(verdict, seconds=self._request.deadline.elapsed)
         prover.open = [name for name in prover.open if name != verdict.property]
         if verdict.outcome is Outcome.MODEL_ERROR and verdict.property == NO_MODEL_ERROR.name:
-            prover.stop(STOPPED_AT_ERROR)
+            prover.stop(STOPPED_AT_ERROR.reason)
         if self._request.on_verdict is not None:
             self._request.on_verdict(verdict)
 
@@ -146,7 +148,7 @@ class BddCheck:
 
     def _violation_verdicts(self, refutation: Refuted) -> list[Verdict]:
         trace = replay(self._model, refutation.initial, refutation.steps)
-        builder = replace(self._builder, scope=f"{self._builder.scope}, by decision diagrams")
+        builder = replace(self._builder, extent=Extent(Method.SYMBOLIC, details=("by decision diagrams",)))
         if trace.fault is not None:
             return [builder.model_error(NO_MODEL_ERROR, trace.fault, trace)]
         prop = self._properties.get(refutation.name)
@@ -169,9 +171,10 @@ class BddCheck:
             return []
         self._audit.confirm(names, self._request.deadline.elapsed)
         horizon = " and ".join(subject.system.horizon) if proved.meets_horizon else ""
-        builder = replace(
-            self._builder, scope=f"{self._builder.scope}, {_describe_method(subject, check)}", horizon=horizon
+        extent = Extent(
+            Method.SYMBOLIC, is_confirmed=check.stopped is None, details=(_describe_method(subject, check),)
         )
+        builder = replace(self._builder, extent=extent, horizon=horizon)
         self._notes.append(f"{', '.join(names)}: {_describe_method(subject, check)}")
         if check.stopped is not None:
             self._notes.append(f"Z3 has confirmed {check.proved} of {check.count} obligations: {check.stopped}")

@@ -6,7 +6,8 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import GaveUp
+from conclave.audit.by_coverage import audit_atoms
+from conclave.base.deadline import Cause, GaveUp, cancel_alarm
 from conclave.base.errors import ModelFault
 from conclave.checking.verdicts.states import stop_reason, verdict_builder_for
 from conclave.checking.verdicts.temporal import evaluate_all, temporal_verdict, unreached_goal_note
@@ -14,7 +15,7 @@ from conclave.language.model import Model
 from conclave.liveness.run_graph import RunGraph, memory_after_graph
 from conclave.runs.memory_limit import memory_remedy
 from conclave.runs.probabilistic_results import Unfinished
-from conclave.runs.verdict import Cost, Outcome, Run, Verdict, VerdictBuilder
+from conclave.runs.verdict import Cost, Outcome, Run, Stop, Verdict, VerdictBuilder
 from conclave.search.exploration import Exploration, explore
 
 if TYPE_CHECKING:
@@ -37,7 +38,7 @@ def analyze_graph(
     chances: Chances | None = None
     notes: list[str] = []
     interrupted, so_far = result.interrupted, ""
-    stopped = stop_reason(exploration) or (_stop_reason(exploration) if interrupted else "")
+    stopped = stop_reason(exploration) or (_stop_reason(exploration) if interrupted else None)
     if not stopped:
         try:
             if exploration.is_reduced:
@@ -57,13 +58,14 @@ def analyze_graph(
             if (pending or bounds or get_chances is not None) and not stopped:
                 runs = RunGraph(exploration)
                 evaluate_all(runs, pending)
+                audit_atoms(exploration)
                 for prop, formula in pending:
                     try:
                         verdict = verdicts[prop.name] = temporal_verdict(runs, prop, formula, builder)
                         if verdict.outcome is Outcome.HOLDS and (note := unreached_goal_note(runs, prop, formula)):
                             notes.append(note)
                     except MemoryError as problem:
-                        verdicts[prop.name] = builder.build(prop, Outcome.UNKNOWN, _out_of_memory(problem))
+                        verdicts[prop.name] = builder.unknown(prop, _out_of_memory(problem))
                 if bounds:
                     from conclave.checking.quantitative.message_bounds import compute_costs
 
@@ -77,7 +79,7 @@ def analyze_graph(
         except MemoryError as problem:
             stopped = _out_of_memory(problem)
         except ModelFault as error:
-            stopped = error.problem
+            stopped = Stop(Cause.MODEL_ERROR, error.problem)
         except GaveUp:
             if not exploration.is_out_of_time:
                 raise
@@ -85,18 +87,20 @@ def analyze_graph(
         except (KeyboardInterrupt, Unfinished) as end:
             interrupted, so_far = not exploration.is_out_of_time, str(end)
             stopped = _stop_reason(exploration)
-    added = [verdicts.get(p.name, builder.build(p, Outcome.UNKNOWN, stopped)) for p, _ in temporal]
+    if exploration.is_out_of_time:
+        cancel_alarm()  # what is decided must get out
+    if stopped:
+        verdicts = {prop.name: builder.unknown(prop, stopped) for prop, _ in temporal} | verdicts
     if stopped and bounds:
-        notes.append(f"messages and steps were not counted: {stopped}")
+        notes.append(f"messages and steps were not counted: {stopped.reason}")
     if stopped and get_chances is not None:
-        notes.append(
-            f"{stopped}; known so far: {so_far}" if so_far else f"nothing is known of probabilities: {stopped}"
-        )
+        reason = stopped.reason
+        notes.append(f"{reason}; known so far: {so_far}" if so_far else f"nothing is known of probabilities: {reason}")
     if costs and builder.horizon:
         notes.append("messages and steps are counted up to the horizon")
     return replace(
         result,
-        verdicts=(*result.verdicts, *added),
+        verdicts=(*result.verdicts, *(verdicts[prop.name] for prop, _ in temporal)),
         costs=costs,
         chances=chances,
         notes=(*result.notes, *notes),
@@ -113,6 +117,7 @@ def _decide_on_quotient(exploration: Exploration, builder: VerdictBuilder, verdi
         for prop, formula in exploration.request.selection.temporal:
             try:
                 evaluate_all(runs, [(prop, formula)])
+                audit_atoms(exploration)
                 verdicts[prop.name] = temporal_verdict(runs, prop, formula, builder)
             except NeedsFullGraph:
                 pass
@@ -137,11 +142,11 @@ def _has_lasso(verdict: Verdict) -> bool:
     return trace is not None and trace.loop_start is not None and trace.loop_start < len(trace)
 
 
-def _stop_reason(exploration: Exploration) -> str:
+def _stop_reason(exploration: Exploration) -> Stop:
     if exploration.is_out_of_time:
-        return "out of time after all states were found; give more with --seconds"
-    return "interrupted after all states were found; run it again to finish"
+        return Stop(Cause.TIME, "out of time after all states were found; give more with --seconds")
+    return Stop(Cause.INTERRUPT, "interrupted after all states were found; run it again to finish")
 
 
-def _out_of_memory(problem: MemoryError) -> str:
-    return f"out of memory: {problem}; {memory_remedy()}, or choose smaller parameters"
+def _out_of_memory(problem: MemoryError) -> Stop:
+    return Stop(Cause.MEMORY, f"out of memory: {problem}; {memory_remedy()}, or choose smaller parameters")

@@ -16,6 +16,7 @@ from typing import Any
 
 import numpy as np
 
+from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.counterexamples.confirm import atom_function
@@ -54,7 +55,8 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
             f"{cut_rules}; see this run, or widen the bounds if they are too narrow"
         )
         position = trace.steps[-1].position if trace.steps else None
-        return replace(verdict, outcome=Outcome.UNKNOWN, trace=trace, reason=reason, position=position, vacuous=None)
+        unknown = replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason, vacuous=None)
+        return replace(unknown, trace=trace, position=position)
     return verdict
 
 

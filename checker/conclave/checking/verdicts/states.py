@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Sequence
 
+from conclave.base.deadline import Cause
 from conclave.base.numerals import format_count, plural
 from conclave.checking.engine import EXPLORER
 from conclave.checking.hints.lints import lint_model
@@ -18,8 +19,8 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.memory_limit import memory_remedy
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
-from conclave.runs.scope_text import belongs_to_environment, describe_scope
-from conclave.runs.verdict import Outcome, RuleStatistics, Run, Statistics, Verdict, VerdictBuilder
+from conclave.runs.scope_text import Extent, Method, belongs_to_environment
+from conclave.runs.verdict import Outcome, RuleStatistics, Run, Statistics, Stop, Verdict, VerdictBuilder
 from conclave.search.exploration import Exploration
 
 
@@ -73,14 +74,12 @@ def exploration_result(exploration: Exploration) -> Run:
 
 def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
     """Return the verdict builder whose scope describes this exploration."""
-    coverage = "exhaustive" if exploration.is_complete else "not exhaustive"
-    scope = f"{describe_scope(exploration.model)}, {format_count(exploration.search.states)} states, {coverage}"
-    long = exploration.persistent
-    if exploration.search.on_disk:
-        scope += ", from disk"
-    if long is not None and long.resumed is not None:
-        scope += f", resumed at {format_count(long.resumed)} states"
-    return VerdictBuilder(EXPLORER, scope, horizon=_horizon(exploration))
+    details, persistent = ["from disk"] if exploration.search.on_disk else [], exploration.persistent
+    if persistent is not None and persistent.resumed is not None:
+        details.append(f"resumed at {format_count(persistent.resumed)} states")
+    method = Method.EXHAUSTIVE if exploration.is_complete else Method.PARTIAL
+    extent = Extent(method, exploration.search.states, details=tuple(details))
+    return VerdictBuilder(EXPLORER, exploration.model, extent, horizon=_horizon(exploration))
 
 
 def _horizon(exploration: Exploration) -> str:
@@ -94,17 +93,19 @@ def violation_verdict(exploration: Exploration, k: int) -> Verdict:
     return confirm_violation(verdict_builder_for(exploration), exploration.properties[k], trace)
 
 
-def stop_reason(exploration: Exploration) -> str:
-    """Return why an exploration is incomplete and how to continue, or "" if it is complete."""
+def stop_reason(exploration: Exploration) -> Stop | None:
+    """Return why an exploration is incomplete and how to continue, or None if it is complete."""
     from conclave.search.search import SearchStatus
 
     search = exploration.search
     if search.status is SearchStatus.DONE:
-        return ""
+        return None
     if search.status is SearchStatus.MODEL_ERROR:
         return STOPPED_AT_ERROR
     if search.status is SearchStatus.DECIDED:
-        return f"no violation within {plural(search.depth, 'step')}; add --exhaustive to search on"
+        return Stop(
+            Cause.NOT_NEEDED, f"no violation within {plural(search.depth, 'step')}; add --exhaustive to search on"
+        )
     extent = (
         f"after {format_count(search.states)} states, complete up to depth {max(search.depth - 1, 0)}, "
         f"with {format_count(search.frontier)} states in the frontier"
@@ -114,16 +115,16 @@ def stop_reason(exploration: Exploration) -> str:
     if long is not None and long.has_checkpoint:
         again = f"the same command goes on from the checkpoint in {long.directory}"
     if long is not None and long.disk_error:
-        return f"disk error {extent}: {long.disk_error}; free some space, then {again}"
+        return Stop(Cause.DISK, f"disk error {extent}: {long.disk_error}; free some space, then {again}")
     if search.is_out_of_numbers:
-        return f"more states than can be numbered {extent}; choose smaller parameters"
+        return Stop(Cause.MEMORY, f"more states than can be numbered {extent}; choose smaller parameters")
     if search.status is SearchStatus.OUT_OF_MEMORY:
         further = "add machines" if search.is_remote else "go on with --disk DIR"
-        return f"out of memory {extent}; {memory_remedy()}, {further}, or choose smaller parameters"
+        return Stop(Cause.MEMORY, f"out of memory {extent}; {memory_remedy()}, {further}, or choose smaller parameters")
     if exploration.is_out_of_time:
         remedy = again if long is not None and long.has_checkpoint else "give more with --seconds"
-        return f"out of time {extent}; {remedy}, or choose smaller parameters"
-    return f"interrupted {extent}; {again}, or choose smaller parameters"
+        return Stop(Cause.TIME, f"out of time {extent}; {remedy}, or choose smaller parameters")
+    return Stop(Cause.INTERRUPT, f"interrupted {extent}; {again}, or choose smaller parameters")
 
 
 def _rule_statistics(exploration: Exploration) -> tuple[RuleStatistics, ...]:
@@ -149,7 +150,7 @@ def _verdicts(exploration: Exploration, left_out: Container[str]) -> list[Verdic
         if first_violation[k] >= 0:
             verdicts.append(violation_verdict(exploration, k))
         elif stopped:
-            verdicts.append(builder.build(prop, Outcome.UNKNOWN, stopped))
+            verdicts.append(builder.unknown(prop, stopped))
         else:
             verdicts.append(builder.build(prop, Outcome.HOLDS, vacuous=_vacuity_reason(exploration, k, prop)))
     return verdicts
@@ -171,12 +172,12 @@ def _horizon_suffix(exploration: Exploration) -> str:
     return " before the horizon" if _horizon(exploration) else ""
 
 
-def _model_error_verdict(exploration: Exploration, builder: VerdictBuilder, stopped: str) -> Verdict:
+def _model_error_verdict(exploration: Exploration, builder: VerdictBuilder, stopped: Stop | None) -> Verdict:
     """Return the verdict on model errors. Its trace ends with the first failing step of the state that failed."""
     from conclave.search.search import SearchStatus
 
     if exploration.search.status is not SearchStatus.MODEL_ERROR:
-        return builder.build(NO_MODEL_ERROR, Outcome.UNKNOWN if stopped else Outcome.HOLDS, stopped)
+        return builder.unknown(NO_MODEL_ERROR, stopped) if stopped else builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
     number = exploration.search.error_state
     initial, steps = exploration.path(number)
     for outcome in Interpreter(exploration.model).outcomes(exploration.state(number)):

@@ -6,6 +6,7 @@ import time
 from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
+from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake, Position
 from conclave.checking.certificates.writing import write_every_n_certificate
 from conclave.checking.engines.symbolic import CERTIFICATE
@@ -13,7 +14,7 @@ from conclave.language.lemmas import has_dedicated_lemma
 from conclave.language.marks import MEASURE, marked_names
 from conclave.language.properties import Property, TemporalProperty, forgets_nothing
 from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder
+from conclave.runs.verdict import Outcome, Stop, Verdict, VerdictBuilder
 
 if TYPE_CHECKING:
     from conclave.every_n.termination.prover import TerminationProver
@@ -41,9 +42,11 @@ class TerminationVerdicts:
         """
         model, started = self._request.model, time.perf_counter()
 
-        def unknown(reason: str, position: Position | None = None) -> tuple[Verdict, list[str]]:
+        def unknown(
+            reason: str, position: Position | None = None, cause: Cause = Cause.UNSUPPORTED
+        ) -> tuple[Verdict, list[str]]:
             seconds = time.perf_counter() - started
-            return self._builder.build(prop, Outcome.UNKNOWN, reason, position=position, seconds=seconds), []
+            return self._builder.unknown(prop, Stop(cause, reason), position=position, seconds=seconds), []
 
         if isinstance(prop, Property) and not has_dedicated_lemma(model, prop.name):
             return unknown(NO_LEMMA)
@@ -63,7 +66,7 @@ class TerminationVerdicts:
             proof = termination.prove(prop.name, endings)
             validated = termination.validate(proof)
         except NotProved as gap:
-            return unknown(f"no proof found: {gap}")
+            return unknown(f"no proof found: {gap}", cause=Cause.INCONCLUSIVE)
         except NotCovered as problem:
             return unknown(f"the proof is not validated: {problem}", problem.position)
         except TranslationMismatch as problem:

@@ -2,21 +2,38 @@
 
 from __future__ import annotations
 
-from conclave.base.deadline import GaveUp, Interrupted
+from collections.abc import Sequence
+from dataclasses import replace
+
+from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, OutOfTime
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.runs.request import Request
-from conclave.runs.scope_text import describe_scope
-from conclave.runs.verdict import Outcome, Run, VerdictBuilder
+from conclave.runs.verdict import Run, Stop, VerdictBuilder
 
-STOPPED_AT_ERROR = "the search stopped at a model error; fix it first"
+STOPPED_AT_ERROR = Stop(Cause.MODEL_ERROR, "the search stopped at a model error; fix it first")
 
 
-def all_unknown(request: Request, engine: str, reason: str, interrupted: bool = False) -> Run:
+def out_of_time(deadline: Deadline) -> Stop:
+    return Stop(Cause.TIME, f"{OutOfTime.after(deadline)}; give more with --seconds")
+
+
+def stopped_by(problem: GaveUp, deadline: Deadline) -> Stop:
+    """Return the stop for an exception. An interrupt after the deadline is the alarm of the time limit."""
+    return out_of_time(deadline) if deadline.remaining == 0 else Stop(problem.cause, str(problem))
+
+
+def all_unknown(request: Request, engine: str, stop: Stop, partial_results: Sequence[Run] = ()) -> Run:
+    """Return a result in which every property is unknown, unless the last of ``partial_results`` has a verdict."""
     model, chosen = request.model, request.selection
     props: list[Property | TemporalProperty] = [NO_MODEL_ERROR, *chosen.states, *(p for p, _ in chosen.temporal)]
-    builder = VerdictBuilder(engine, describe_scope(model))
-    verdicts = tuple(builder.build(prop, Outcome.UNKNOWN, reason) for prop in props)
+    builder = VerdictBuilder(engine, model)
+    interrupted = stop.cause is Cause.INTERRUPT
+    verdicts = tuple(builder.unknown(prop, stop) for prop in props)
+    if partial_results:
+        known = partial_results[-1]
+        covered = {verdict.property for verdict in known.verdicts} | known.left_out.keys()
+        return replace(known, verdicts=(*known.verdicts, *(v for v in verdicts if v.property not in covered)))
     return Run(
         model, request.name, shown_parameters(model), verdicts, left_out=chosen.left_out, interrupted=interrupted
     )
@@ -27,4 +44,4 @@ def compilation_stopped(request: Request, engine: str, problem: GaveUp) -> Run:
     interrupted = isinstance(problem, Interrupted)
     remedy = "run it again to finish" if interrupted else "give more with --seconds"
     reason = f"{problem}, while the model was being compiled; {remedy}, or choose smaller parameters"
-    return all_unknown(request, engine, reason, interrupted)
+    return all_unknown(request, engine, Stop(problem.cause, reason))

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
 from conclave.language.domains import Domain
 from conclave.language.formula import is_ctl
+from conclave.runs.forecast import speculation_budget
 
 if TYPE_CHECKING:
     from conclave.language.model import Model
@@ -22,16 +23,19 @@ DETECT_AFTER = 3_000_000
 """Transitions after which detecting symmetry pays off: one or two seconds of search."""
 
 POSTPONE_FACTOR = 10
-"""Detection is postponed by this factor if LTL properties will need all states anyway, and whenever it takes over a
-quarter of the time spent so far.
-"""
+"""Detection is postponed by this factor if LTL properties will need all states anyway."""
 
-MIN_DETECTION_SECONDS = 5.0
+MIN_DETECTION_SECONDS = 0.2
+BUDGET_SHARE = 0.12
+"""An attempt may take this share of the expected time of the search, but not much more than the search so far."""
+RETRY_FACTOR = 3
+"""After an attempt has run out of time, the next one waits until it can have this many times as long."""
 
 
 class SymmetryReduction:
     """A ``SearchDriver`` that switches an in-memory search to orbit representatives.
 
+    expected_seconds: the forecast of the search, which the caller keeps up to date.
     new_search: starts an unreduced search, which takes over again if canonicalization costs more than it saves.
     """
 
@@ -47,6 +51,7 @@ class SymmetryReduction:
         self._request, self._native, self._problem = request, native, problem
         self._decided_after, self._for_graph = decided_after, for_graph
         self._should_detect = True
+        self._last_limit = self.expected_seconds = 0.0
         formulas = request.selection.temporal if native.system.model.counting else ()
         self._detect_after = DETECT_AFTER * (
             POSTPONE_FACTOR if any(not is_ctl(formula) for _, formula in formulas) else 1
@@ -56,20 +61,21 @@ class SymmetryReduction:
         self.current: Search = new_search()
 
     def advance(self, seconds: float) -> SearchStatus:
-        if self._should_detect and self.current.transitions >= self._detect_after:
-            deadline = self._request.deadline
-            limit = max(MIN_DETECTION_SECONDS, deadline.elapsed / 4)
-            self._should_detect = False
+        deadline = self._request.deadline
+        budget = min(speculation_budget(self.expected_seconds, BUDGET_SHARE), RETRY_FACTOR * deadline.elapsed)
+        limit = max(MIN_DETECTION_SECONDS, budget)
+        is_due = self.current.transitions >= self._detect_after and limit >= RETRY_FACTOR * self._last_limit
+        if self._should_detect and is_due:
+            self._should_detect, self._last_limit = False, limit
+            limit = limit if deadline.remaining is None else min(limit, deadline.remaining / 2)  # time to report
             try:
-                with interruptible(
-                    Deadline(limit if deadline.remaining is None else min(limit, deadline.remaining / 2))
-                ):  # leave time to report results
+                with interruptible(Deadline(limit)):
                     self._reduced = self._quotient()
                 self.current = self._reduced or self.current
             except Interrupted:
                 raise KeyboardInterrupt from None
             except GaveUp:
-                self._should_detect, self._detect_after = True, POSTPONE_FACTOR * self._detect_after
+                self._should_detect = True
             except MemoryError:  # continue without reduction
                 pass
         if self._reduced is not None and self._reduced.costs_more_than_it_saves:
