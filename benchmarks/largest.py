@@ -83,7 +83,7 @@ def table_cells(algorithm: Algorithm, n: int, seconds: int) -> tuple[str, ...]:
     if any(verdict["verdict"] not in ("holds", "violated") for verdict in verdicts.values()):
         return ()
     engines = ", ".join(sorted({f"`{verdict['engine']}`" for verdict in verdicts.values()}))
-    if any("not wholly confirmed" in verdict["scope"] for verdict in verdicts.values()):
+    if any(not verdict["extent"]["confirmed"] for verdict in verdicts.values()):
         engines += ", not wholly confirmed"
     violated = ", ".join(name for name, verdict in verdicts.items() if verdict["verdict"] == "violated")
     return str(n), engines, violated or "none", page.seconds(process.seconds)

@@ -188,7 +188,7 @@ def test_an_invariant_must_not_change_actors(tmp_path):
 
 def test_a_step_that_does_not_end(tmp_path, monkeypatch):
     for module in (sandbox, local):
-        monkeypatch.setattr(module, "SECONDS", 0.3)
+        monkeypatch.setattr(module, "STEP_TIMEOUT_SECONDS", 0.3)
     mistake = refusal(written(tmp_path, "while self.x == 0: self.y = 1"))
     assert "has not ended" in mistake.problem and line_of(mistake).startswith("while")
 

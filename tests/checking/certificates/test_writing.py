@@ -14,7 +14,7 @@ from conclave.smt.certificate import CertificateSubject, certificate
 from conclave.smt.invariant_proof import prove_by_enumeration
 from conclave.smt.limits import Limits
 
-COIN = Path(__file__).parents[1] / "examples" / "coin.py"
+COIN = Path(__file__).parents[2] / "examples" / "coin.py"
 PROVE = ["--engine", "induction", "--certificate"]
 
 

@@ -14,7 +14,7 @@ from conclave.checking.loading.find_model import find_model, name_of, shipped_mo
 from conclave.compiler.compile import compile_model
 from conclave.models.chang_roberts import ChangRoberts
 
-EXAMPLES = Path(__file__).parents[1] / "examples" / "coin.py"
+EXAMPLES = Path(__file__).parents[2] / "examples" / "coin.py"
 
 
 def test_shipped_names() -> None:
