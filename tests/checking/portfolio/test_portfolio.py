@@ -22,7 +22,6 @@ from conclave.models.randomized import Randomized
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
-from tests.checking.engines.test_auto import only
 
 
 class Dials(Model):
@@ -57,13 +56,13 @@ class Dials(Model):
 
 @pytest.fixture(autouse=True)
 def bdd_at_once(monkeypatch) -> None:
-    only(monkeypatch, "bdd")
+    monkeypatch.setattr(auto, "schedule", lambda *_: scheduler.Schedule(frozenset({"bdd"})))
     monkeypatch.setattr(auto, "has_spare_core", lambda: True)
 
 
 def request(names: list[str]) -> Request:
     """A second process proves things only of a model whose file it knows to be the same."""
-    return Request(find_model(f"{__file__}:Dials")(), "model", names, 2 << 30, Deadline(200))
+    return Request(find_model(f"{__file__}:Dials")(), "model", names, 2 << 30, Deadline(100))
 
 
 def test_the_search_ends_when_bdds_have_decided_all(monkeypatch) -> None:
@@ -125,7 +124,7 @@ def test_the_building_of_a_graph_ends_at_the_deadline() -> None:
 @pytest.mark.parametrize("engine", ["explorer", "auto"])
 def test_the_time_may_end_at_any_call_after_the_search(engine, monkeypatch) -> None:
     """The alarm strikes at the k-th call of a function, and again and again, as it does on a busy machine."""
-    only(monkeypatch)
+    monkeypatch.setattr(auto, "schedule", lambda *_: scheduler.Schedule())
     asked = Request(Randomized(n=2), "randomized", ["uniqueness", "termination"], 2 << 30)
     states, analyze, ended = run_engine(asked).figures.states, graph_analysis.analyze_graph, 0
     for calls in (2**k for k in range(14)):
@@ -178,7 +177,7 @@ def test_random_runs_do_not_spend_their_time_on_sizes_that_are_too_small() -> No
         ("explorer", {}, None, "exhaustive"),
         ("explorer", {"deadline": Deadline(0)}, "time", "none"),
         ("explorer", {"memory": 1}, "memory", "none"),
-        ("bmc", {"options": {"depth": 1}}, "inconclusive", "symbolic"),
+        ("bmc", {}, None, "symbolic"),
         ("simulate", {"options": {"runs": 2}}, "inconclusive", "random runs"),
         ("simulate", {"properties": ["termination"]}, "unsupported", "none"),
     ],

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, OutOfTime
+from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.runs.request import Request
@@ -41,7 +41,8 @@ def all_unknown(request: Request, engine: str, stop: Stop, partial_results: Sequ
 
 def compilation_stopped(request: Request, engine: str, problem: GaveUp) -> Run:
     """Return the result for a model whose compilation timed out or was interrupted."""
-    interrupted = isinstance(problem, Interrupted)
-    remedy = "run it again to finish" if interrupted else "give more with --seconds"
+    if request.deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
+        problem = OutOfTime.after(request.deadline)
+    remedy = "run it again to finish" if problem.cause is Cause.INTERRUPT else "give more with --seconds"
     reason = f"{problem}, while the model was being compiled; {remedy}, or choose smaller parameters"
     return all_unknown(request, engine, Stop(problem.cause, reason))
