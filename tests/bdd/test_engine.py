@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import sys
 import threading
@@ -10,9 +11,10 @@ import pytest
 
 from conclave import Model
 from conclave.base.deadline import Deadline
-from conclave.bdd import prover
+from conclave.bdd import confirm, prover
 from conclave.bdd.attempt import Attempt
 from conclave.bdd.diagrams import TransitionRelation
+from conclave.bdd.discharge import Confirmation
 from conclave.bdd.encoding import Encoding
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
@@ -146,3 +148,40 @@ def test_the_time_limit_interrupts_a_bdd_operation(monkeypatch) -> None:
     run = run_engine(Request(Bully(n=2), "bully", ["uniqueness"], deadline=deadline), "bdd")
     is_over.set()
     assert run.verdict("uniqueness").reason.startswith("out of time")
+
+
+@pytest.mark.parametrize("stage", ["Encoding", "Obligations", "Simulation", "find_escaping_step", "discharge"])
+def test_a_proof_survives_a_deadline_in_any_stage_of_its_confirmation(stage: str, monkeypatch) -> None:
+    deadline, original = Deadline(1000), getattr(confirm, stage)
+
+    def late(*arguments):
+        deadline.seconds = 0
+        return original(*arguments)
+
+    monkeypatch.setattr(confirm, stage, late)
+    run = run_engine(Request(Bully(n=2), "bully", ["uniqueness"], deadline=deadline), "bdd")
+    assert run.holds and run.verdict("uniqueness").scope.endswith("not wholly confirmed by Z3")
+
+
+def test_z3_leaves_time_to_report_and_memory_for_the_diagrams(monkeypatch) -> None:
+    deadline, granted = Deadline(20), []
+
+    def record(preamble, obligations, limits, threads):
+        granted.append((deadline.remaining - limits.remaining, limits.memory))
+        return Confirmation(len(obligations), len(obligations))
+
+    monkeypatch.setattr(confirm, "discharge", record)
+    run_engine(Request(Bully(n=2), "bully", ["uniqueness"], 1 << 30, deadline), "bdd")
+    [(seconds_left, megabytes)] = granted
+    assert seconds_left > 2.5 and megabytes < 1024
+
+
+@pytest.mark.parametrize(("limit", "memory"), [(1500, None), (2500, "64G")])
+def test_the_diagrams_fit_into_a_limited_address_space(limit: int, memory: str | None) -> None:
+    code = f"""
+import resource, conclave
+resource.setrlimit(resource.RLIMIT_AS, ({limit} << 20, {limit} << 20))
+print(conclave.check("bully", n=2, properties="uniqueness", engine="bdd", memory={memory!r}).holds)
+"""
+    environment = {name: value for name, value in os.environ.items() if name != "OXIDD_STACK_SIZE"}
+    assert subprocess.check_output([sys.executable, "-c", code], text=True, env=environment).strip() == "True"

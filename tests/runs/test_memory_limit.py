@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import subprocess
 import sys
 from pathlib import Path
@@ -87,3 +88,43 @@ for n in 3, 4:
     few, many = done.stdout.splitlines() or [done.stderr, ""]
     assert "HOLDS" in few
     assert "out of memory after" in many and "ulimit -v" in many
+
+
+def test_trees_of_any_width_fit_into_the_share_of_a_search() -> None:
+    """While a search changes the shape of its tree, two trees exist together."""
+    script = """
+import resource
+from conclave.native.kernels.load_kernels import load_kernels
+from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space
+from conclave.search.memory.tree import CompressionTree
+from conclave.search.memory.tree_shape import default_shape
+kernels = load_kernels()
+resource.setrlimit(resource.RLIMIT_AS, (8 << 30, 8 << 30))
+limit = fit_address_space(1 << 40, SEARCH_FACTOR)
+for words in 2, 20, 40, 100, 600:
+    assert all([CompressionTree(kernels, default_shape(words), limit) for _ in range(2)])
+"""
+    subprocess.run([sys.executable, "-c", script], check=True, timeout=200)
+
+
+@pytest.mark.parametrize("calls", [0, 1, 3, 6])
+def test_a_failed_reservation_keeps_what_the_search_has_found(calls: int, monkeypatch) -> None:
+    from conclave import check
+    from conclave.search.memory import allocation, memory_search
+
+    advance, reserve, attempts = memory_search.MemorySearch.advance, allocation.mmap.mmap, itertools.count()
+
+    class Scarce(reserve):
+        def __new__(cls, *arguments, **options):
+            if next(attempts) >= calls:
+                raise OSError("no address space")
+            return reserve(*arguments, **options)
+
+    def advance_with_little_space(search, seconds):
+        with monkeypatch.context() as patch:
+            patch.setattr(allocation.mmap, "mmap", Scarce)
+            return advance(search, seconds)
+
+    monkeypatch.setattr(memory_search.MemorySearch, "advance", advance_with_little_space)
+    run = check("bully", n=4, crashes=1, properties="uniqueness", engine="explorer", memory="40M")
+    assert "out of memory after" in run.verdict("uniqueness").reason and run.figures.states > 0

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -18,6 +19,9 @@ from conclave.bdd.variables import EncodedVariable, Role, VariableTable
 from conclave.compiler.expr import Expr, Op, Sort, postorder
 
 AND = BooleanOperator.AND
+
+STACK_BYTES = 64 << 20
+"""Stack of a manager's worker thread. OxiDD's default is 1 GiB, and it aborts if it cannot reserve that much."""
 
 
 @dataclass(frozen=True)
@@ -52,6 +56,7 @@ class Diagrams:
     """
 
     def __init__(self, variables: VariableTable, order: Order, max_nodes: int) -> None:
+        os.environ.setdefault("OXIDD_STACK_SIZE", str(STACK_BYTES))
         self.manager = BCDDManager(max_nodes, min(max_nodes, 1 << 20), 1)
         self.true, self.false = self.manager.true(), self.manager.false()
         self.arithmetic = Arithmetic(self.true)

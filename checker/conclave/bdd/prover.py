@@ -30,6 +30,7 @@ from conclave.compiler.system import CellState
 from conclave.language.model import State
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.steps import Step
+from conclave.runs.memory_limit import fit_address_space
 
 BYTES_PER_NODE = 40
 """Memory of an OxiDD node, including its share of the tables."""
@@ -120,6 +121,7 @@ class BddProver:
         for task in self._tasks:
             for name, reason in task.subject.refused.items():
                 self._rule_out(task, [name], reason)
+        memory = fit_address_space(memory)  # OxiDD reserves all nodes at once, and aborts if that fails
         self._max_nodes = min(max(memory // BYTES_PER_NODE // len(self._tasks), 1 << 12), 1 << 30)
 
     def findings(self) -> Iterator[Proved | Refuted]:
@@ -134,6 +136,12 @@ class BddProver:
             for peer in self._tasks:
                 if not self._undecided(peer):
                     peer.attempt = peer.search = None
+
+    @property
+    def nodes(self) -> int:
+        """The number of BDD nodes in all attempts."""
+        attempts = [task.attempt for task in self._tasks if task.attempt is not None]
+        return sum(attempt.search.diagrams.manager.approx_num_inner_nodes() for attempt in attempts)
 
     def given_up(self) -> list[str]:
         """Return the open properties that no attempt works on, or that lack only the check for full links."""
@@ -182,10 +190,8 @@ class BddProver:
 
     def _run_slice(self, task: _ScheduledAttempt) -> Iterator[Proved | Refuted]:
         def report() -> None:
-            started = [(peer, peer.attempt.search.diagrams.manager) for peer in self._tasks if peer.attempt is not None]
-            has_sets = any(peer.has_sets for peer, _ in started)
-            nodes = sum(manager.approx_num_inner_nodes() for _, manager in started)
-            self._on_progress(has_sets, task.is_compact, nodes)
+            has_sets = any(peer.has_sets for peer in self._tasks if peer.attempt is not None)
+            self._on_progress(has_sets, task.is_compact, self.nodes)
 
         if task.attempt is None or task.search is None:
             nodes = min(self._max_nodes, PROBE_NODES) if self._is_probe(task) else self._max_nodes

@@ -18,6 +18,8 @@ _MAX_BYTES = 1 << 46
 _MIN_BYTES = 64 << 20
 _DEFAULT_SHARE = 0.8
 """Fraction of the free memory that a search uses by default."""
+SEARCH_FACTOR, _ENGINE_FACTOR = 16, 4
+"""Bytes of address space per byte of the memory limit: for a search, which reserves its arrays, and for other work."""
 
 
 def parse_memory(text: str) -> int:
@@ -30,20 +32,22 @@ def parse_memory(text: str) -> int:
 
 def default_memory() -> int:
     """Return the default limit in bytes, respecting container and process limits."""
-    limit = max(_MIN_BYTES, int(free_memory() * _DEFAULT_SHARE))
-    return min(limit, searchable_memory() or limit)
+    return fit_address_space(max(_MIN_BYTES, int(free_memory() * _DEFAULT_SHARE)))
+
+
+def fit_address_space(limit: int, factor: int = _ENGINE_FACTOR) -> int:
+    """Reduce a memory limit to what fits if each of its bytes takes ``factor`` bytes of address space."""
+    headroom = free_address_space()
+    return limit if headroom is None else max(1, min(limit, headroom // factor))
 
 
 def memory_remedy() -> str:
-    if searchable_memory() is None:
+    if free_address_space() is None:
         return "give more with --memory"
     return "allow more address space (ulimit -v)"
 
 
 # Free memory: of the machine, of this process's control groups, and under its resource limits.
-
-_RESERVATION_FACTOR = 16
-"""Bytes of address space that a search reserves per byte of its limit."""
 
 _CGROUP_FILES = (
     ("memory.max", "memory.current", "inactive_file"),
@@ -57,14 +61,14 @@ def free_memory(root: Path = Path("/")) -> int:
     return max(0, min([_free_in_machine(root), *_free_in_cgroups(root)]))
 
 
-def searchable_memory() -> int | None:
-    """Return the largest search limit that fits into this process's address space; None if that is unlimited."""
+def free_address_space() -> int | None:
+    """Return the bytes that this process may still reserve; None if there is no limit."""
     headroom = []
     for limit, used in ((resource.RLIMIT_AS, "VmSize"), (resource.RLIMIT_DATA, "VmData")):
         soft_limit, _ = resource.getrlimit(limit)
         if soft_limit != resource.RLIM_INFINITY:
             headroom.append(max(0, soft_limit - _read_field(Path("/proc/self/status"), used)))
-    return min(headroom) // _RESERVATION_FACTOR if headroom else None
+    return min(headroom, default=None)
 
 
 def _free_in_machine(root: Path) -> int:

@@ -13,7 +13,7 @@ from conclave.base.errors import UsageError
 from conclave.checking.engine import EXPLORER, Engine
 from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped
 from conclave.language.tables import has_tables
-from conclave.runs.memory_limit import memory_remedy
+from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space, memory_remedy
 from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Run, Stop
 from conclave.search.persistence import CHECKPOINT_SECONDS, Persistence, SourceInfo
@@ -74,6 +74,8 @@ class ExplorerEngine(Engine):
         if not chances and (request.option(UNTIL) or request.option(UMB)):
             raise UsageError("--until NAME and --umb FILE go with --chances")
         needs_all = bool(request.option(EXHAUSTIVE) or bounds or chances or chosen.errors or chosen.temporal)
+        if not request.option(CLUSTER):
+            request = replace(request, memory=fit_address_space(request.memory, SEARCH_FACTOR))
         on_verdict = request.on_verdict
         try:
             exploration = explore(

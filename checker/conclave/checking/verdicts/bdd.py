@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from conclave.audit.random_runs import RandomRunAudit
-from conclave.base.deadline import Cause, GaveUp, Interrupted, interruptible
+from conclave.base.deadline import Cause, GaveUp, Interrupted, deadline_scope, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.bdd.confirm import ConfirmationScript, read_proof, verify
 from conclave.bdd.discharge import Confirmation
@@ -41,6 +41,8 @@ from conclave.smt.smtlib import NotSmtLib
 
 CONFIRM_SECONDS = 90.0
 """Z3's time limit for confirming a proof, unless ``--seconds`` is given."""
+_REPORT_SECONDS = 3.0
+"""Time before the deadline at which Z3 is stopped, so that the verdict is in time even from a worker process."""
 _PROGRESS_SECONDS = 0.2
 
 
@@ -157,13 +159,19 @@ class BddCheck:
         return [confirm_violation(builder, prop, trace)]
 
     def _proof_verdicts(self, proved: Proved, prover: BddProver) -> list[Verdict]:
-        subject, remaining = proved.subject, self._request.deadline.remaining
+        subject = proved.subject
         names = [p.name for p in self._errors if p.name in prover.open and not subject.may_overflow]
         names += proved.proof.arguments
         self._report_progress(PHASE_CONFIRM, True, 0)
-        script = ConfirmationScript(subject, proved.proof)
-        limits = Limits(CONFIRM_SECONDS if remaining is None else 0.9 * remaining, memory=self._request.memory >> 20)
-        check = script.confirm(limits, self._request.threads)
+        self._audit.confirm((), self._request.deadline.elapsed)  # its random runs come first: Z3 may use up the time
+        limits = self._confirmation_limits(prover, names)
+        script = None if self._certificate is None else ConfirmationScript(subject, proved.proof)
+        try:
+            with deadline_scope(limits):
+                script = script or ConfirmationScript(subject, proved.proof)
+                check = script.confirm(limits, self._request.threads)
+        except GaveUp as problem:
+            check = Confirmation(0, 0, stopped=problem)
         if check.refuted:
             prover.reasons |= dict.fromkeys(
                 names, f"a proof was found, but it fails when it is checked: {check.refuted}"
@@ -177,8 +185,9 @@ class BddCheck:
         builder = replace(self._builder, extent=extent, horizon=horizon)
         self._notes.append(f"{', '.join(names)}: {_describe_method(subject, check)}")
         if check.stopped is not None:
-            self._notes.append(f"Z3 has confirmed {check.proved} of {check.count} obligations: {check.stopped}")
-        if self._certificate is not None:
+            total = check.count or "the"  # the time may end before the obligations are built
+            self._notes.append(f"Z3 has confirmed {check.proved} of {total} obligations: {check.stopped}")
+        if self._certificate is not None and script is not None:
             settings = tuple(f"{name}={value}" for name, value in shown_parameters(self._request.model).items())
             save_certificate(
                 self._certificate, script.certificate(CertificateSubject(self._request.name, settings, names[0]))
@@ -193,6 +202,16 @@ class BddCheck:
             )
             for name in names
         ]
+
+    def _confirmation_limits(self, prover: BddProver, names: list[str]) -> Limits:
+        """Return Z3's limits, which leave time to report the proof of ``names`` and to find the other proofs."""
+        remaining, seconds = self._request.deadline.remaining, CONFIRM_SECONDS
+        if remaining is not None:
+            is_last = set(prover.open) <= {*names, *prover.given_up()}
+            seconds = max(remaining / 2, min(0.9 * remaining, remaining - _REPORT_SECONDS) if is_last else 0)
+        # A worker process is killed when it exceeds its memory, which would lose the proof.
+        megabytes = (self._request.memory - prover.nodes * BYTES_PER_NODE) * 3 // 4 >> 20
+        return Limits(seconds, memory=max(1, megabytes))
 
     def _vacuity_reason(self, proved: Proved, name: str) -> str | None:
         prop = self._properties[name]

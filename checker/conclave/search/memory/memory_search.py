@@ -15,7 +15,7 @@ from numpy.typing import NDArray
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import check_deadlines
 from conclave.native.kernels import structs
-from conclave.runs.memory_limit import searchable_memory
+from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space, free_address_space
 from conclave.search.memory.allocation import release, reserve
 from conclave.search.memory.buckets import MAX_SHARD_STATES, Buckets
 from conclave.search.memory.checks import PropertyChecks
@@ -112,7 +112,7 @@ class MemorySearch(Search):
         self.kernels = load_kernels()
         self.words = words = problem.words
         self.fanout = problem.fanout
-        self.limit = min(memory_limit, searchable_memory() or memory_limit)
+        self.limit = fit_address_space(memory_limit, SEARCH_FACTOR)
         self.pool = ThreadPool(max(1, min(threads or usable_cores(), SHARDS)))
         self._situation_of = np.ascontiguousarray(problem.situation_of, np.uint8)
         self._kinds = LabelKinds(problem.rule_start)
@@ -141,7 +141,7 @@ class MemorySearch(Search):
     def log_transitions(self) -> None:
         """Log transitions until an edge is skipped or memory runs low. Call this before ``advance``."""
         assert self.transitions == 0
-        if searchable_memory() is None:  # otherwise address space is scarce
+        if free_address_space() is None:  # otherwise address space is scarce
             with suppress(MemoryError):
                 self.log = EdgeLog(self.shards, self.limit)
 
@@ -339,7 +339,7 @@ class MemorySearch(Search):
         """Reserve address space for the most states that can fit in the memory limit."""
         max_states = min(SHARDS * MAX_SHARD_STATES, max(1 << 12, self.limit // 8))
         states_per_round = 1
-        if searchable_memory() is not None:  # address space is limited: leave some for everything else
+        if free_address_space() is not None:  # address space is limited: leave some for everything else
             max_states = min(max_states, max(1 << 12, self.limit // 42))
             states_per_round = 16
         while True:
@@ -466,6 +466,9 @@ class MemorySearch(Search):
             except StopIteration as outcome:
                 if not outcome.value:
                     self._status = SearchStatus.OUT_OF_MEMORY
+                return
+            except MemoryError:  # no address space; like an interrupt, this leaves the stored states intact
+                self._status = SearchStatus.OUT_OF_MEMORY
                 return
             if time.perf_counter() >= end:
                 break

@@ -11,6 +11,7 @@ from numpy.typing import NDArray
 from conclave.base.deadline import uninterrupted
 from conclave.native.kernels import structs
 from conclave.native.kernels.load_kernels import Kernels
+from conclave.runs.memory_limit import free_address_space
 from conclave.search.memory.allocation import HUGE_PAGE, reserve
 from conclave.search.memory.tree_shape import MAX_ID_BITS, ROOT_BITS, TreeShape
 
@@ -32,6 +33,8 @@ _ENTRY_MASK = (1 << 32) - 1
 _REHASH_CHUNK = 1 << 23
 """Entries rehashed between two chances to handle an interrupt."""
 
+_SCARCE_FACTOR = 3
+"""If address space is limited, the rows of all dictionaries together reserve this multiple of the memory limit."""
 
 _SEED = b"\x14"
 """Seed of the word hashes, which do not depend on the shape."""
@@ -43,6 +46,8 @@ class CompressionTree:
     def __init__(self, kernels: Kernels, shape: TreeShape, limit: int) -> None:
         self._kernels = kernels
         self.shape = shape
+        if free_address_space() is not None:
+            limit = min(limit, _SCARCE_FACTOR * limit // max(shape.nodes, 1))
         memory = reserve(max(shape.nodes, 1) * structs.TreeNode.size, np.int64)  # aligned to a cache line
         self._memory: NDArray[np.int64] = memory.reshape(-1, structs.TreeNode.size)
         self.nodes = [structs.TreeNode(self._memory[node]) for node in range(shape.nodes)]
@@ -174,6 +179,8 @@ class CompressionTree:
             return 0
         wider = max(stride, -(-(left_needs + right_needs) // 8))
         extra = (wider - stride) * self.nodes[pair].count
+        if wider * (fields.count + headroom) > self._rows[pair].nbytes - 16 * structs.LANES:
+            return free + 1  # the wider rows exceed their reservation
         if extra <= free:
             new_split = min(right_needs + (8 * wider - left_needs - right_needs) // 2, MAX_ID_BITS)
             moves = np.array([(0, (1 << split) - 1, 0), (split, (1 << left_bits) - 1, new_split)], np.uint64)

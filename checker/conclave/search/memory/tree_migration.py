@@ -141,15 +141,15 @@ def migrate(search: MemorySearch, shape: TreeShape, headroom: int = 0) -> Mainte
     """
     free = search.limit - search.memory - shape.root_nibbles * search.states // 2
     threads = search.useful_threads
-    try:
-        tree = CompressionTree(search.kernels, shape, search.limit)
-        scratches = [search.new_scratch() for _ in range(threads)]
-    except MemoryError:  # no address space
-        return False
     queues = [shard.queued(len(search.shards)) for shard in search.shards]
     old_roots = [*(shard.roots for shard in search.shards), *(_pack_roots(search, roots) for roots, _ in queues)]
     counts = [*(shard.states for shard in search.shards), *(roots.size for roots, _ in queues)]
-    new_roots: list[NDArray[np.uint64]] = [reserve(old.size, np.uint64) for old in old_roots]
+    try:
+        tree = CompressionTree(search.kernels, shape, search.limit)
+        scratches = [search.new_scratch() for _ in range(threads)]
+        new_roots = [reserve(old.size, np.uint64) for old in old_roots]
+    except MemoryError:  # no address space
+        return False
     done = [0] * len(old_roots)
     rows = headroom + (structs.BATCH + structs.ID_BLOCK) * threads
 
