@@ -13,6 +13,7 @@ from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.language import types
+from conclave.language.ever_sent import SentSetType
 from conclave.language.model import Model, Rule, State
 from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Overflow, Size, open_sizes, resized, with_large_sizes
 from conclave.language.steps import Step
@@ -203,7 +204,10 @@ def _is_open(typ: Type) -> bool:
     return isinstance(typ, types.IntType) and typ.is_open
 
 
-def _parts(typ: Type, value: Plain, path: str = "") -> list[tuple[Type, Plain, str]]:
+def parts_of(typ: Type, value: Plain, path: str = "") -> list[tuple[Type, Plain, str]]:
+    """Return the type, the value and the path of each direct part of a value."""
+    if isinstance(typ, SentSetType):
+        return [(typ.domain, message, f"an element of {path}") for message in value]
     if isinstance(typ, types.OptionalType):
         return [] if value is None else [(typ.element_type, value, path)]
     if isinstance(typ, types.RecordType):
@@ -223,21 +227,21 @@ def _size_usage(typ: Any, value: Plain, path: str) -> Iterator[tuple[Size, str, 
         yield (Size(NEGATIVE_INT_SIZE), path, -value) if value < 0 else (Size(INT_SIZE), path, value + 1)
     elif _is_open(typ):
         yield typ.bound, path, len(value)
-    for part in _parts(typ, value, path):
+    for part in parts_of(typ, value, path):
         yield from _size_usage(*part)
 
 
 def _without_open_parts(typ: Type, value: Plain) -> Plain:
     if _is_open(typ) or (isinstance(typ, types.SetType) and any(_size_usage(typ, value, ""))):
         return None
-    return [_without_open_parts(part, item) for part, item, _ in _parts(typ, value)] or value
+    return [_without_open_parts(part, item) for part, item, _ in parts_of(typ, value)] or value
 
 
 def _extrapolate(typ: Type, old: Plain, new: Plain, times: int) -> Plain:
     """Apply the change from ``old`` to ``new`` another ``times`` times to each number of open size."""
     if _is_open(typ) and isinstance(typ, types.IntType):
         return new + times * (new - old)
-    before, after = _parts(typ, old), _parts(typ, new)
+    before, after = parts_of(typ, old), parts_of(typ, new)
     if not after or len(before) != len(after) or isinstance(typ, types.SetType):
         return new
     parts = tuple(_extrapolate(part, x, y, times) for (part, x, _), (_, y, _) in zip(before, after, strict=True))

@@ -29,7 +29,7 @@ def entries(search: MemorySearch) -> int:
     return found
 
 
-@pytest.mark.parametrize("kernel", ["refill", "empty"])
+@pytest.mark.parametrize("kernel", ["rehash_states", "clear_buckets"])
 def test_interrupted_while_buckets_are_filled(monkeypatch: pytest.MonkeyPatch, kernel: str) -> None:
     """Right after a kernel has done its work, of which nobody has taken note: every state is there once in the end."""
     monkeypatch.setattr(growth, "MIN_CAPACITY", 1 << 7)

@@ -11,10 +11,11 @@ from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import Order
 from conclave.language.sizes import NEGATIVE_INT_SIZE
 from conclave.language.tables import has_tables
+from conclave.language.types import IntType, Type
 from conclave.runs.increases import Increase
 from conclave.runs.pumping import Pump
 
-_ELEMENT_PREFIX = "an element of "
+ELEMENT_PREFIX = "an element of "
 _USE_COUNTER = (
     "Or, if the number is only compared, copied and increased, declare Term = Counter() and use it in place of int"
 )
@@ -35,8 +36,8 @@ def describe_growth(pump: Pump, model: Model) -> str:
             remedy += ". Without an edit, --engine bdd may prove properties for links of any length"
     else:
         remedy = _variable_remedy(pump)
-        holder, field = re.split(r"[.\[]", place.removeprefix(_ELEMENT_PREFIX))[0], place.rpartition("]")[2].lstrip(".")
-        if place.startswith(_ELEMENT_PREFIX) and holder in model.networks:
+        holder, field = re.split(r"[.\[]", place.removeprefix(ELEMENT_PREFIX))[0], place.rpartition("]")[2].lstrip(".")
+        if place.startswith(ELEMENT_PREFIX) and holder in model.networks:
             place = f"{field or 'a number'} in the messages of {holder}"
     prefix = f"after {_format_steps(pump.prefix)}, " if pump.prefix else ""
     return f"{place} grows without bound: {prefix}{_format_steps(pump.loop)} can be repeated forever. {remedy}"
@@ -63,7 +64,7 @@ def _variable_remedy(pump: Pump) -> str:
     place, rule = pump.path, pump.rule
     names = [*(rule.message_names if rule.network else ()), *(p.name for p in rule.parameters)]
     node = "i" if rule.actor is None else names[rule.actor]
-    var = "self." + place.partition("[")[0] + f"[{node}]" * place.count("[") + place.rpartition("]")[2] * ("]" in place)
+    var = _expression_for(place, node)
     advice = f"To bound the model, begin {rule.name} with"
     if pump.increases:
         first, *rest = pump.increases
@@ -74,13 +75,29 @@ def _variable_remedy(pump: Pump) -> str:
         remedy = f"{advice} {_suggest_bound(first)}" if is_plain and _is_unconditional(first, rule) else ""
         remedy = remedy or f"To bound the model, write {lines}"
         return remedy if pump.size.name == NEGATIVE_INT_SIZE else f"{remedy}. {_USE_COUNTER}"
-    if place.startswith(_ELEMENT_PREFIX):
+    if place.startswith(ELEMENT_PREFIX):
         return f"To bound the model, write within(x < 3) in {rule.name}, where x is the number that it increases"
     if pump.size.keyword:
         return f"{advice} within(len({var}) < 3)"
     if pump.size.name == NEGATIVE_INT_SIZE:
         return f"{advice} within({var} > -3)"
     return f"{advice} within({var} < 3). {_USE_COUNTER}"
+
+
+def bound_for(model: Model, path: str, value_type: Type, is_falling: bool) -> str:
+    """Suggest a bound for a number or a collection that grows, if the responsible step is not known."""
+    name, var = path.partition("[")[0], "x" if path.startswith(ELEMENT_PREFIX) else _expression_for(path, "i")
+    if name in model.networks:
+        return f"To bound the model, write within(self.{name}.count(source, target) < 2) before each send"
+    if not isinstance(value_type, IntType):
+        return f"To bound the model, write within(len({var}) < 3) before each statement that adds to it"
+    if is_falling:
+        return f"To bound the model, write within({var} > -3) before each statement that decreases {var}"
+    return f"To bound the model, write within({var} < 3) before each statement that increases {var}. {_USE_COUNTER}"
+
+
+def _expression_for(path: str, node: str) -> str:
+    return "self." + re.sub(r"\[.*?]", f"[{node}]", path)
 
 
 def _suggest_bound(increase: Increase) -> str:

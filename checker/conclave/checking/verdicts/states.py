@@ -9,6 +9,7 @@ from conclave.base.numerals import format_count, plural
 from conclave.checking.engine import EXPLORER
 from conclave.checking.hints.lints import lint_model
 from conclave.checking.hints.reading_notes import reading_notes
+from conclave.checking.hints.unfinished_search import advice_on
 from conclave.checking.verdicts.unknown import STOPPED_AT_ERROR
 from conclave.compiler.system import TransitionSystem
 from conclave.language.parameter_text import shown_parameters
@@ -120,10 +121,11 @@ def stop_reason(exploration: Exploration) -> Stop | None:
         return Stop(Cause.MEMORY, f"more states than can be numbered {extent}; choose smaller parameters")
     if search.status is SearchStatus.OUT_OF_MEMORY:
         further = "add machines" if search.is_remote else "go on with --disk DIR"
-        return Stop(Cause.MEMORY, f"out of memory {extent}; {memory_remedy()}, {further}, or choose smaller parameters")
+        advice = advice_on(exploration, f"{memory_remedy()}, {further}")
+        return Stop(Cause.MEMORY, f"out of memory {extent}; {advice}")
     if exploration.is_out_of_time:
         remedy = again if long is not None and long.has_checkpoint else "give more with --seconds"
-        return Stop(Cause.TIME, f"out of time {extent}; {remedy}, or choose smaller parameters")
+        return Stop(Cause.TIME, f"out of time {extent}; {advice_on(exploration, remedy)}")
     return Stop(Cause.INTERRUPT, f"interrupted {extent}; {again}, or choose smaller parameters")
 
 

@@ -1,0 +1,125 @@
+"""Explains from a sample of its states why a search did not finish, and what to try next."""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from random import Random
+from typing import TYPE_CHECKING
+
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.checking.sizes.growth_text import ELEMENT_PREFIX, bound_for
+from conclave.language.model import Model, State
+from conclave.language.parameter_text import instantiate
+from conclave.language.tables import has_tables
+from conclave.language.types import BagType, FifoType, IntType, Plain, Type
+from conclave.runs.forecast import Forecast
+from conclave.runs.progress import Progress
+from conclave.runs.pumping import parts_of
+
+if TYPE_CHECKING:
+    from conclave.search.exploration import Exploration
+
+_MAX_SAMPLE, _MAX_SAMPLED_CELLS = 80, 4_000
+"""Limits on the sample of one level: in states, and in cells, which determine the time."""
+_MIN_GROWN = 6
+"""A smaller number or length may just be on its way to a bound that the algorithm keeps."""
+_HEADROOM = 4
+"""A declared bound ends the growth soon, unless it is this many times the largest value."""
+_FORECAST_MARGIN = 16
+"""Factor on the forecast number of states, which tends to be low."""
+_USUAL_N = 3
+"""The fewest nodes to suggest, unless the model has no more. Two nodes show few bugs."""
+_NO_ESTIMATE = "choose smaller parameters"
+
+
+def advice_on(exploration: Exploration, more: str) -> str:
+    """Return what makes the state space large, and the remedy. ``more`` says how to get more time or memory."""
+    model, is_cancelled = exploration.model, exploration.request.deadline.is_cancelled  # then no advice is shown
+    if is_cancelled or has_tables(model) or not exploration.has_random_access or exploration.search.depth < 3:
+        return f"{more}, or {_NO_ESTIMATE}"
+    search, layout, system = exploration.search.all_in_memory, exploration.native.layout, exploration.system
+    starts = search.numbering().starts.sum(axis=1).tolist()[:-1]  # the last level is incomplete
+    size = max(10, min(_MAX_SAMPLE, _MAX_SAMPLED_CELLS // len(system.cells)))
+
+    def sample(depth: int) -> list[State]:
+        level = range(*starts[depth : depth + 2])
+        numbers = Random(0).sample(level, min(size, len(level)))
+        return [system.decode(layout.unpack(search.state(number))) for number in numbers]
+
+    samples = {depth: sample(depth) for depth in (search.depth * third // 3 for third in (1, 2, 3))}
+    if growth := _describe_growth(model, samples):
+        return growth
+    states = [state for level in samples.values() for state in level]
+    counts = {name: len({state[k] for state in states}) for k, name in enumerate(model.variables)}
+    largest = [f"{name} ({counts[name]})" for name in sorted(counts, key=lambda name: -counts[name])[:3]]
+    remedy = f"{more}, or {_suggest_smaller(model, starts[1:])}"
+    return f"the most different values in {len(states)} sampled states are in {', '.join(largest)}; {remedy}"
+
+
+def _describe_growth(model: Model, samples: dict[int, list[State]]) -> str:
+    """Describe a part of the state whose maximum rises from each sampled depth to the next; "" if there is none."""
+    peaks: dict[str, list[int]] = {}
+    deepest: dict[str, tuple[str, Type, int]] = {}
+    for k, states in enumerate(samples.values()):
+        for state in states:
+            for (name, value_type), value in zip(model.variables.items(), state, strict=True):
+                for path, part_type, extent in _extents(value_type, value, name):
+                    part = re.sub(r"\[.*?]", "", path)  # the same for all nodes and links
+                    by_depth = peaks.setdefault(part, [0] * len(samples))
+                    if abs(extent) > by_depth[k]:
+                        by_depth[k], deepest[part] = abs(extent), (path, part_type, extent)
+    # A growing variable is more likely the cause than its copies in messages, or than a growing collection.
+    numbers = [part for part, (_, part_type, _) in deepest.items() if isinstance(part_type, IntType)]
+    for part in sorted(deepest, key=lambda part: (part not in numbers, part.startswith(ELEMENT_PREFIX))):
+        (first, middle, last), (path, part_type, extent) = peaks[part], deepest[part]
+        if first < middle < last and last >= max(_MIN_GROWN, 2 * first) and _may_reach(part_type, _HEADROOM * extent):
+            subject = part if part in numbers else f"the length of {'a link of ' * (part in model.networks)}{part}"
+            extremes = [-peak if extent < 0 else peak for peak in peaks[part]]
+            values = ", ".join(f"{peak} at depth {depth}" for peak, depth in zip(extremes, samples, strict=True))
+            trend = f"{subject} keeps {'falling' if extent < 0 else 'growing'} with the depth ({values})"
+            return f"{trend}, so a longer search is unlikely to end. {bound_for(model, path, part_type, extent < 0)}"
+    return ""
+
+
+def _extents(value_type: Type, value: Plain, path: str) -> Iterator[tuple[str, Type, int]]:
+    """Yield the path, type and value of each number in a value, and the length of each queue or bag."""
+    if isinstance(value_type, FifoType | BagType):
+        yield path, value_type, len(value)
+    elif isinstance(value_type, IntType):
+        yield path, value_type, value
+    for part in parts_of(value_type, value, path):
+        yield from _extents(*part)
+
+
+def _may_reach(value_type: Type, extent: int) -> bool:
+    if isinstance(value_type, IntType):
+        return not value_type.is_timer and (value_type.is_open or value_type.contains(extent))
+    assert isinstance(value_type, FifoType | BagType)
+    return value_type.bound is not None and value_type.bound.is_open
+
+
+def _suggest_smaller(model: Model, totals: Sequence[int]) -> str:
+    """Suggest the largest valid smaller ``n`` whose states would probably all have been explored.
+
+    The number of states is assumed to be exponential in ``n``. If it grows faster, the result is on the safe side.
+
+    totals: the number of states up to each complete level.
+    """
+    n, forecast = model.parameters.get("n"), Forecast()
+    for level in range(2, len(totals)):
+        for eighths in range(1, 9):  # the forecast needs more samples than a shallow search has levels
+            low, middle, high = totals[level - 2 : level + 1]
+            expanded, found = (int(a * (b / a) ** (eighths / 8)) for a, b in ((low, middle), (middle, high)))
+            forecast.record(Progress("", found, 0, level, found - expanded, 0, 0, 0, 0))
+    if not isinstance(n, int) or not forecast.states:
+        return _NO_ESTIMATE
+    fitting = int(n * math.log(totals[-1]) / math.log(_FORECAST_MARGIN * forecast.states))
+    given = {name: model.parameters[name] for name in model.__given__}
+    for smaller in range(min(max(fitting, _USUAL_N), n - 1), 1, -1):
+        with suppress(UsageError, ModelMistake):
+            instantiate(type(model), {**given, "n": smaller})
+            return f"try n={smaller}{', which is likely to end' * (smaller <= fitting)}"
+    return _NO_ESTIMATE

@@ -1,0 +1,81 @@
+"""The advice for a search that runs out of time or memory."""
+
+from __future__ import annotations
+
+import re
+from random import Random
+
+import pytest
+
+from conclave import check
+from conclave.checking.hints.unfinished_search import advice_on
+from conclave.checking.loading.find_model import find_model
+from conclave.language.sizes import resized
+from conclave.runs.request import Request
+from conclave.search.exploration import explore
+from tests.random_models import RandomModel
+
+TEMPLATE = """
+from conclave import *
+
+class M(Model):
+    n = Param(3)
+    Node = Range(n)
+    level = Var(Map(Node, Range({levels})))
+    {declaration}
+
+    @rule(i=Node)
+    def turn(self, i):
+        self.level[i] = (self.level[i] + 1) % {levels}
+
+    @rule(i=Node)
+    def change(self, i):
+        when(self.level[i] == 1)
+        self.level[i] = 0
+        {guard}
+        {statement}
+"""
+
+# The declaration, the statement, the start of the advice, and the sizes that the search does not exceed.
+GROWING = [
+    ("term = Var(Map(Node, Range(5000)))", "self.term[i] += 1", "term keeps growing", {}),
+    ("term = Var(int)", "self.term += 1", "term keeps growing", {"int": 1 << 20}),
+    ("debt = Var(Map(Node, int))", "self.debt[i] -= 1", "debt keeps falling", {"-int": 4096}),
+    ("log = Var(Fifo(Node))", "self.log.append(i)", "the length of log keeps growing", {"log": 24}),
+    ("net = Network(Node, carries=Node)", "self.net.send(0, 1, i)", "the length of a link of net", {"net": 24}),
+]
+
+
+def model_class(declaration: str, statement: str, guard: str = "pass", levels: int = 2):
+    source = TEMPLATE.format(declaration=declaration, statement=statement, guard=guard, levels=levels)
+    return RandomModel(source, ()).model_class
+
+
+def advice(model, states: int = 30_000) -> tuple[str, int]:
+    """Return the advice for a search that is stopped early, and the number of states that it found."""
+    exploration = explore(Request(model, max_states=states))
+    assert not exploration.is_over
+    return advice_on(exploration, "give more"), exploration.search.states
+
+
+@pytest.mark.parametrize(("declaration", "statement", "start", "sizes"), GROWING)
+def test_the_suggested_bound_ends_the_growth(declaration: str, statement: str, start: str, sizes: dict) -> None:
+    text, _ = advice(resized(model_class(declaration, statement)(), sizes))
+    assert text.startswith(start) and "give more" not in text
+    bound = re.search(r"(within\(.*\)) before", text)[1].replace("source, target", "0, 1")
+    assert check(model_class(declaration, statement, bound), engine="explorer").figures.complete
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_a_bounded_number_is_not_said_to_grow(seed: int) -> None:
+    size = Random(seed).randrange(12, 30)
+    statement = f"self.wide[i] = (self.wide[i] + 1) % {size}"
+    text, reached = advice(model_class(f"wide = Var(Map(Node, Range({size})))", statement)(n=6), 400_000)
+    assert re.search(r"states are in wide \(\d+\), level", text) and "give more" in text
+    # Counters make the levels grow polynomially, the worst case for the forecast: it misses by an order of magnitude.
+    assert (2 * size) ** int(re.search(r"try n=(\d)", text)[1]) < 15 * reached
+
+
+def test_the_reason_for_unknown_has_the_advice() -> None:
+    run = check(find_model("bully"), n=4, crashes=1, properties="uniqueness", engine="explorer", memory="20M")
+    assert re.search(r"^out of memory .* are in net .* try n=3", run.verdict("uniqueness").reason)
