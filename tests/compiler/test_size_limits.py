@@ -45,7 +45,7 @@ def test_a_rule_with_a_million_choices(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "first", [module._ESTIMATES[0], large((1, 0.4, 0.0))], ids=["at once", "at the second estimate"]
+    "first", [module._ESTIMATES[0], large(module._Estimate(1, 0.4, 0.0))], ids=["at once", "at the second estimate"]
 )
 def test_a_model_that_takes_minutes_to_compile(monkeypatch: pytest.MonkeyPatch, first: tuple) -> None:
     monkeypatch.setattr(module, "_ESTIMATES", (first, *module._ESTIMATES[1:]))
@@ -63,7 +63,7 @@ def test_links_with_a_capacity_of_billions(n: int, seconds: float | None) -> Non
 
 def test_a_time_limit_disables_the_estimate() -> None:
     model = Bully(n=3)
-    with compile_limits(model, [], Deadline(1000.0)):
+    with compile_limits(model, compile_model, Deadline(1000.0)):
         compile_model(model, [])
 
 

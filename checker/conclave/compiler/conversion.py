@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import reduce
-from itertools import accumulate, zip_longest
+from itertools import zip_longest
 from typing import Any
 
-from conclave.compiler.expr import Expr, Op, Terms
+from conclave.compiler.expr import Expr, Terms
+from conclave.compiler.known_bits import known_bits
 from conclave.compiler.packing import bag_add, pack, packed_elements, queue_elements, queue_of, unpack
 from conclave.compiler.symbolic_values import (
     LIST,
@@ -322,56 +323,20 @@ def elements_of(terms: Terms, value: Value) -> list[tuple[Any, Expr]]:
     """Return the possible elements of a set, bag or queue in iteration order, with their presence conditions."""
     value_type = value.type
     assert isinstance(value_type, types.SetType | types.BagType | types.FifoType)
-    if isinstance(value_type, WideSetType):
-        return [
-            (singleton(terms, value_type.element_type, value_type.element_type.at(k)), present)
-            for k, present in enumerate(value.leaves)
-            if present.high
-        ]
-    if isinstance(value_type, LocalSetType):
-        ones, zeros = _known_bits(value.leaf, {})
-        return [
-            (
-                singleton(terms, value_type.element_type, value_type.element_type.at(k)),
-                terms.true if ones >> k & 1 else has_bit(terms, value.leaf, terms.int(1 << k)),
-            )
-            for k in range(value_type.element_type.size)
-            if not zeros >> k & 1
-        ]
-    if isinstance(value_type, types.SetType):
-        return [
-            (
-                singleton(terms, value_type.element_type, value_type.element_type.at(k)),
-                has_bit(terms, value.leaf, terms.int(1 << k)),
-            )
-            for k in range(value_type.element_type.size)
-        ]
+    element_type = value_type.element_type
+    if not isinstance(value_type, types.SetType):
+        return [(unpack(terms, element_type, packed), present) for packed, present in packed_elements(terms, value)]
+    presence: Iterable[Expr] = value.leaves
+    if not isinstance(value_type, WideSetType):
+        ones, zeros = known_bits(value.leaf, {}) if isinstance(value_type, LocalSetType) else (0, 0)
+        bits = (1 << k for k in range(element_type.size))
+        presence = (
+            terms.bool(bool(ones & bit)) if (ones | zeros) & bit else has_bit(terms, value.leaf, terms.int(bit))
+            for bit in bits
+        )
     return [
-        (unpack(terms, value_type.element_type, packed), present) for packed, present in packed_elements(terms, value)
+        (singleton(terms, element_type, element_type.at(k)), is_in) for k, is_in in enumerate(presence) if is_in.high
     ]
-
-
-def _known_bits(mask: Expr, cache: dict[Expr, tuple[int, int]]) -> tuple[int, int]:
-    """Known-bits analysis: return the bits of a mask that are always 1, and those that are always 0."""
-    if mask.is_const:
-        return mask.data, ~mask.data
-    if mask not in cache:
-        ones, zeros = 0, -1 << mask.high.bit_length()
-        if mask.op in (Op.BITAND, Op.BITOR, Op.BITXOR, Op.ITE):
-            (a, not_a), (b, not_b) = (_known_bits(part, cache) for part in mask.args[-2:])
-            ones, more_zeros = {
-                Op.BITAND: (a & b, not_a | not_b),
-                Op.BITOR: (a | b, not_a & not_b),
-                Op.BITXOR: (a & not_b | not_a & b, a & b | not_a & not_b),
-                Op.ITE: (a & b, not_a & not_b),
-            }[mask.op]
-            zeros |= more_zeros
-        elif mask.op is Op.CONCAT:
-            for part, at, width in zip(mask.args, accumulate(mask.data, initial=0), mask.data, strict=False):
-                has, lacks = _known_bits(part, cache)
-                ones, zeros = ones | has << at, zeros | (lacks & (1 << width) - 1) << at
-        cache[mask] = ones, zeros
-    return cache[mask]
 
 
 def has_bit(terms: Terms, mask: Expr, bit: Expr) -> Expr:
@@ -439,7 +404,7 @@ def _convert_set(
     _join_types(old, new)  # raises if the types are incompatible
     moved, zeros = (
         [terms.false] * new.size,
-        _known_bits(value.leaf, {})[1] if isinstance(value.type, LocalSetType) else 0,
+        known_bits(value.leaf, {}).zeros if isinstance(value.type, LocalSetType) else 0,
     )
     for ordinal, element in enumerate(old.values()):
         is_in = terms.false if zeros >> ordinal & 1 else terms.truth(terms.extract(value.leaf, ordinal, 1))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, MappingView, Set
 from contextlib import contextmanager, nullcontext
 from functools import lru_cache, partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.comparison import Entries, entries_of, equals_any, is_string
@@ -14,7 +14,7 @@ from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Sort
 from conclave.compiler.footprints import unrecorded
 from conclave.compiler.packing import packed_elements, unpack
-from conclave.compiler.special_methods import as_builtin, dispatch
+from conclave.compiler.special_methods import as_builtin, custom_method, dispatch
 from conclave.compiler.substitution import substitute_each
 from conclave.compiler.symbolic_values import (
     BOX_NUMBERS,
@@ -216,7 +216,7 @@ def to_list(evaluator: Evaluator, collection: Any, node: Node) -> Aggregate:
         return (
             LIST
             if result is NOTHING
-            else result.holding(result.entries(terms), is_ordered(evaluator, collection, node))
+            else result.with_entries(result.entries(terms), is_ordered(evaluator, collection, node))
         )
     if has_type(collection, types.MapType):
         return _static_elements(evaluator, Static(collection.type.domain), node)
@@ -255,11 +255,38 @@ def _distinct(evaluator: Evaluator, entries: Entries, node: Node) -> Entries:
     presence: dict[Any, Expr] = {}
     for item, present in entries:
         presence[item] = terms.or_(presence.get(item, terms.false), present)
-    entries = list(presence.items())
-    return [
-        (item, terms.and_(present, terms.not_(equals_any(evaluator, item, entries[:k], node))))
-        for k, (item, present) in enumerate(entries)
-    ]
+    entries, distinct = list(presence.items()), []
+    constants = [_as_constant(evaluator, item) for item in presence]
+    for k, ((item, present), own) in enumerate(zip(entries, constants, strict=True)):
+        rivals = [
+            entries[j]
+            for j, other in enumerate(constants[:k])
+            if own is None or other is None or not own.differs(other)
+        ]
+        distinct.append((item, terms.and_(present, terms.not_(equals_any(evaluator, item, rivals, node)))))
+    return distinct
+
+
+class _Constant(NamedTuple):
+    """A constant, split so that two of the same shape are equal exactly if their contents are."""
+
+    shape: Any
+    content: Any
+
+    def differs(self, other: _Constant) -> bool:
+        return bool(self.content != other.content and self.shape == other.shape)
+
+
+def _as_constant(evaluator: Evaluator, item: Any) -> _Constant | None:
+    if custom_method(evaluator, item, ["__eq__"]):
+        return None
+    if type(item) is Value and all(leaf.is_const for leaf in item.leaves):
+        return _Constant(int if type(item.type) is types.IntType else item.type, item.leaves)
+    if type(item) is not Aggregate or item.kind == "set" or item.presence is not None or not item.is_ordered:
+        return None
+    parts = [part for field in item.items if (part := _as_constant(evaluator, field))]
+    shape = item.cls, [part.shape for part in parts]
+    return _Constant(shape, [part.content for part in parts]) if len(parts) == len(item.items) else None
 
 
 def _static_elements(evaluator: Evaluator, container: Static, node: Node) -> Aggregate:

@@ -4,20 +4,18 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, NamedTuple
 
 from conclave.base.deadline import Deadline, interruptible
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import format_count
-from conclave.compiler.compile import compile_model
 from conclave.compiler.system import MAX_INITIAL, count_initial
 from conclave.language.ever_sent import SentSetType
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
-from conclave.language.properties import Property
 from conclave.language.types import FifoLeaf
 
 MAX_INSTANCES = 250_000
@@ -36,18 +34,23 @@ _MANY_CELLS = 20_000
 
 _TRIAL_SIZES = (2, 3, 4, 5, 6, 8, 10, 12, 16, 20, 24, 32, 48, 64, 100, 200)
 
-_ESTIMATES = ((1, 0.4, 2.0), (4, 2.0, 1.0))
-"""For each estimate: its start in units of ``_ESTIMATE_AFTER_SECONDS``, its trial seconds, and a safety factor.
 
-Small sizes understate the growth in time, so the second estimate tries larger ones.
-"""
+class _Estimate(NamedTuple):
+    start: int  # in units of _ESTIMATE_AFTER_SECONDS
+    trial_seconds: float
+    margin: float
+
+
+_ESTIMATES = (_Estimate(1, 0.4, 2.0), _Estimate(4, 2.0, 1.0))
+"""Small sizes understate the growth in time, so the second estimate tries larger ones."""
 
 
 @contextmanager
-def compile_limits(model: Model, properties: Sequence[Property], deadline: Deadline) -> Iterator[None]:
+def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Deadline) -> Iterator[None]:
     """Raise ``UsageError`` in the block as soon as it is clear that compiling would take too long.
 
     If ``deadline`` has a time limit, the user is willing to wait that long, and only the size limits apply.
+    ``trial`` compiles a smaller model in the same way as the block does, for estimating the time.
     """
     for rule in model.rules:
         steps = _count_instances(model, rule)
@@ -69,8 +72,8 @@ def compile_limits(model: Model, properties: Sequence[Property], deadline: Deadl
         yield
         return
     if sum(len(value_type.leaves) for value_type in model.variables.values()) > _MANY_CELLS:
-        _check_estimate(model, properties, *_ESTIMATES[0][1:])
-    with interruptible(_CompileDeadline(model=model, properties=properties)):
+        _check_estimate(model, trial, _ESTIMATES[0])
+    with interruptible(_CompileDeadline(model=model, trial=trial)):
         yield
 
 
@@ -93,9 +96,9 @@ class _CompileDeadline(Deadline):
     """A deadline that extrapolates the compile time after a while, and also enforces ``MAX_COMPILE_SECONDS``."""
 
     model: Model = field(kw_only=True)
-    properties: Sequence[Property] = field(kw_only=True)
+    trial: Callable[[Model], object] = field(kw_only=True)
     _started: float = field(default_factory=time.thread_time)
-    _estimates: list[tuple[int, float, float]] = field(default_factory=lambda: [*_ESTIMATES])
+    _estimates: list[_Estimate] = field(default_factory=lambda: [*_ESTIMATES])
     _is_estimating: bool = False
     _next_check: float = _ESTIMATE_AFTER_SECONDS
     """Wall-clock seconds after the start. Reading the processor time at every call would be too slow."""
@@ -106,13 +109,10 @@ class _CompileDeadline(Deadline):
             return
         self._next_check = self.elapsed + _ESTIMATE_AFTER_SECONDS / 4
         cpu_seconds = time.thread_time() - self._started
-        if (
-            self._estimates
-            and cpu_seconds > self._estimates[0][0] * _ESTIMATE_AFTER_SECONDS
-            and not self._is_estimating
-        ):
+        is_due = self._estimates and cpu_seconds > self._estimates[0].start * _ESTIMATE_AFTER_SECONDS
+        if is_due and not self._is_estimating:
             self._is_estimating = True  # the trial compilations also call this method
-            _check_estimate(self.model, self.properties, *self._estimates.pop(0)[1:])
+            _check_estimate(self.model, self.trial, self._estimates.pop(0))
             self._is_estimating = False
         if cpu_seconds > MAX_COMPILE_SECONDS:
             raise UsageError(
@@ -121,18 +121,18 @@ class _CompileDeadline(Deadline):
             )
 
 
-def _check_estimate(model: Model, properties: Sequence[Property], trial_seconds: float, margin: float) -> None:
+def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _Estimate) -> None:
     """Time the compilation of smaller sizes, extrapolate, and raise ``UsageError`` if the result is too long."""
     name = _main_size_parameter(model)
     if name is None:
         return
     tried: list[tuple[int, float]] = []
     for size in _TRIAL_SIZES:
-        if size >= model.parameters[name] or sum(seconds for _, seconds in tried) > trial_seconds:
+        if size >= model.parameters[name] or sum(seconds for _, seconds in tried) > estimate.trial_seconds:
             break
         started = time.thread_time()
         try:
-            compile_model(_resized(model, name, size), list(properties))
+            trial(_resized(model, name, size))
         except ConclaveError:  # the model does not support this size
             continue
         tried.append((size, time.thread_time() - started))
@@ -142,7 +142,7 @@ def _check_estimate(model: Model, properties: Sequence[Property], trial_seconds:
     ratio = max(1.01, large_time / small_time)
     wanted = model.parameters[name]
     seconds = large_time * float(wanted / large) ** (math.log(ratio) / math.log(large / small))  # a lower bound
-    if margin * seconds > MAX_COMPILE_SECONDS:
+    if estimate.margin * seconds > MAX_COMPILE_SECONDS:
         # This is an upper bound on the size that fits.
         fitting = large + int(
             math.log(max(1.0, MAX_COMPILE_SECONDS / 2 / large_time)) * (large - small) / math.log(ratio)

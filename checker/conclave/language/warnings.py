@@ -9,8 +9,11 @@ from __future__ import annotations
 import warnings
 from collections.abc import Iterable
 from dataclasses import dataclass
+from typing import TypeVar
 
 from conclave.base.errors import ConclaveWarning, Position
+
+M = TypeVar("M")
 
 _WARNINGS = "__conclave_warnings__"
 """Attribute that holds a model's warnings. No model can declare this name."""
@@ -40,6 +43,13 @@ class ModelWarning:
 def init_warnings(model: object) -> None:
     """Give a new model its collection of warnings, which its shallow copies share."""
     vars(model)[_WARNINGS] = {}
+
+
+def with_own_warnings(model: M) -> M:
+    """Return a shallow copy of a model, whose warnings do not reach the original."""
+    duplicate = object.__new__(type(model))
+    vars(duplicate).update(vars(model), _state=dict(vars(model)["_state"]), **{_WARNINGS: {}})
+    return duplicate
 
 
 def warn(model: object, warning: ModelWarning) -> None:

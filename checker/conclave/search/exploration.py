@@ -10,10 +10,11 @@ from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import interruptible
+from conclave.base.numerals import format_count
 from conclave.compiler.compile import compile_model
 from conclave.compiler.size_limits import compile_limits, require_enumerable_initial
 from conclave.compiler.system import TransitionSystem
-from conclave.language.model import Model, State
+from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Property, Scope
 from conclave.language.steps import Step
 from conclave.language.tables import has_tables
@@ -36,6 +37,8 @@ if TYPE_CHECKING:
 _FIRST_SLICE = 0.02
 _SLICE = 0.1
 """Seconds between progress reports."""
+
+_QUIET_COMPILE_SECONDS = 1.0
 
 _MIN_TRANSITIONS = 1_000_000
 """A smaller search continues after all properties are violated, since exact counts then cost little."""
@@ -106,6 +109,19 @@ class Exploration:
         return self.system.decode(cells[0]), steps
 
 
+def _compile_reporter(request: Request) -> Callable[[Rule, int], None]:
+    next_report = request.deadline.elapsed + _QUIET_COMPILE_SECONDS
+
+    def report(rule: Rule, instances: int) -> None:
+        nonlocal next_report
+        if request.on_progress is not None and (seconds := request.deadline.elapsed) >= next_report:
+            next_report = seconds + _SLICE
+            activity = f"compiling the rule {rule.name} ({format_count(instances)} instance{'s' * (instances > 1)})"
+            request.on_progress(Progress(request.title, 0, 0, 0, 0, 0, request.memory, 0, seconds, activity=activity))
+
+    return report
+
+
 def explore(
     request: Request,
     properties: Sequence[Property] = (),
@@ -131,8 +147,10 @@ def explore(
     model, deadline, has_company = request.model, request.deadline, request.has_company
     require_enumerable_initial(model)
     with interruptible(deadline):
-        with compile_limits(model, properties, deadline):
-            system = compile_model(model, list(properties))
+        # The labels in a checkpoint must not depend on what the compiler can prune.
+        compile_system = partial(compile_model, properties=list(properties), for_search=persistence is None)
+        with compile_limits(model, compile_system, deadline):
+            system = compile_system(model, on_rule=_compile_reporter(request))
         # On the first call in a process, optimization is free: it overlaps with the imports below.
         has_time = not has_company and "conclave.search.memory.memory_search" not in sys.modules
         native = compile_native(system, None if has_time else False, is_probed=not has_tables(model))

@@ -16,6 +16,7 @@ from conclave.base.numerals import format_count
 from conclave.checking.engine import EXPLORER, Engine, PortfolioRole
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
+from conclave.compiler.compile import compile_model
 from conclave.compiler.size_limits import compile_limits
 from conclave.language.formula import is_ctl
 from conclave.language.parameter_text import shown_parameters
@@ -98,7 +99,8 @@ class SymbolicEngine(Engine):
     def prepare(self, request: Request) -> SymbolicQuery:
         """Compile the model. Raises ``UsageError`` if that would take too long, and ``GaveUp``."""
         states = _state_properties(request)
-        with interruptible(request.deadline), compile_limits(request.model, states, request.deadline):
+        trial = partial(compile_model, properties=list(states))
+        with interruptible(request.deadline), compile_limits(request.model, trial, request.deadline):
             growing = _growing_counters(request.model, states) if self.name == BOUNDED else None
             engines = _engines_for(request.model, states)
             query = SymbolicQuery(request.model, states, self.name, engines, growing)
