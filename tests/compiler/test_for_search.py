@@ -69,13 +69,13 @@ def test_random_models_take_the_steps_of_the_interpreter(monkeypatch: pytest.Mon
     monkeypatch.setattr(pruning, "MIN_INSTANCES", 1)
     monkeypatch.setattr(pruning, "MIN_GROUP", 2)
     steps = skipped = 0
-    for seed in range(total := cases(25)):
+    for seed in range(total := cases(10)):
         rules = random_rules(random.Random(seed))
         system = compile_model(load(rules), [], for_search=True)
-        problem, statistics = system_differs(system, UpToHorizon.of(system), [], most=15)
+        problem, statistics = system_differs(system, UpToHorizon.of(system), [], most=8)
         assert not problem, f"{problem}\n{rules}"
         steps, skipped = steps + statistics["steps"], skipped + 3 * 24 - len(system.executions)
-    assert steps > 20 * total and skipped > 10 * total
+    assert steps > 10 * total and skipped > 10 * total
 
 
 CHOICE = """

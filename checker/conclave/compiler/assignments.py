@@ -26,6 +26,7 @@ from conclave.compiler.symbolic_values import (
     Value,
     describe,
     has_type,
+    is_deque,
     is_dict,
     is_instance_type,
     is_sequence,
@@ -198,7 +199,11 @@ _COMMUTATION_CLASSES = {"+": "+", "-": "-", "|": "|", "&": "&"}
 
 def _commutation_class(evaluator: Evaluator, operator: str, value: Any) -> str | None:
     """Return the class of updates that this one commutes with. Numbers must move one way, or may overflow midway."""
-    if is_sequence(evaluator.peek(value)) or (has_type(value, types.IntType) and value.leaf.low < 0):
+    if (
+        is_sequence(content := evaluator.peek(value))
+        or is_deque(content)
+        or (has_type(value, types.IntType) and value.leaf.low < 0)
+    ):
         return None
     return _COMMUTATION_CLASSES.get(operator)
 
@@ -211,7 +216,9 @@ def _apply_operator(evaluator: Evaluator, node: core.Update, old: Any, value: An
 
     def combine(case: Any) -> Any:
         content = evaluator.peek(case)
-        is_list = has_type(content, types.FifoType) or (is_sequence(content) and content.kind == "list")
+        is_list = has_type(content, types.FifoType) or (
+            type(content) is Aggregate and content.kind in ("list", "deque")
+        )
         is_mutable = is_list or is_set(content) or has_type(content, types.SetType) or is_dict(content)
         if is_mutable and isinstance(case, (Box, Alias)):
             return evaluator.map_cases(

@@ -55,7 +55,7 @@ from conclave.compiler.symbolic_values import (
 )
 from conclave.frontend.core import Expression, Node, Target
 from conclave.language import types
-from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType, is_frozen, is_record_class
+from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType
 from conclave.language.domains import Domain
 from conclave.language.model import Model
 from conclave.language.params import Parameter
@@ -205,11 +205,7 @@ class Evaluator(ABC):
         if isinstance(value, (Parameter, Domain)):
             problem = f"{node.text} is a declaration, not its value in this model"
             raise self.refuse(problem, _self_remedy(type(self.model), value, node.text), node)
-        symbolic = from_plain(self.terms, value)
-        is_mutable = isinstance(value, (list, set, dict)) or (
-            is_record_class(type(value)) and not is_frozen(type(value))
-        )
-        return Box(symbolic, self.terms.true, node.text) if is_mutable and type(symbolic) is not Opaque else symbolic
+        return from_plain(self.terms, value, node.text)
 
     def box(self, content: Any) -> Box:
         return Box(content, self.context.path)

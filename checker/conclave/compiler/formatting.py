@@ -23,6 +23,7 @@ from conclave.compiler.symbolic_values import (
     Text,
     Value,
     has_type,
+    is_deque,
     is_dict,
     is_sequence,
     unwrap,
@@ -102,11 +103,7 @@ def _stand_ins(evaluator: Evaluator, obj: Any) -> _Rows:
             return [(_Tuple(row), guard) for row, guard in _rows(evaluator, value.items)]
         length = count_present(terms, value.entries(terms))
         return [(_Tuple([_Part()] * k), terms.eq(length, terms.int(k))) for k in range(len(value.items) + 1)]
-    if (
-        is_sequence(value)
-        or is_dict(value)
-        or has_type(value, types.MapType)
-        or custom_method(evaluator, value, ["__getitem__"])
-    ):
+    is_indexed = is_sequence(value) or is_deque(value) or is_dict(value) or has_type(value, types.MapType)
+    if is_indexed or custom_method(evaluator, value, ["__getitem__"]):
         return [(_Indexed(), terms.true)]
     return [("" if isinstance(value, Text) else _Object(), terms.true)]

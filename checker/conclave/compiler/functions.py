@@ -33,6 +33,7 @@ from conclave.compiler.symbolic_values import (
     from_plain,
     has_type,
     integer,
+    is_deque,
     is_sequence,
     is_set_literal,
     truth,
@@ -120,7 +121,7 @@ def _is_sequence(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
             return evaluator.terms.and_(present, test(inner))
         if any(issubclass(cls, Sequence) and not issubclass(cls, str) for cls in classes_of(evaluator, value)):
             value = evaluator.peek(as_builtin(evaluator, value, SEQUENCE, node))
-        return evaluator.terms.bool(is_sequence(value))
+        return evaluator.terms.bool(is_sequence(value) or is_deque(value))
 
     return truth(evaluator.test_cases(evaluator.rvalue(obj, node), test, node))
 
@@ -182,6 +183,7 @@ BUILTINS: dict[str, Callable[..., Any]] = iterators.BUILTINS | {
     "counter": lambda evaluator, node, collection: evaluator.map_objects(
         collection, lambda case: evaluator.box(dicts.make_counter(evaluator, case, node)), node
     ),
+    "deque": lambda evaluator, node, items: evaluator.box(replace(to_list(evaluator, items, node), kind="deque")),
     "defaultdict": lambda evaluator, node, factory: evaluator.box(replace(DICT, missing=factory)),
     "text": lambda evaluator, node, values, template: (
         format_values(evaluator, template.value.format, values.items, node) if template.value else Text()

@@ -86,4 +86,4 @@ def _is_unhashable(content: Any, is_object: bool) -> bool:
         return is_object and has_type(content, LocalSetType)
     if content.kind == "record":
         return is_object and content.cls is not None and content.cls.__hash__ is None
-    return content.kind in ("list", "dict") or (is_object and content.kind == "set")
+    return content.kind in ("list", "deque", "dict") or (is_object and content.kind == "set")

@@ -32,9 +32,11 @@ from conclave.compiler.symbolic_values import (
     Static,
     Stream,
     Value,
+    cases_of,
     describe,
     from_plain,
     has_type,
+    is_deque,
     is_dict,
     is_iterator,
     is_set,
@@ -153,8 +155,17 @@ def _visit_case(
 def size_check(evaluator: Evaluator, collection: Any, node: Node) -> Callable[[], None]:
     """Return a check that a set or dict keeps its size from an iterator's creation to its first element."""
     before = evaluator.peek(collection)
+    deques = [
+        (case, evaluator.peek(case))
+        for case, _ in cases_of(evaluator.terms, collection)
+        if is_deque(evaluator.peek(case))
+    ]
 
     def check() -> None:
+        if any(evaluator.peek(box) is not content for box, content in deques):
+            raise evaluator.refuse(
+                "a deque changes while an iterator refers to it", "iterate over a copy: list(...)", node
+            )
         if evaluator.peek(collection) is not before and (is_dict(before) or is_set(before)):
             old, new = (
                 count_present(evaluator.terms, to_list(evaluator, version, node).entries(evaluator.terms))
@@ -213,10 +224,10 @@ def to_list(evaluator: Evaluator, collection: Any, node: Node) -> Aggregate:
     if type(collection) is Opaque and isinstance(collection.value, set | frozenset):
         collection = as_builtin(evaluator, collection, ["__iter__"], node)  # set(...) ignores that method
     if (result := dispatch(evaluator, "iter", [collection], node, partial(to_list, evaluator, node=node))) is not None:
-        return (
-            LIST
-            if result is NOTHING
-            else result.with_entries(result.entries(terms), is_ordered(evaluator, collection, node))
+        if (elements := evaluator.rvalue(result, node)) is NOTHING:
+            return LIST
+        return LIST.with_entries(
+            elements.entries(terms), elements.is_ordered and is_ordered(evaluator, collection, node)
         )
     if has_type(collection, types.MapType):
         return _static_elements(evaluator, Static(collection.type.domain), node)

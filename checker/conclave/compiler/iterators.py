@@ -7,6 +7,7 @@ import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from conclave.compiler.comparison import Entries
@@ -35,9 +36,11 @@ from conclave.compiler.symbolic_values import (
     Box,
     Static,
     Stream,
+    cases_of,
     integer,
     is_iterator,
     is_none,
+    is_sequence,
     is_set,
 )
 from conclave.frontend.core import Builtin, Node
@@ -148,11 +151,13 @@ def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Ite
 
 def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: Any) -> Stream:
     """One iterator among the arguments is consumed lazily; the other arguments are read in advance."""
-    terms, sources, is_strict = (
-        evaluator.terms,
-        fixed_arguments(evaluator, collections, node),
-        evaluator.truth(strict, node),
-    )
+    terms, is_strict = evaluator.terms, evaluator.truth(strict, node)
+    cases = (case for source in collections.items for case, _ in cases_of(terms, evaluator.peek(source)))
+    if (collections.presence or not collections.is_ordered) and all(
+        is_sequence(case) or is_none(case) for case in cases
+    ):
+        return _transpose(evaluator, collections, is_strict, node)
+    sources = fixed_arguments(evaluator, collections, node)
     for source in sources:
         reject_map(evaluator, source, node)
     streams = [k for k, source in enumerate(sources) if isinstance(source, Stream) or is_iterator(source)]
@@ -206,6 +211,37 @@ def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: An
     return Stream(produce)
 
 
+def _transpose(evaluator: Evaluator, rows: Aggregate, is_strict: Expr, node: Node) -> Stream:
+    """Evaluate ``zip(*rows)`` for tuples and lists, if their number depends on the state or they have no order."""
+    terms, presence = evaluator.terms, [present for _, present in rows.entries(evaluator.terms)]
+    for row, present in rows.entries(terms):  # None fails when the zip is created
+        evaluator.eval_under(present, partial(to_list, evaluator, row, node))
+
+    def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
+        since, columns, fits, uneven = len(evaluator.context.history), [], terms.true, terms.false
+        elements = (
+            evaluator.eval_under(present, partial(to_list, evaluator, row, node))
+            for row, present in rows.entries(terms)
+        )
+        table = [[] if row is NOTHING else dense(evaluator, row, node) for row in elements]
+        for column in itertools.zip_longest(*table, fillvalue=(NOTHING, terms.false)):
+            pairs = [(present, has_item) for present, (_, has_item) in zip(presence, column, strict=True)]
+            in_any = terms.or_(*(terms.and_(*pair) for pair in pairs))
+            fits = terms.and_(fits, in_any, *(terms.or_(terms.not_(present), has_item) for present, has_item in pairs))
+            uneven = terms.or_(uneven, terms.and_(in_any, terms.not_(fits)))
+            columns.append((replace(rows, items=tuple(item for item, _ in column)), fits))
+        visit(evaluator, LIST.with_entries(columns), node, on_item, wants_more)
+        if any(has_item_writes(evaluator, row, since, node) for row in rows.items):
+            raise evaluator.refuse(
+                f"a list changes while {node.text} goes through it", f"write list({node.text})", node
+            )
+        fails = terms.and_(is_strict, uneven, terms.true if wants_more is None else wants_more())
+        evaluator.check(terms.not_(fails), "zip of collections of different lengths", node)
+        return True
+
+    return Stream(produce)
+
+
 def fixed_arguments(evaluator: Evaluator, arguments: Aggregate, node: Node) -> Sequence[Any]:
     """Return the items of an argument list, whose length must not depend on the state."""
     if arguments.presence is not None:
@@ -249,8 +285,10 @@ def _reversed(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
 def _pairwise(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
     terms = evaluator.terms
     reject_map(evaluator, collection, node)
+    check_size = size_check(evaluator, collection, node)
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
+        check_size()
         previous, has_previous = NOTHING, terms.false
 
         def take(item: Any, is_present: Expr) -> None:

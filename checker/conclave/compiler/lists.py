@@ -15,7 +15,7 @@ from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import to_list
 from conclave.compiler.sequences import SliceBounds, checked_index, dense, ranks, sliced
 from conclave.compiler.sorting import sort_elements
-from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Place, has_type, integer, truth
+from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Place, has_type, integer, is_deque, truth
 from conclave.frontend.core import Node
 from conclave.language.types import EnumType, IntType
 
@@ -26,8 +26,9 @@ def _read(evaluator: Evaluator, receiver: Any, node: Node) -> tuple[Place | Box,
 
 
 def _write(evaluator: Evaluator, target: Place | Box, value: Aggregate, node: Node) -> Any:
-    """Store a list. A boxed queue remains a queue."""
+    """Store a list. A boxed queue or deque keeps its class."""
     content = evaluator.peek(target)
+    value = replace(value, kind="deque") if is_deque(content) else value
     is_queue = isinstance(target, Box) and not isinstance(content, Aggregate)
     evaluator.write(target, evaluator.convert(value, content.type, node) if is_queue else value, node)
     return NONE
@@ -193,4 +194,10 @@ METHODS: dict[str, Callable[..., Any]] = {
     "reverse": _reverse,
     "sort": _sort,
     **TUPLE_METHODS,
+}
+
+DEQUE_METHODS: dict[str, Callable[..., Any]] = {name: METHODS[name] for name in METHODS if name != "sort"} | {
+    "appendleft": appendleft,
+    "pop": lambda evaluator, receiver, node: pop(evaluator, receiver, node),
+    "popleft": lambda evaluator, receiver, node: pop(evaluator, receiver, node, integer(evaluator.terms.int(0))),
 }

@@ -72,6 +72,7 @@ _BY_TYPE: dict[type, Mapping[str, Callable[..., Any]]] = {
 _BY_KIND: dict[str, Mapping[str, Callable[..., Any]]] = {
     "set": _BY_TYPE[types.SetType],
     "list": lists.METHODS | _COPY,
+    "deque": lists.DEQUE_METHODS | _COPY,
     "dict": dicts.METHODS | _COPY,
     "tuple": lists.TUPLE_METHODS,
     "record": {},

@@ -29,6 +29,7 @@ from conclave.compiler.symbolic_values import (
     describe,
     has_type,
     integer,
+    is_deque,
     is_dict,
     is_sequence,
     is_set,
@@ -73,6 +74,8 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
     )
     if has_type(a, types.IntType) and has_type(b, types.IntType):  # fast path
         return _integer_operator(evaluator, symbol, a, b, node)
+    if is_deque(a) or is_deque(b):
+        raise evaluator.refuse(f"{symbol} on a deque", "make a list of it: list(...)", node)
     if symbol in ("//", "%") and node.text.startswith("divmod("):  # lowered to two operators, but Python calls neither
         as_builtin(evaluator, a, ["__divmod__", "__floordiv__", "__mod__"], node)
         as_builtin(evaluator, b, ["__rdivmod__", "__rfloordiv__", "__rmod__"], node)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections import defaultdict
+from collections import defaultdict, deque
 from dataclasses import replace
 from enum import Enum, EnumMeta
 from types import UnionType
@@ -30,6 +30,8 @@ from conclave.compiler.symbolic_values import (
     from_plain,
     has_type,
     instance,
+    is_none,
+    to_builtin,
     unwrap,
 )
 from conclave.compiler.tabulation import tabulate
@@ -113,13 +115,18 @@ def new_object(evaluator: Evaluator, plain: Any) -> Any:
     """Return a Python object as a fresh object, which a rule may mutate."""
     value = from_plain(evaluator.terms, plain)
     if type(plain) is defaultdict:
-        value = replace(value.base, missing=plain.default_factory and Static(plain.default_factory))
+        value = replace(
+            to_builtin(evaluator.terms, plain, describe(value)),
+            missing=plain.default_factory and Static(plain.default_factory),
+        )
     return evaluator.box(value) if isinstance(plain, list | set | dict) and type(value) is not Opaque else value
 
 
 def replace_fields(evaluator: Evaluator, record: Any, fields: dict[str, Any], node: Node) -> Any:
     old = evaluator.rvalue(record, node)
     if not isinstance(old, Aggregate) or old.kind == "dict" or old.cls is None:
+        if is_none(old):
+            raise evaluator.would_raise(f"{node.text} on None", "test for None first: if ... is not None", node)
         remedy = "change a copy: new = copy.deepcopy(old), then new.field = ..."
         raise evaluator.refuse(f"{node.text} on {describe(old)}", remedy, node)
     keywords = dict(zip(field_names(old.cls), old.items, strict=True)) | fields
@@ -195,7 +202,7 @@ def class_of(evaluator: Evaluator, obj: Any, node: Node) -> Any:
     if isinstance(value, Aggregate) and value.missing is not None:
         return Static(defaultdict)
     if isinstance(value, Aggregate) and value.kind != "set":
-        return Static(value.cls or {"tuple": tuple, "list": list, "dict": dict}[value.kind])
+        return Static(value.cls or {"tuple": tuple, "list": list, "dict": dict, "deque": deque}[value.kind])
     value_type = getattr(value, "type", None)
     if isinstance(value_type, ClassType | types.EnumType):
         return Static(value_type.cls if isinstance(value_type, ClassType) else value_type.element_type)

@@ -28,6 +28,7 @@ from conclave.compiler.symbolic_values import (
     describe,
     has_type,
     is_opaque,
+    to_builtin,
 )
 from conclave.compiler.tabulation import is_enumerable, tabulate
 from conclave.frontend.core import Node
@@ -110,8 +111,11 @@ def as_builtin(evaluator: Evaluator, obj: Any, names: Collection[str], node: Nod
 
 def _as_base(evaluator: Evaluator, constant: Opaque, node: Node) -> Any:
     _record_use(evaluator, constant, "inspected", node)
-    is_mutable = isinstance(constant.value, list | set | dict)
-    return Box(constant.base, evaluator.terms.true, describe(constant)) if is_mutable else constant.base
+    base, is_mutable = (
+        to_builtin(evaluator.terms, constant.value, describe(constant)),
+        isinstance(constant.value, list | set | dict),
+    )
+    return Box(base, evaluator.terms.true, describe(constant)) if is_mutable else base
 
 
 def dispatch(

@@ -27,6 +27,7 @@ from conclave.compiler.symbolic_values import (
     Value,
     describe,
     has_type,
+    is_deque,
     is_dict,
     is_instance_type,
     is_none,
@@ -61,7 +62,7 @@ def element(evaluator: Evaluator, base: Any, key: Any, node: Index) -> Any:
         return queues.element(evaluator, base, key, node)
     if is_dict(content):
         return dicts.look_up(evaluator, base, key, node)
-    if is_sequence(content):
+    if is_sequence(content) or is_deque(content):
         sequence = evaluator.context.load_box(base, lists.constant_key(key)) if isinstance(base, Box) else content
         return sequences.element(evaluator, sequence, key, node)
     if isinstance(base, Static) and isinstance(base.value, range):
@@ -98,7 +99,7 @@ def assign(evaluator: Evaluator, base: Any, key: Any, value: Any, node: Index) -
         store(evaluator, dicts.map_entry(evaluator, evaluator.lvalue(base, node), key, node), value, node)
     elif is_dict(content):
         dicts.assign(evaluator, base, key, value, node)
-    elif is_sequence(content) or has_type(content, types.FifoType):
+    elif is_sequence(content) or is_deque(content) or has_type(content, types.FifoType):
         lists.assign_element(evaluator, base, key, value, node)
     else:
         raise _not_indexable(evaluator, base, node)
@@ -156,7 +157,7 @@ def delete(evaluator: Evaluator, base: Any, subscript: Any, node: Index | Slice)
             queues.delete(evaluator, target, subscript, node)
     elif is_sequence(content) and is_slice:
         lists.delete_slice(evaluator, base, subscript, node)
-    elif is_sequence(content):
+    elif is_sequence(content) or (is_deque(content) and not is_slice):
         lists.pop(evaluator, base, node, subscript)
     elif is_dict(content) and not is_slice:
         dicts.pop(

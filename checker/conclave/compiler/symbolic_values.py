@@ -21,6 +21,7 @@ from conclave.language.data_types import (
     WideSetType,
     custom_behavior,
     field_names,
+    is_frozen,
     is_record_class,
     user_attributes,
 )
@@ -67,7 +68,7 @@ class Opaque:
 
 @dataclass(frozen=True)
 class Aggregate:
-    """A Python tuple, list, set, dict or record held item by item, such as the value of a collection literal.
+    """A Python tuple, list, deque, set, dict or record held item by item, such as the value of a collection literal.
 
     ``items``: for a dict, pairs, of which the present ones have distinct keys. The items of a set may repeat.
     ``presence``: for each item, the condition that it is in the collection. None if all are.
@@ -281,30 +282,37 @@ def typed_leaves(terms: Terms, value_type: Type, leaves: Sequence[Expr]) -> list
     return [terms.truth(leaf) if flag else leaf for leaf, flag in zip(leaves, bool_leaves(value_type), strict=True)]
 
 
-def from_plain(terms: Terms, value: Any) -> Any:
-    """Return a Python object as a ``Value``, an ``Aggregate``, an ``Opaque`` or a ``Static``."""
+def from_plain(terms: Terms, value: Any, name: str | None = None) -> Any:
+    """Return a Python object as a ``Value``, an ``Aggregate``, an ``Opaque`` or a ``Static``.
+
+    If ``name`` is given, the object belongs to that constant. Each mutable object in it then becomes a read-only ``Box``.
+    """
     cls: Any = type(value)
     if cls is int:
         return integer(terms.int(value))
     if cls is bool:
         return truth(terms.bool(value))
+    content = None
     if isinstance(value, Enum):
         enum = _enum_type(cls)
         if has_distinct_members(cls) and any(value is member for member in enum.members):
             return Value(enum, (terms.int(enum.index(value)),))
     elif is_record_class(cls):
         if custom_behavior(cls) is None and getattr(value, "__dict__", {}).keys() <= set(field_names(cls)):
-            return instance(cls, tuple(from_plain(terms, getattr(value, name)) for name in field_names(cls)))
+            content = instance(cls, tuple(from_plain(terms, getattr(value, part), name) for part in field_names(cls)))
     elif cls in (Counter, OrderedDict):
-        return Aggregate(tuple(from_plain(terms, item) for item in value.items()), "dict", cls=cls)
+        content = Aggregate(tuple(from_plain(terms, item, name) for item in value.items()), "dict", cls=cls)
     elif cls in BUILTIN_CLASSES or cls.__module__.startswith("conclave.language."):
-        return _as_built_in(terms, value) or Static(value)
+        content = to_builtin(terms, value, name) or Static(value)
     elif not isinstance(value, Collection | Number) or isinstance(value, type | range | bytes | complex):
         return Static(value)
-    return Opaque(value, _as_built_in(terms, value))
+    if content is None:
+        return Opaque(value, to_builtin(terms, value))
+    is_mutable = isinstance(value, (list, set, dict)) or (is_record_class(cls) and not is_frozen(cls))
+    return Box(content, terms.true, name) if name and is_mutable else content
 
 
-def _as_built_in(terms: Terms, value: Any) -> Any:
+def to_builtin(terms: Terms, value: Any, name: str | None = None) -> Any:
     """Return an object as an instance of its built-in base class, without calling its custom methods."""
     base: Any = next((base for base in BUILTIN_CLASSES if isinstance(value, base)), None)
     if base is None:
@@ -314,11 +322,10 @@ def _as_built_in(terms: Terms, value: Any) -> Any:
     if base in (str, float):
         return Static(str.__str__(value) if base is str else float.__float__(value))
     if base in (set, frozenset):
-        return SET.with_entries(
-            [(from_plain(terms, item), terms.true) for item in sorted(base.__iter__(value), key=repr)]
-        )
-    items = dict.items(value) if base is dict else base.__iter__(value)
-    return Aggregate(tuple(from_plain(terms, item) for item in items), base.__name__)
+        items = sorted(base.__iter__(value), key=repr)
+        return SET.with_entries([(from_plain(terms, item), terms.true) for item in items])
+    parts = dict.items(value) if base is dict else base.__iter__(value)
+    return Aggregate(tuple(from_plain(terms, item, name) for item in parts), base.__name__)
 
 
 @lru_cache(maxsize=1024)
@@ -471,6 +478,10 @@ def is_sequence(value: Any) -> bool:
     if isinstance(value, Value):
         return isinstance(value.type, types.FifoType)
     return isinstance(value, Aggregate) and value.kind in ("tuple", "list")
+
+
+def is_deque(value: Any) -> bool:
+    return isinstance(value, Aggregate) and value.kind == "deque"
 
 
 def is_dict(value: Any) -> bool:

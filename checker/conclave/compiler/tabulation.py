@@ -118,7 +118,10 @@ def tabulate_rows(
             results.setdefault((type(result), identity), (result, []))[1].append(guard)
     for message, conditions in failures.items():
         evaluator.check(terms.not_(terms.or_(*conditions)), message, node)
-    cases = [(from_plain(terms, result), terms.or_(*conditions)) for result, conditions in results.values()]
+    name = (
+        None if rows and rows[0][0] and type(rows[0][0][0]) is str else node.text
+    )  # methods of strings return new objects
+    cases = [(from_plain(terms, result, name), terms.or_(*conditions)) for result, conditions in results.values()]
     if cases and all(isinstance(case, Static) and case.value is not None for case, _ in cases):
         return from_cases(cases)
     return merge_cases(terms, cases) if cases else NOTHING

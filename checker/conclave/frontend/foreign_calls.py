@@ -14,7 +14,6 @@ _REMEDIES = {
     "hasattr": "every variable that is declared exists; for a union of classes, use isinstance",
     "id": "compare values with ==",
     "hash": "compare values with ==",
-    "deque": "use a list, with pop(0) for popleft()",
 }
 
 

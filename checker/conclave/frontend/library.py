@@ -43,6 +43,7 @@ BUILTINS = {
     "deepcopy": "value",
     "replace": "record, dict of fields",
     "counter": "collection",
+    "deque": "collection",
     "defaultdict": "value of a missing key as a function",
     "text": "tuple of the values in it, their formats as for str.format",  # a string that can only be printed
     "print": "tuple of the values that are printed",  # prints nothing
@@ -228,6 +229,11 @@ class _CallBuilder:
     def replace(self, record: Expression, /, **fields: Expression) -> Expression:
         return self.builtin("replace", record, self.dict(**fields))
 
+    def deque(self, iterable: Expression | None = None, maxlen: Expression | None = None) -> Expression:
+        if maxlen is not None:
+            return self.refuse("a deque with maxlen", "use a list, and keep its end: xs = xs[-maxlen:]")
+        return self.builtin("deque", iterable or self.tuple_of())
+
     def defaultdict(self, factory: Expression, /) -> Expression:
         return self.builtin("defaultdict", factory)
 
@@ -310,6 +316,7 @@ _LOWERINGS: dict[Any, Callable[..., Expression]] = {
     copy.deepcopy: _unary_builtin("deepcopy"),
     dataclasses.replace: _CallBuilder.replace,
     collections.Counter: lambda builder, over=None, /: builder.builtin("counter", over or builder.tuple_of()),
+    collections.deque: _CallBuilder.deque,
     collections.defaultdict: _CallBuilder.defaultdict,
     **{function: _operator(symbol) for function, symbol in _OPERATORS.items()},
 }

@@ -145,6 +145,10 @@ class Portfolio:
 
     def _on_progress(self, progress: Progress) -> None:
         """Handle the explorer's progress report, and block while the scheduler lets it wait."""
+        if progress.activity:  # the explorer is still compiling
+            if self._request.on_progress is not None:
+                self._request.on_progress(progress)
+            return
         known = self._progress
         if progress.has_all_states:  # the graph is being built; these reports have no forecast and no violations
             progress = replace(progress, expected_seconds=known.expected_seconds, violated=known.violated)
