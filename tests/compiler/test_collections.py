@@ -32,7 +32,7 @@ QUEUE = deque([[1], [2]])
 """
 DEQUE_STEPS = [
     "d.append(self.x)", "d.appendleft(3)", "k += d.popleft()", "k += d.pop()", "d.extend(self.above(1))", "d += [1]",
-    "d.reverse()", "d.remove(self.x)", "d.insert(1, 2)", "d[0] = self.x", "del d[-1]", "k += d[self.x - 1]", "d.clear()",
+    "d.reverse()", "d.remove(1)", "d.insert(1, 2)", "d[0] = self.x", "del d[-1]", "k += d[self.x - 1]", "d.clear()",
     "k += d.count(1) + (2 in d)", "e = d\ne.append(1)", "e = d.copy()\ne.append(1)\nk += len(e)", "k += d == [1]",
     "k += d == deque([1])", "k += isinstance(d, list) + 2 * isinstance(d, deque)", "while d:\n    k += d.popleft()",
     "match d:\n    case [first, *_]:\n        k += first", "k += next(reversed(d), 1)", "d = deque(sorted(d))",
@@ -72,7 +72,7 @@ def test_zip_of_rows_whose_number_depends_on_the_state(rows: str) -> None:
     [
         "self.entry = self.entry._replace(term=1)",
         "vote = Vote(1) if self.flag else None\nself.message = dataclasses.replace(vote, term=self.x)",
-        "f = Right(0)\nif self.flag:\n    f |= Right.READ\nif self.x:\n    f |= Right.WRITE\nself.out = int(Right.READ in f)",
+        "f = Right(self.x // 2 * 2)\nif self.flag:\n    f |= Right.READ\nself.out = int(Right.READ in f)",
         "f = Mode.A | Mode.B if self.x else Mode.B\nself.flag = Mode.A in f",
         "left, right = zip(*{(v, 1) for v in self.log})\nself.out = max(left) + sum(right)",
         "v = LISTS[self.x % 2].copy()\nv += [2]\nself.out = len(v) + len(LISTS[0])",
@@ -97,15 +97,8 @@ def test_refused(use: str) -> None:
         compare(f"d = deque(self.log)\n{use}", states=1, definitions=DEFINITIONS)
 
 
-NESTED_LISTS = [
-    "LISTS[0]",
-    "LISTS[self.x % 2]",
-    "BY_KEY[0]",
-    "DEFAULTS[0]",
-    "DEFAULTS.copy()[0]",
-    "QUEUE[0]",
-    "Holder.ONLY.value[1]",
-]
+NESTED_LISTS = ["LISTS[0]", "LISTS[self.x % 2]", "BY_KEY[0]", "DEFAULTS[0]", "DEFAULTS.copy()[0]", "QUEUE[0]"]
+NESTED_LISTS += ["Holder.ONLY.value[1]"]
 NESTED_SETS = ["SETS[0]", "SETS[self.x % 2]", "BY_KEY[1][0]"]
 
 

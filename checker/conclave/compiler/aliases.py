@@ -42,9 +42,8 @@ class Aliases:
 
     def _with_current_path(self, box: Box) -> Expr:
         context = self.context
-        return (
-            self.terms.true if context.path is context.base else self.terms.or_(context.path, self._live_condition(box))
-        )
+        is_whole = context.path is context.base
+        return self.terms.true if is_whole else self.terms.or_(context.path, self._live_condition(box))
 
     def _live_condition(self, box: Box) -> Expr:
         value: Value = self.context.heap.get(box, box.first)
@@ -86,7 +85,7 @@ class Aliases:
                 continue
             if not replaces:
                 return value, _stale_warning(first, node)
-            if isinstance(change.of, Place) and change.of.selector is alias.place.selector:
+            if isinstance(change.target, Place) and change.target.selector is alias.place.selector:
                 reached = self.terms.and_(reached, self.terms.not_(change.path))
         return value, None
 
@@ -116,9 +115,8 @@ class Aliases:
         context.history.append(change)
         for *pair, path in self._shared:
             changes = [entry for side in pair for entry in self._changes(side)]
-            is_same_object = not any(replaces for _, replaces in changes) and not context.are_disjoint(
-                path, change.path
-            )
+            is_replaced = any(replaces for _, replaces in changes)
+            is_same_object = not is_replaced and not context.are_disjoint(path, change.path)
             if is_same_object and any(earlier is change for earlier, _ in changes):
                 source, target = (_variable_name(side) for side in pair)
                 problem = f"{node.text} changes one of {source} and {target}; in Python they would be one object"
@@ -134,9 +132,9 @@ class Aliases:
             return
         cells = {number for row in alias.place.rows for number in row}
         for k, change in enumerate(history[chain[-1].since :], start=chain[-1].since):
-            if isinstance(change.of, Place) and any(not cells.isdisjoint(row) for row in change.of.rows):
+            if isinstance(change.target, Place) and any(not cells.isdisjoint(row) for row in change.target.rows):
                 owner = next(side for side in chain if side.since <= k and not side.type.is_scalar)
-                yield change, change.of.depth + change.in_place <= owner.place.depth
+                yield change, change.target.depth + change.in_place <= owner.place.depth
 
 
 def _variable_name(alias: Alias) -> str:

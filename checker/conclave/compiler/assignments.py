@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable
-from typing import Any
+from functools import partial
+from typing import Any, NamedTuple
 
 from conclave.compiler import consumers, dicts, lists, operators, sequences, sets, subscripts
 from conclave.compiler.attributes import assign_attribute, attribute
-from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.iteration import to_list
 from conclave.compiler.local_variables import bind
@@ -44,51 +44,44 @@ def assign(evaluator: Evaluator, target: Target, value: Any, node: Node, frame: 
         for part, item in zip(target.targets, _unpack(evaluator, target, value), strict=True):
             assign(evaluator, part, item, node, frame)
     else:
-        _accessors(evaluator, target, frame)[1](value, False)
+        _accessors(evaluator, target, frame).write(value, False)
 
 
-def _accessors(
-    evaluator: Evaluator, target: Target, frame: Frame
-) -> tuple[Callable[[], Any], Callable[[Any, bool], Any]]:
-    """Evaluate the operands of a target. Return its getter, and its setter ``(value, in_place)``."""
+class _Accessors(NamedTuple):
+    """The getter of a target, and its setter, which takes the value and whether the change is in place."""
+
+    read: Callable[[], Any]
+    write: Callable[[Any, bool], Any]
+
+
+def _accessors(evaluator: Evaluator, target: Target, frame: Frame) -> _Accessors:
+    """Evaluate the operands of a target."""
     if isinstance(target, core.Refused):
         raise target.mistake
     assert isinstance(target, core.Attribute | core.Index | core.Slice)
     base = evaluator.evaluate(target.base, frame)
 
-    def for_each_base(action: Callable[[Any], Any]) -> Any:
-        return evaluator.map_objects(base, action, target)
+    def of_part(read: Callable[..., Any], write: Callable[..., Any], key: Any) -> _Accessors:
+        def write_cases(value: Any, in_place: bool) -> None:
+            evaluator.map_objects(base, lambda case: write(evaluator, case, key, value, target), target)
+
+        return _Accessors(lambda: read(evaluator, base, key, target), write_cases)
 
     if isinstance(target, core.Slice):
-        bounds = subscripts.bounds_of(evaluator, target, frame)
-        return lambda: subscripts.get_slice(evaluator, base, bounds, target), lambda value, _: for_each_base(
-            lambda case: _assign_slice(evaluator, case, bounds, value, target)
-        )
-    if isinstance(target, core.Attribute):
-        if isinstance(base, SelfReference):
-            return _place_accessors(evaluator, _state_variable(evaluator, base, target), target)
-        if (
-            isinstance(base, Place)
-            and isinstance(base.type, types.RecordType)
-            and not is_instance_type(base.type)
-            and target.name in base.type.names
-        ):
-            return _place_accessors(evaluator, attribute(evaluator, base, target.name, target), target)
-        return lambda: attribute(evaluator, base, target.name, target), lambda value, _: for_each_base(
-            lambda case: assign_attribute(evaluator, case, target.name, value, target)
-        )
-    key = subscripts.key_of(evaluator, base, target, frame)
-    if isinstance(base, Place) and has_type(base, types.MapType):
-        return _place_accessors(evaluator, dicts.map_entry(evaluator, base, key, target), target)
-    return lambda: subscripts.element(evaluator, base, key, target), lambda value, _: for_each_base(
-        lambda case: subscripts.assign(evaluator, case, key, value, target)
-    )
-
-
-def _place_accessors(
-    evaluator: Evaluator, place: Place, node: core.Attribute | core.Index
-) -> tuple[Callable[[], Any], Callable[[Any, bool], Any]]:
-    return lambda: place, lambda value, in_place: subscripts.store(evaluator, place, value, node, in_place)
+        return of_part(subscripts.get_slice, _assign_slice, subscripts.bounds_of(evaluator, target, frame))
+    if isinstance(target, core.Index):
+        key = subscripts.key_of(evaluator, base, target, frame)
+        if not (isinstance(base, Place) and has_type(base, types.MapType)):
+            return of_part(subscripts.element, subscripts.assign, key)
+        place = dicts.map_entry(evaluator, base, key, target)
+    elif isinstance(base, SelfReference):
+        place = _state_variable(evaluator, base, target)
+    else:
+        record = base.type if isinstance(base, Place) else None
+        if not isinstance(record, types.RecordType) or is_instance_type(record) or target.name not in record.names:
+            return of_part(attribute, assign_attribute, target.name)
+        place = attribute(evaluator, base, target.name, target)
+    return _Accessors(lambda: place, lambda new, in_place: subscripts.store(evaluator, place, new, target, in_place))
 
 
 def _assign_slice(evaluator: Evaluator, base: Any, bounds: sequences.SliceBounds, value: Any, node: core.Slice) -> None:
@@ -118,18 +111,12 @@ def _state_variable(evaluator: Evaluator, model: SelfReference, node: core.Attri
 def _unpack(evaluator: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
     """Return the value for each target. A wrong number of elements is a model error."""
     terms, count, star = evaluator.terms, len(target.targets), target.star
-    if (
-        type(value) is Aggregate
-        and value.kind == "tuple"
-        and value.presence is None
-        and star is None
-        and len(value.items) == count
-        and (value.cls is None or custom_method(evaluator, value, ["__iter__"]) is None)
-        and value.is_ordered
-    ):
+    is_tuple = type(value) is Aggregate and value.kind == "tuple" and value.presence is None and value.is_ordered
+    fits_exactly = is_tuple and star is None and len(value.items) == count
+    if fits_exactly and (value.cls is None or custom_method(evaluator, value, ["__iter__"]) is None):
         return list(value.items)  # fast path
     elements = to_list(evaluator, value, target)
-    length = count_present(terms, elements.entries(terms))
+    length = elements.length(terms)
     fits = terms.eq(length, terms.int(count)) if star is None else terms.le(terms.int(count - 1), length)
     if fits is terms.false and type(value) is Aggregate and value.presence is None:
         problem = f"{describe(value)} of {len(value.items)} cannot be taken apart into {count} names"
@@ -154,12 +141,8 @@ def update(evaluator: Evaluator, node: core.Update, frame: Frame) -> None:
     if isinstance(target, core.Local):
         old = evaluator.evaluate(target, frame)
         _reject_custom_update(evaluator, node, old)
-        bind(
-            evaluator,
-            target.name,
-            _apply_operator(evaluator, node, old, evaluator.eval_object(node.value, frame)),
-            frame,
-        )
+        operand = evaluator.eval_object(node.value, frame)
+        bind(evaluator, target.name, _apply_operator(evaluator, node, old, operand), frame)
         return
     read, write = _accessors(evaluator, target, frame)
     with context.commuting(_COMMUTATION_CLASSES.get(node.operator)):
@@ -176,11 +159,10 @@ def update(evaluator: Evaluator, node: core.Update, frame: Frame) -> None:
         if isinstance(old, Alias) and has_type(old, types.FifoType):
             _apply_operator(evaluator, node, old, value)
             return
-        new = (
-            operators.binary(evaluator, node.operator, old, value, node)
-            if isinstance(old, Alias)
-            else _apply_operator(evaluator, node, old, value)
-        )
+        if isinstance(old, Alias):
+            new = operators.binary(evaluator, node.operator, old, value, node)
+        else:
+            new = _apply_operator(evaluator, node, old, value)
         if isinstance(old, Alias) and not isinstance(obj, Place):  # a set inside an aliased record or map
             evaluator.write(evaluator.lvalue(old, target), new, target)
         elif new is not old or not isinstance(old, Box):
@@ -199,11 +181,8 @@ _COMMUTATION_CLASSES = {"+": "+", "-": "-", "|": "|", "&": "&"}
 
 def _commutation_class(evaluator: Evaluator, operator: str, value: Any) -> str | None:
     """Return the class of updates that this one commutes with. Numbers must move one way, or may overflow midway."""
-    if (
-        is_sequence(content := evaluator.peek(value))
-        or is_deque(content)
-        or (has_type(value, types.IntType) and value.leaf.low < 0)
-    ):
+    content = evaluator.peek(value)
+    if is_sequence(content) or is_deque(content) or (has_type(value, types.IntType) and value.leaf.low < 0):
         return None
     return _COMMUTATION_CLASSES.get(operator)
 
@@ -216,14 +195,10 @@ def _apply_operator(evaluator: Evaluator, node: core.Update, old: Any, value: An
 
     def combine(case: Any) -> Any:
         content = evaluator.peek(case)
-        is_list = has_type(content, types.FifoType) or (
-            type(content) is Aggregate and content.kind in ("list", "deque")
-        )
+        is_list = has_type(content, types.FifoType) or getattr(content, "kind", None) in ("list", "deque")
         is_mutable = is_list or is_set(content) or has_type(content, types.SetType) or is_dict(content)
         if is_mutable and isinstance(case, (Box, Alias)):
-            return evaluator.map_cases(
-                value, lambda operand: _update_in_place(evaluator, node, case, operand, is_list), node
-            )
+            return evaluator.map_cases(value, partial(_update_in_place, evaluator, node, case, is_list=is_list), node)
         if is_mutable and evaluator.in_pure_call:
             raise evaluator.refuse("a change in place", "", node)
         return evaluator.to_object(operators.binary(evaluator, symbol, case, value, node), node)
@@ -236,10 +211,8 @@ def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, 
     is_builtin = isinstance(content, Aggregate) or has_type(content, LocalSetType)
     if is_builtin and (sets.is_declared(evaluator.peek(value)) or has_type(evaluator.peek(value), types.FifoType)):
         # A built-in list or set defers to the state variable's reflected operator, which creates a new object.
-        if (
-            sum(old in evaluator.boxes_in(local) for scope in evaluator.call_stack for local in scope.names.values())
-            > 1
-        ):
+        variables = (local for scope in evaluator.call_stack for local in scope.names.values())
+        if sum(old in evaluator.boxes_in(local) for local in variables) > 1:
             remedy = f"write {name}.{'extend' if is_list else 'update'}(...) and the like, which change it in place"
             evaluator.warn(
                 "alias", f"{node.text} makes a new object, so other names for {name} miss the change", remedy, node
@@ -250,9 +223,8 @@ def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, 
             evaluator.aliases.make_live(old)
         consumers.fill(evaluator, old, value, lambda elements: lists.extend(evaluator, old, node, elements), node)
     elif is_dict(content) and symbol == "|" and content.cls is not Counter:
-        consumers.fill(
-            evaluator, old, value, lambda pairs: evaluator.apply(Method("update", old), [pairs], {}, node), node
-        )
+        method = Method("update", old)
+        consumers.fill(evaluator, old, value, lambda pairs: evaluator.apply(method, [pairs], {}, node), node)
     elif isinstance(old, Alias) and evaluator.aliases.is_live(old) is not terms.true:
         if evaluator.aliases.is_live(old) is not terms.false:
             raise evaluator.refuse(
@@ -266,10 +238,7 @@ def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, 
     else:
         target = evaluator.lvalue(old, node)
         operand = evaluator.rvalue(value, node)
-        with evaluator.context.commuting(
-            _COMMUTATION_CLASSES.get(symbol) if not is_list and not is_dict(content) else None
-        ):
-            evaluator.write(
-                target, evaluator.rvalue(operators.binary(evaluator, symbol, old, operand, node), node), node
-            )
+        with evaluator.context.commuting(None if is_list or is_dict(content) else _COMMUTATION_CLASSES.get(symbol)):
+            result = operators.binary(evaluator, symbol, old, operand, node)
+            evaluator.write(target, evaluator.rvalue(result, node), node)
     return old

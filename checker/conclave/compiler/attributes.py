@@ -78,9 +78,7 @@ def attribute(evaluator: Evaluator, base: Any, name: str, node: Node) -> Any:
         member = inspect.getattr_static(cls, name, _ABSENT)
         if member is _ABSENT:
             raise missing_field(evaluator, cls.__name__, name, field_names(cls), node)
-        return _call_if_property(
-            evaluator, _bind_descriptor(evaluator, member, name, evaluator.to_object(base, node), cls, node), node
-        )
+        return _read_member(evaluator, member, name, evaluator.to_object(base, node), cls, node)
     if has_type(content, types.RecordType) and name != "copy":
         raise missing_field(evaluator, "a record", name, content.type.names, node)
     return method_of(evaluator, evaluator.rvalue(base, node) if has_type(base, types.ScalarType) else base, name, node)
@@ -99,9 +97,7 @@ def _enum_attribute(evaluator: Evaluator, member: Value, name: str, node: Node) 
         return integer(evaluator.terms.pick(member.leaf, [evaluator.terms.int(entry.value) for entry in enum.members]))
     descriptor = inspect.getattr_static(enum.element_type, name, None)
     if isinstance(descriptor, FunctionType | property):
-        return _call_if_property(
-            evaluator, _bind_descriptor(evaluator, descriptor, name, member, enum.element_type, node), node
-        )
+        return _read_member(evaluator, descriptor, name, member, enum.element_type, node)
     if all(hasattr(entry, name) and not callable(getattr(entry, name)) for entry in enum.members):
         return tabulate(evaluator, attrgetter(name), [member], node)
     return method_of(evaluator, member, name, node)
@@ -115,7 +111,7 @@ def _opaque_attribute(evaluator: Evaluator, constant: Opaque, name: str, node: N
     if "__getattribute__" not in user_attributes(cls) and name not in getattr(value, "__dict__", ()):
         has_source = isinstance(function, FunctionType) and not function.__code__.co_filename.startswith("<frozen")
         if has_source and not is_foreign(function, type(evaluator.model)):
-            return _call_if_property(evaluator, _bind_descriptor(evaluator, member, name, constant, cls, node), node)
+            return _read_member(evaluator, member, name, constant, cls, node)
         if name not in user_attributes(cls) and name in methods_of(constant.base):
             return attribute(evaluator, as_builtin(evaluator, constant, (), node), name, node)
     if not hasattr(value, name):
@@ -147,7 +143,7 @@ def _model_attribute(evaluator: Evaluator, base: SelfReference, name: str, node:
     member = cache.get(key)
     if member is None:
         member = cache[key] = _resolve_member(evaluator, base, name, node)
-    return _call_if_property(evaluator, member, node) if type(member) is BoundProperty else member
+    return evaluator.apply(member.getter, [], {}, node) if type(member) is BoundProperty else member
 
 
 @dataclass(frozen=True)
@@ -157,7 +153,8 @@ class BoundProperty:
     getter: Method
 
 
-def _call_if_property(evaluator: Evaluator, member: Any, node: Node) -> Any:
+def _read_member(evaluator: Evaluator, value: Any, name: str, instance: Any, cls: type, node: Node) -> Any:
+    member = _bind_descriptor(evaluator, value, name, instance, cls, node)
     return evaluator.apply(member.getter, [], {}, node) if type(member) is BoundProperty else member
 
 
@@ -210,9 +207,8 @@ def _bind_descriptor(evaluator: Evaluator, value: Any, name: str, instance: Any,
 def assign_attribute(evaluator: Evaluator, base: Any, name: str, value: Any, node: Node) -> None:
     """Execute ``base.name = value``, where ``base`` is not the model itself."""
     if isinstance(base, (Place, Alias, Value)) and is_instance_type(base.type):
-        evaluator.map_cases(
-            evaluator.rvalue(base, node), lambda case: assign_attribute(evaluator, case, name, value, node), node
-        )
+        record = evaluator.rvalue(base, node)
+        evaluator.map_cases(record, lambda case: assign_attribute(evaluator, case, name, value, node), node)
         return
     base = evaluator.not_none(base, f"None has no {name}", node)
     content = evaluator.peek(base)
@@ -232,8 +228,5 @@ def assign_attribute(evaluator: Evaluator, base: Any, name: str, value: Any, nod
     else:
         value_type, leaves = content
         part = evaluator.to_stored(value, value_type.types[k], node).leaves
-        evaluator.write(
-            target,
-            Value(value_type, (*leaves[: value_type.starts[k]], *part, *leaves[value_type.starts[k + 1] :])),
-            node,
-        )
+        start, end = value_type.starts[k : k + 2]
+        evaluator.write(target, Value(value_type, (*leaves[:start], *part, *leaves[end:])), node)

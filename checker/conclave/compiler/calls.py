@@ -27,7 +27,7 @@ from conclave.compiler.symbolic_values import (
     truth,
 )
 from conclave.compiler.tables import table_field
-from conclave.compiler.tabulation import is_enumerable, tabulate
+from conclave.compiler.tabulation import is_enumerable, positional_call, tabulate
 from conclave.compiler.time_passing import any_timer_running, count_down
 from conclave.frontend import core
 from conclave.frontend.core import Node
@@ -65,9 +65,8 @@ def _call_method(
     evaluator: Evaluator, method: Method, arguments: Sequence[Any], keywords: dict[str, Any], node: Node
 ) -> Any:
     if isinstance(method.receiver, NetworkReference):
-        return networks.operation(
-            evaluator, method, _positional(evaluator, method.name, arguments, keywords, node), node
-        )
+        values = _positional(evaluator, method.name, arguments, keywords, node)
+        return networks.operation(evaluator, method, values, node)
     if method.function is None:
         return call_method(evaluator, method, arguments, keywords, node)
     if method.function is Model.disconnect:
@@ -115,13 +114,8 @@ def _call_static(
     if is_tabulated(function):
         if function in (str, repr) and not all(is_enumerable(evaluator.snapshot(arg, node)) for arg in arguments):
             return Text()
-        count = len(arguments)
-        return tabulate(
-            evaluator,
-            lambda *row: function(*row[:count], **dict(zip(keywords, row[count:], strict=True))),
-            [*arguments, *keywords.values()],
-            node,
-        )
+
+        return tabulate(evaluator, *positional_call(function, arguments, keywords), node)
     return _call_library(evaluator, function, arguments, keywords, node)
 
 
@@ -137,6 +131,5 @@ def _call_library(
     if lowered is None:
         raise foreign_call(function, callee.text if isinstance(node, core.Call) else describe(Static(function)), node)
     names = [arg.name for arg in (*positional, *(arg for _, arg in keyword_nodes))]
-    return evaluator.evaluate(
-        lowered, Frame(scope, dict(zip(names, [*arguments, *keywords.values()], strict=True)), evaluator.context.path)
-    )
+    variables = dict(zip(names, [*arguments, *keywords.values()], strict=True))
+    return evaluator.evaluate(lowered, Frame(scope, variables, evaluator.context.path))

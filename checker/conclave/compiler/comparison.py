@@ -21,7 +21,7 @@ from conclave.compiler.counters import comparable_pair, is_counter
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.hashing import AS_KEY, lookup_key, require_consistent_hash, require_hashable
-from conclave.compiler.sequences import dense
+from conclave.compiler.sequences import dense, select_entries
 from conclave.compiler.special_methods import ORDER, as_builtin, classes_of, dispatch
 from conclave.compiler.symbolic_values import (
     NOTHING,
@@ -42,10 +42,12 @@ from conclave.compiler.symbolic_values import (
     is_sequence,
     is_set,
     is_set_literal,
+    map_values,
     ordinal_of,
     to_instance,
     truth,
     unwrap,
+    without_optional,
 )
 from conclave.compiler.tabulation import is_float, possible_values, tabulate
 from conclave.frontend.core import Node
@@ -89,9 +91,7 @@ def _identical(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
         a = evaluator.aliases.current_value(a, node)
     a, b = evaluator.rvalue(a, node), evaluator.rvalue(b, node)
     if isinstance(a, Cases) or isinstance(b, Cases):
-        return evaluator.test_cases(
-            a, lambda x: evaluator.test_cases(b, lambda y: _identical(evaluator, x, y, node), node), node
-        )
+        return evaluator.test_pairs(a, b, lambda x, y: _identical(evaluator, x, y, node), node)
     if is_none(a) or is_none(b) or all(isinstance(arg, Static) and isinstance(arg.value, type) for arg in (a, b)):
         return equal(evaluator, a, b, node)
     type_a, type_b = (_base_type(arg) for arg in (a, b))
@@ -103,8 +103,7 @@ def _identical(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
 
 
 def _base_type(value: Any) -> types.Type | None:
-    value_type = value.type if isinstance(value, Value) else None
-    return value_type.element_type if isinstance(value_type, types.OptionalType) else value_type
+    return without_optional(value.type) if isinstance(value, Value) else None
 
 
 def is_string(value: Any) -> bool:
@@ -112,9 +111,8 @@ def is_string(value: Any) -> bool:
     value_type = _base_type(value)
     if isinstance(value, Static):
         return isinstance(value.value, str)
-    return isinstance(value_type, LiteralType) or (
-        isinstance(value_type, types.EnumType) and issubclass(value_type.element_type, str)
-    )
+    is_str_enum = isinstance(value_type, types.EnumType) and issubclass(value_type.element_type, str)
+    return is_str_enum or isinstance(value_type, LiteralType)
 
 
 # Order.
@@ -123,18 +121,13 @@ def is_string(value: Any) -> bool:
 def less(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
     """Return ``a < b``, or ``a <= b`` unless ``strict``. Sets are ordered by inclusion."""
     if type(a) is Cases or type(b) is Cases:
-        return evaluator.test_cases(
-            a, lambda x: evaluator.test_cases(b, lambda y: less(evaluator, x, y, strict, node), node), node
-        )
+        return evaluator.test_pairs(a, b, lambda x, y: less(evaluator, x, y, strict, node), node)
     return _less(evaluator, as_builtin(evaluator, a, ORDER, node), as_builtin(evaluator, b, ORDER, node), strict, node)
 
 
 def _less(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
     terms = evaluator.terms
-    a, b = (
-        evaluator.unwrap_operand(evaluator.rvalue(a, node), node),
-        evaluator.unwrap_operand(evaluator.rvalue(b, node), node),
-    )
+    a, b = evaluator.operand(a, node), evaluator.operand(b, node)
     if not (has_type(a, types.IntType) and has_type(b, types.IntType)):
         result = _less_non_integer(evaluator, a, b, strict, node)
         if result is not None:
@@ -150,9 +143,7 @@ def _less_non_integer(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: 
     """Compare non-integers. Return None for two integers."""
     terms = evaluator.terms
     if isinstance(a, Cases) or isinstance(b, Cases):
-        return evaluator.test_cases(
-            a, lambda x: evaluator.test_cases(b, lambda y: _less(evaluator, x, y, strict, node), node), node
-        )
+        return evaluator.test_pairs(a, b, lambda x, y: _less(evaluator, x, y, strict, node), node)
     if is_set(a) and is_set(b):
         return is_subset(evaluator, a, b, strict, node)
     if is_float(a) != is_float(b):
@@ -168,9 +159,8 @@ def _less_non_integer(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: 
     if are_records or (is_sequence(a) and is_sequence(b)):
         if isinstance(a, Aggregate) and isinstance(b, Aggregate) and a.kind != b.kind:
             raise evaluator.would_raise("a list and a tuple have no order", "make both tuples: tuple(...)", node)
-        return _less_sequence(
-            evaluator, _dense_entries(evaluator, a, node), _dense_entries(evaluator, b, node), strict, node
-        )
+        x, y = _dense_entries(evaluator, a, node), _dense_entries(evaluator, b, node)
+        return _less_sequence(evaluator, x, y, strict, node)
     if any(isinstance(value_type := _base_type(arg), types.EnumType) and not is_int_enum(value_type) for arg in (a, b)):
         raise evaluator.refuse(
             "enum members have no order", "derive the enum from IntEnum, or compare their .value", node
@@ -221,12 +211,8 @@ def as_masks(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[Value, V
 def is_subset(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
     terms, masks = evaluator.terms, as_masks(evaluator, a, b, node)
     if masks is None or isinstance(masks[0].type, WideSetType):
-        subset = terms.and_(
-            *(
-                terms.or_(terms.not_(present), contains(evaluator, b, item, node))
-                for item, present in entries_of(evaluator, a)
-            )
-        )
+        entries = entries_of(evaluator, a)
+        subset = terms.and_(*(terms.or_(terms.not_(has), contains(evaluator, b, item, node)) for item, has in entries))
         return terms.and_(subset, terms.not_(is_subset(evaluator, b, a, False, node))) if strict else subset
     x, y = (mask.leaf for mask in masks)
     subset = terms.eq(terms.bitand(x, y), x)
@@ -245,9 +231,7 @@ def equal(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     if type(a) is type(b) is Value and isinstance(a.type, _SIMPLE_TYPES) and (a.type is b.type or a.type == b.type):
         return terms.eq(a.leaves[0], b.leaves[0])  # fast path
     if isinstance(a, Cases) or isinstance(b, Cases):
-        return evaluator.test_cases(
-            a, lambda x: evaluator.test_cases(b, lambda y: equal(evaluator, x, y, node), node), node
-        )
+        return evaluator.test_pairs(a, b, lambda x, y: equal(evaluator, x, y, node), node)
     if is_none(a) or (isinstance(b, Value) and not isinstance(a, Value)):
         a, b = b, a
     if is_none(b):
@@ -258,9 +242,8 @@ def equal(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
             if has_type(y, types.OptionalType):
                 inner_y, present_y = unwrap(terms, y)
                 same = equal(evaluator, inner, inner_y, node)
-                return terms.or_(
-                    terms.and_(present, present_y, same), terms.and_(terms.not_(present), terms.not_(present_y))
-                )
+                are_same = terms.and_(present, present_y, same)
+                return terms.or_(are_same, terms.and_(terms.not_(present), terms.not_(present_y)))
             return terms.and_(present, equal(evaluator, inner, y, node))
     if type(a) is type(b) is Opaque and type(a.value) is type(b.value):
         return terms.bool(a.value is b.value or bool(a.value == b.value))  # as a list compares its elements
@@ -297,9 +280,8 @@ def _equal_strings(evaluator: Evaluator, a: Value, b: Any, node: Node) -> Expr:
         choices = ", ".join(repr(str.__str__(string)) for string in a.type.values())
         raise evaluator.refuse(f"{describe(a)} is never equal to {describe(b)}", f"its strings are {choices}", node)
     values_a, values_b = possible_values(evaluator, a, node), possible_values(evaluator, b, node)
-    return evaluator.terms.or_(
-        *(evaluator.terms.and_(is_x, is_y) for x, is_x in values_a for y, is_y in values_b if x == y)
-    )
+    matches = (evaluator.terms.and_(is_x, is_y) for x, is_x in values_a for y, is_y in values_b if x == y)
+    return evaluator.terms.or_(*matches)
 
 
 def _equal_aggregate(evaluator: Evaluator, a: Any, b: Aggregate, node: Node) -> Expr:
@@ -310,11 +292,9 @@ def _equal_aggregate(evaluator: Evaluator, a: Any, b: Aggregate, node: Node) -> 
     if is_dict(a) and a.cls is b.cls is Counter:
         a, b = _without_zeros(evaluator, a, node), _without_zeros(evaluator, b, node)
     if is_dict(a) and not (a.cls is b.cls is OrderedDict):
-        same = [terms.eq(count_present(terms, a.entries(terms)), count_present(terms, b.entries(terms)))]
-        same += [
-            terms.or_(terms.not_(present), equals_any(evaluator, pair, b.entries(terms), node))
-            for pair, present in a.entries(terms)
-        ]
+        same = [terms.eq(a.length(terms), b.length(terms))]
+        for pair, present in a.entries(terms):
+            same.append(terms.or_(terms.not_(present), equals_any(evaluator, pair, b.entries(terms), node)))
         return terms.and_(*same)
     if isinstance(a, Aggregate) or (is_sequence(a) and is_sequence(b)):
         return _equal_sequences(evaluator, a, b, node)
@@ -327,26 +307,19 @@ def _equal_aggregate(evaluator: Evaluator, a: Any, b: Aggregate, node: Node) -> 
 def _without_zeros(evaluator: Evaluator, counter: Aggregate, node: Node) -> Aggregate:
     """Drop zero counts: ``Counter`` equality treats them as missing keys."""
     terms, zero = evaluator.terms, integer(evaluator.terms.int(0))
-    entries = counter.entries(terms)
-    return counter.with_entries(
-        [
-            (pair, terms.and_(present, terms.not_(equal(evaluator, pair.items[1], zero, node))))
-            for pair, present in entries
-        ]
-    )
+
+    is_zero = (equal(evaluator, pair.items[1], zero, node) for pair in counter.items)
+    return counter.with_entries(select_entries(terms, counter.entries(terms), is_zero, False))
 
 
 def _equal_sequences(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     terms = evaluator.terms
-    x, y = (
-        terms.length(arg.leaf) if isinstance(arg, Value) else count_present(terms, arg.entries(terms)) for arg in (a, b)
-    )
+    x, y = (terms.length(arg.leaf) if isinstance(arg, Value) else arg.length(terms) for arg in (a, b))
     same = [terms.eq(x, y)]
     if same[0] is terms.false or 0 in (x.high, y.high):
         return same[0]
-    for (item_a, has_a), (item_b, has_b) in zip(
-        _dense_entries(evaluator, a, node), _dense_entries(evaluator, b, node), strict=False
-    ):
+    entries_a, entries_b = _dense_entries(evaluator, a, node), _dense_entries(evaluator, b, node)
+    for (item_a, has_a), (item_b, has_b) in zip(entries_a, entries_b, strict=False):
         absent = terms.false if has_b is terms.true else terms.not_(has_a)
         same.append(terms.or_(absent, equal(evaluator, item_a, item_b, node)))
     return terms.and_(*same)
@@ -358,20 +331,14 @@ def _equal_values(evaluator: Evaluator, a: Value, b: Value, node: Node) -> Expr:
         return _equal_sequences(evaluator, a, b, node)
     if isinstance(type_a, types.CounterType) or isinstance(type_b, types.CounterType):
         return terms.eq(*comparable_pair(evaluator, a, b, node))
-    if (type_a == type_b and not type_a.holds_queue) or (
-        isinstance(type_a, types.IntType) and isinstance(type_b, types.IntType)
-    ):
+    if (type_a == type_b and not type_a.holds_queue) or (has_type(a, types.IntType) and has_type(b, types.IntType)):
         return _same_leaves(evaluator, a, b)
     if isinstance(type_a, ClassType) and isinstance(type_b, ClassType):
         return equal(evaluator, to_instance(terms, a), to_instance(terms, b), node)
     if type(type_a) is types.RecordType and type(type_b) is types.RecordType and type_a.names == type_b.names:
         return terms.and_(*(equal(evaluator, field_of(a, k), field_of(b, k), node) for k in range(len(type_a.names))))
     if isinstance(type_a, types.MapType) and type_a == type_b:
-        width = len(type_a.element_type.leaves)
-        parts = (
-            [Value(type_a.element_type, arg.leaves[k : k + width]) for arg in (a, b)]
-            for k in range(0, len(a.leaves), width)
-        )
+        parts = zip(map_values(a), map_values(b), strict=True)
         return terms.and_(*(equal(evaluator, x, y, node) for x, y in parts))
     if all(isinstance(side, types.IntType) or is_int_enum(side) for side in (type_a, type_b)):
         return terms.eq(evaluator.number(a, node), evaluator.number(b, node))
@@ -419,9 +386,7 @@ def contains(evaluator: Evaluator, container: Any, element: Any, node: Node) -> 
         domain = types.EnumType(members)
         if type(members) is not EnumMeta or not has_type(element, types.EnumType) or element.type != domain:
             return evaluator.truth(tabulate(evaluator, lambda value: value in members, [element], node), node)
-    if not isinstance(container, Aggregate) and not _has_same_enum(
-        evaluator, container if domain is None else domain, element
-    ):
+    if not isinstance(container, Aggregate) and not _has_same_enum(evaluator, container, domain, element):
         as_builtin(evaluator, element, ["__eq__"], node)
     if has_type(container, types.MapType):
         return to_map_key(evaluator, container.type.domain, element, node)[1]
@@ -435,23 +400,20 @@ def contains(evaluator: Evaluator, container: Any, element: Any, node: Node) -> 
     if is_dict(container):
         require_hashable(evaluator, element, AS_KEY, node)
         require_consistent_hash(evaluator, [element, *(pair.items[0] for pair in container.items)], node)
-        return equals_any(
-            evaluator, element, [(pair.items[0], present) for pair, present in container.entries(terms)], node
-        )
+        return equals_any(evaluator, element, container.keys(terms), node)
     if has_type(container, types.SetType):
         return _in_set(evaluator, container, element, node)
-    if has_type(container, (types.BagType, types.FifoType)) or (
-        isinstance(container, Aggregate) and container.kind != "record"
-    ):
+    is_listed = isinstance(container, Aggregate) and container.kind != "record"
+    if is_listed or has_type(container, (types.BagType, types.FifoType)):
         with terms.quantifying():
             entries = entries_of(evaluator, container)
         return equals_any(evaluator, element, entries, node)
     raise evaluator.refuse(f"in {describe(container)}", "use in with a collection, a range or a domain", node)
 
 
-def _has_same_enum(evaluator: Evaluator, container: Any, element: Any) -> bool:
+def _has_same_enum(evaluator: Evaluator, container: Any, domain: Any, element: Any) -> bool:
     """Return whether the elements or keys of a declared collection or domain have the enum type of ``element``."""
-    declared = getattr(container, "type", container)
+    declared = getattr(container, "type", container) if domain is None else domain
     while isinstance(declared, types.Type) and not isinstance(declared, types.EnumType):
         declared = getattr(declared, "domain", getattr(declared, "element_type", None))
     return isinstance(declared, types.EnumType) and set(classes_of(evaluator, element)) == {declared.element_type}
@@ -476,10 +438,6 @@ def _in_set(evaluator: Evaluator, container: Value, element: Any, node: Node) ->
             f"{describe(element)} in a set of {declared.element_type}", f"elements are of {declared.element_type}", node
         )
     if isinstance(declared, WideSetType):
-        return terms.and_(
-            fits,
-            terms.or_(
-                *(terms.and_(matches, container.leaves[k]) for k, matches in possible_ordinals(terms, converted))
-            ),
-        )
+        hits = (terms.and_(matches, container.leaves[k]) for k, matches in possible_ordinals(terms, converted))
+        return terms.and_(fits, terms.or_(*hits))
     return terms.and_(fits, has_bit(terms, container.leaf, terms.bit(ordinal_of(terms, converted))))

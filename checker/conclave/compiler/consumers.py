@@ -52,9 +52,8 @@ def call_consuming(evaluator: Evaluator, callee: Any, name: str, arguments: Sequ
 
     def is_decided(taken: Aggregate) -> Expr:
         if name in ("isdisjoint", "issuperset"):
-            return evaluator.terms.not_(
-                evaluator.truth(call(name, taken.with_entries(taken.entries(evaluator.terms)[-1:])), node)
-            )
+            latest = taken.with_entries(taken.entries(evaluator.terms)[-1:])
+            return evaluator.terms.not_(evaluator.truth(call(name, latest), node))
         remaining = call("intersection", *collections)
         is_covered = evaluator.map_cases(
             remaining, lambda case: evaluator.apply(Method("issubset", case), [taken], {}, node), node
@@ -67,11 +66,10 @@ def call_consuming(evaluator: Evaluator, callee: Any, name: str, arguments: Sequ
     before, stops_early = content(), name in ("isdisjoint", "issuperset", *STOP_WHEN_COVERED)
     for argument in arguments:
         if is_iterator(argument):
-            argument = (
-                _take_until(evaluator, argument, is_decided, node)[0]
-                if stops_early
-                else to_list(evaluator, argument, node)
-            )
+            if stops_early:
+                argument, _ = _take_until(evaluator, argument, is_decided, node)
+            else:
+                argument = to_list(evaluator, argument, node)
         collections.append(argument)
     if content() != before:
         problem = f"in {node.text}, a generator changes the set whose method consumes it"
@@ -102,13 +100,8 @@ def _take_until(
             decided = terms.or_(decided, is_decided(taken))
 
     # Any element of a set may come first, so an exception for any of them is a model error.
-    visit(
-        evaluator,
-        iterator,
-        node,
-        take,
-        (lambda: terms.not_(decided)) if is_ordered(evaluator, iterator, node) else None,
-    )
+    wants_more = (lambda: terms.not_(decided)) if is_ordered(evaluator, iterator, node) else None
+    visit(evaluator, iterator, node, take, wants_more)
     return taken, decided
 
 
@@ -138,15 +131,13 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
     context.writes += writes
     if has_order or len(entries) < 2:
         return
-    if any(
-        interferes(added, produced) for (_, added), (produced, _) in permutations([*iterations, (footprint, {})], 2)
-    ):
+    pairs = permutations([*iterations, (footprint, {})], 2)
+    if any(interferes(added, produced) for (_, added), (produced, _) in pairs):
         raise evaluator.refuse(
             f"in {node.text}, a generator over a set reads the collection that it fills", SORT_REMEDY, node
         )
-    evaluator.map_objects(
-        receiver, lambda case: _forget_order(evaluator, case, LIST.with_entries(entries, False), node), node
-    )
+    elements = LIST.with_entries(entries, False)
+    evaluator.map_objects(receiver, lambda case: _forget_order(evaluator, case, elements, node), node)
 
 
 def _forget_order(evaluator: Evaluator, receiver: Any, added: Aggregate, node: Node) -> Any:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import reduce
-from itertools import zip_longest
+from itertools import product, zip_longest
 from typing import Any
 
 from conclave.compiler.expr import Expr, Terms
@@ -27,6 +27,7 @@ from conclave.compiler.symbolic_values import (
     first_value,
     from_cases,
     from_plain,
+    has_type,
     integer,
     is_none,
     is_set,
@@ -34,6 +35,7 @@ from conclave.compiler.symbolic_values import (
     ordinal_of,
     scalar_index,
     unwrap,
+    without_optional,
 )
 from conclave.language import types
 from conclave.language.counters import counters_in
@@ -74,16 +76,11 @@ def choose(terms: Terms, condition: Expr, a: Any, b: Any) -> Any:
         return a
     if condition.is_const or a is NOTHING:
         return a if condition is terms.true else b
-    if (
-        not isinstance(a, Cases)
-        and not isinstance(b, Cases)
-        and (joined := _merge_same_type(terms, condition, a, b)) is not None
-    ):
+    if Cases not in (type(a), type(b)) and (joined := _merge_same_type(terms, condition, a, b)) is not None:
         return joined
     sides = (a, condition), (b, terms.not_(condition))
-    return merge_cases(
-        terms, [(case, terms.and_(side, guard)) for value, side in sides for case, guard in cases_of(terms, value)]
-    )
+    cases = [(case, terms.and_(side, guard)) for value, side in sides for case, guard in cases_of(terms, value)]
+    return merge_cases(terms, cases)
 
 
 def merge_cases(terms: Terms, cases: Sequence[tuple[Any, Expr]]) -> Any:
@@ -127,9 +124,7 @@ def _merge_itemwise(terms: Terms, condition: Expr, a: Aggregate, b: Aggregate) -
 
 
 def _are_local_sets(*values: Any) -> bool:
-    return all(
-        is_set_literal(value) or (isinstance(value, Value) and isinstance(value.type, LocalSetType)) for value in values
-    )
+    return all(is_set_literal(value) or (type(value) is Value and has_type(value, LocalSetType)) for value in values)
 
 
 def common_type(a: Any, b: Any) -> Type:
@@ -158,9 +153,7 @@ def _join_types(a: Type, b: Type) -> Type:
             raise ConversionError(_SETS_DIFFER)
         return LocalSetType(_join_types(a.element_type, b.element_type))
     if isinstance(a, types.OptionalType) or isinstance(b, types.OptionalType):
-        inner_a = a.element_type if isinstance(a, types.OptionalType) else a
-        inner_b = b.element_type if isinstance(b, types.OptionalType) else b
-        return types.OptionalType(_join_types(inner_a, inner_b))
+        return types.OptionalType(_join_types(without_optional(a), without_optional(b)))
     raise ConversionError(f"values of {a} and of {b} have no common type")
 
 
@@ -189,26 +182,19 @@ def to_bit_set(terms: Terms, items: Sequence[tuple[Any, Expr]]) -> Value:
         else:
             mask = terms.bitor(mask, terms.ite(present, terms.bit(ordinal), terms.int(0)))
     fixed_bits = terms.concat([(terms.number(bit), 1) for bit in bits])
-    return Value(
-        LocalSetType(element_type), (terms.bitor(mask, fixed_bits) if mask is not terms.int(0) else fixed_bits,)
-    )
+    mask = fixed_bits if mask is terms.int(0) else terms.bitor(mask, fixed_bits)
+    return Value(LocalSetType(element_type), (mask,))
 
 
 def set_type(terms: Terms, *sets: Any) -> types.SetType:
     """Return the type in which to combine sets. The declared type of a state variable takes precedence."""
     for operand in sets:
-        if (
-            isinstance(operand, Value)
-            and isinstance(operand.type, types.SetType)
-            and not isinstance(operand.type, LocalSetType)
-        ):
-            return operand.type
-    set_types: list[Any] = [
-        as_set(terms, operand).type for operand in sets if not is_set_literal(operand) or operand.items
-    ]
-    return LocalSetType(
-        reduce(_join_types, (declared.element_type for declared in set_types)) if set_types else types.IntType(0, 0)
-    )
+        declared = operand.type if isinstance(operand, Value) else None
+        if isinstance(declared, types.SetType) and not isinstance(declared, LocalSetType):
+            return declared
+    masks: list[Any] = [as_set(terms, operand) for operand in sets if not is_set_literal(operand) or operand.items]
+    element_types = [mask.type.element_type for mask in masks]
+    return LocalSetType(reduce(_join_types, element_types or [types.IntType(0, 0)]))
 
 
 def as_set(terms: Terms, value: Any) -> Value:
@@ -226,12 +212,7 @@ def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback | None
         if value.type is to_type or value.type == to_type:
             return value
         leaf = value.leaves[0] if type(value.type) is type(to_type) is types.IntType else None
-        if (
-            leaf is not None
-            and isinstance(to_type, types.IntType)
-            and to_type.least <= leaf.low
-            and leaf.high <= to_type.most
-        ):
+        if leaf and isinstance(to_type, types.IntType) and to_type.least <= leaf.low and leaf.high <= to_type.most:
             return Value(to_type, value.leaves)
 
     def require(holds: Expr, problem: str) -> None:
@@ -270,43 +251,27 @@ def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback | None
         value = integer(member_number(terms, value))
     if isinstance(value.type, types.IntType) and isinstance(to_type, types.IntType):
         leaf = value.leaf
-        in_range = terms.and_(terms.le(terms.int(to_type.least), leaf), terms.le(leaf, terms.int(to_type.most)))
-        require(
-            in_range,
-            f"a number from {leaf.low} to {leaf.high} leaves {to_type}"
-            if leaf.low < leaf.high
-            else f"{leaf.low} is outside {to_type}",
+        in_range = terms.between(to_type.least, leaf, to_type.most)
+        subject = (
+            f"a number from {leaf.low} to {leaf.high} leaves" if leaf.low < leaf.high else f"{leaf.low} is outside"
         )
+        require(in_range, f"{subject} {to_type}")
         return Value(to_type, (terms.narrow(leaf, to_type.least, to_type.most),))
     if isinstance(to_type, types.CounterType) and to_type.is_comparable_to(value.type):
         truncated = terms.narrow(value.leaf, 0, to_type.spread)
         require(terms.le(value.leaf, terms.int(to_type.spread)), SpreadExceeded(to_type, truncated))
         return Value(to_type, value.leaves)
-    if (
-        isinstance(value.type, types.FifoType)
-        and isinstance(to_type, types.FifoType)
-        and value.type.element_type == to_type.element_type
-    ):
-        capacity = value.type.capacity
-        require(
-            terms.le(terms.length(value.leaf), terms.int(to_type.capacity)),
-            f"a queue of capacity {to_type.capacity} is full",
-        )
-        return Value(
-            to_type,
-            (
-                queue_of(
-                    terms, to_type.element_type.bits, to_type.capacity, queue_elements(terms, value.leaf, capacity)
-                ),
-            ),
-        )
+    old, new = value.type, to_type
+    if isinstance(old, types.FifoType) and isinstance(new, types.FifoType) and old.element_type == new.element_type:
+        fits = terms.le(terms.length(value.leaf), terms.int(new.capacity))
+        require(fits, f"a queue of capacity {new.capacity} is full")
+        entries = queue_elements(terms, value.leaf, old.capacity)
+        return Value(new, (queue_of(terms, new.element_type.bits, new.capacity, entries),))
     if isinstance(value.type, types.FifoType | types.BagType) and isinstance(to_type, types.FifoType | types.BagType):
         return convert(terms, LIST.with_entries(elements_of(terms, value)), to_type, check)
     if type(value.type) is type(to_type) is types.RecordType and value.type.names == to_type.names:
-        leaves: list[Expr] = []
-        for k, part in enumerate(to_type.types):
-            leaves.extend(convert(terms, field_of(value, k), part, check).leaves)
-        return Value(to_type, tuple(leaves))
+        fields = (convert(terms, field_of(value, k), part, check) for k, part in enumerate(to_type.types))
+        return Value(to_type, tuple(leaf for field in fields for leaf in field.leaves))
     raise ConversionError(f"{describe(value)} is no value of {to_type}")
 
 
@@ -334,9 +299,7 @@ def elements_of(terms: Terms, value: Value) -> list[tuple[Any, Expr]]:
             terms.bool(bool(ones & bit)) if (ones | zeros) & bit else has_bit(terms, value.leaf, terms.int(bit))
             for bit in bits
         )
-    return [
-        (singleton(terms, element_type, element_type.at(k)), is_in) for k, is_in in enumerate(presence) if is_in.high
-    ]
+    return [(singleton(terms, element_type, element_type.at(k)), has) for k, has in enumerate(presence) if has.high]
 
 
 def has_bit(terms: Terms, mask: Expr, bit: Expr) -> Expr:
@@ -345,11 +308,8 @@ def has_bit(terms: Terms, mask: Expr, bit: Expr) -> Expr:
 
 def singleton(terms: Terms, value_type: Type, plain: Any) -> Any:
     """Return a constant. An integer gets the tightest type, which contains only that value."""
-    return (
-        from_plain(terms, plain)
-        if isinstance(value_type, types.IntType | types.EnumType)
-        else constant(terms, value_type, plain)
-    )
+    is_simple = isinstance(value_type, types.IntType | types.EnumType)
+    return from_plain(terms, plain) if is_simple else constant(terms, value_type, plain)
 
 
 def _guarded(terms: Terms, condition: Expr, check: CheckCallback | None) -> CheckCallback | None:
@@ -402,10 +362,8 @@ def _convert_set(
     if not (old.is_scalar and new.is_scalar and is_mask) or LiteralType in (type(old), type(new)):
         return convert(terms, SET.with_entries(elements_of(terms, value)), to_type, check)
     _join_types(old, new)  # raises if the types are incompatible
-    moved, zeros = (
-        [terms.false] * new.size,
-        known_bits(value.leaf, {}).zeros if isinstance(value.type, LocalSetType) else 0,
-    )
+    moved = [terms.false] * new.size
+    zeros = known_bits(value.leaf, {}).zeros if isinstance(value.type, LocalSetType) else 0
     for ordinal, element in enumerate(old.values()):
         is_in = terms.false if zeros >> ordinal & 1 else terms.truth(terms.extract(value.leaf, ordinal, 1))
         if new.contains(element):
@@ -457,9 +415,8 @@ def _convert_aggregate(
     if is_listed and not value.is_ordered:
         raise ConversionError(NO_ORDER)
     if is_listed and isinstance(to_type, types.FifoType):
-        queue = first_value(terms, to_type).leaf
-        for element, present in elements(to_type.element_type):
-            queue = terms.ite(present, terms.push(queue, pack(terms, element)), queue)
+        packed = ((pack(terms, element), present) for element, present in elements(to_type.element_type))
+        queue = queue_of(terms, to_type.element_type.bits, to_type.capacity, packed)
         if len(entries) > to_type.capacity:
             fits = terms.le(count_present(terms, entries), terms.int(to_type.capacity))
             require(fits, f"a queue of capacity {to_type.capacity} is full")
@@ -485,10 +442,8 @@ def _convert_dict(
 ) -> Value:
     parts, has_key = [first_value(terms, to_type.element_type)] * len(to_type.keys), [terms.false] * len(to_type.keys)
     for pair, present in value.entries(terms):
-        key, item = (
-            convert(terms, side, side_type, _guarded(terms, present, check))
-            for side, side_type in zip(pair.items, (to_type.domain, to_type.element_type), strict=True)
-        )
+        key = convert(terms, pair.items[0], to_type.domain, _guarded(terms, present, check))
+        item = convert(terms, pair.items[1], to_type.element_type, _guarded(terms, present, check))
         for k in range(len(parts)):
             hit = terms.and_(present, terms.eq(ordinal_of(terms, key), terms.int(k)))
             leaves = tuple(terms.ite(hit, x, y) for x, y in zip(item.leaves, parts[k].leaves, strict=True))
@@ -500,9 +455,8 @@ def _convert_dict(
 def with_element(terms: Terms, container: Value, element: Value, present: Expr) -> Value:
     ordinal = ordinal_of(terms, element)
     if not isinstance(container.type, WideSetType):
-        return Value(
-            container.type, (terms.bitor(container.leaf, terms.ite(present, terms.bit(ordinal), terms.int(0))),)
-        )
+        bit = terms.ite(present, terms.bit(ordinal), terms.int(0))
+        return Value(container.type, (terms.bitor(container.leaf, bit),))
     leaves = list(container.leaves)
     for k, matches in possible_ordinals(terms, element):
         leaves[k] = terms.or_(leaves[k], terms.and_(present, matches))
@@ -514,18 +468,13 @@ def possible_ordinals(terms: Terms, value: Value) -> list[tuple[int, Expr]]:
     value_type = value.type
     if not isinstance(value_type, types.RecordType) or isinstance(value_type, UnionType):
         ordinal = ordinal_of(terms, value)
-        return [
-            (k, terms.eq(ordinal, terms.int(k)))
-            for k in range(max(ordinal.low, 0), min(ordinal.high + 1, value_type.size))
-        ]
+        possible = range(max(ordinal.low, 0), min(ordinal.high + 1, value_type.size))
+        return [(k, terms.eq(ordinal, terms.int(k))) for k in possible]
     ordinals = [(0, terms.true)]  # field by field, so that constant fields rule out most ordinals
     for k, part in enumerate(value_type.types):
         field_ordinals = possible_ordinals(terms, field_of(value, k))
-        ordinals = [
-            (at * part.size + ordinal, terms.and_(before, matches))
-            for at, before in ordinals
-            for ordinal, matches in field_ordinals
-        ]
+        pairs = product(ordinals, field_ordinals)
+        ordinals = [(at * part.size + j, terms.and_(before, matches)) for (at, before), (j, matches) in pairs]
     return ordinals
 
 

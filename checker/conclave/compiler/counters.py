@@ -6,17 +6,13 @@ from typing import Any
 
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.symbolic_values import Value, describe, integer
+from conclave.compiler.symbolic_values import Value, describe, integer, without_optional
 from conclave.frontend.core import Node
-from conclave.language import types
 from conclave.language.types import CounterType
 
 
 def is_counter(value: Any) -> bool:
-    value_type = value.type if isinstance(value, Value) else None
-    return isinstance(
-        value_type.element_type if isinstance(value_type, types.OptionalType) else value_type, CounterType
-    )
+    return isinstance(value, Value) and isinstance(without_optional(value.type), CounterType)
 
 
 def comparable_pair(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[Expr, Expr]:
@@ -38,10 +34,8 @@ def counter_arithmetic(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node
         return integer(terms.sub(*comparable_pair(evaluator, a, b, node)))
     if op == "+" and is_counter(a) != is_counter(b):
         counter, addend = (a, b) if is_counter(a) else (b, a)
-        counter, increment = (
-            evaluator.not_none(counter, "None where a number is needed", node),
-            evaluator.number(addend, node),
-        )
+        counter = evaluator.not_none(counter, "None where a number is needed", node)
+        increment = evaluator.number(addend, node)
         if increment.low >= 0:
             total = terms.add(counter.leaf, increment)
             return Value(counter.type.with_spread(total.high), (total,))

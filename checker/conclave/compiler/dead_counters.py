@@ -67,9 +67,8 @@ class DeadCounters:
                 continue
             literals = dict(self._literals(is_dead))
             revived = [cell for cell in self._cells_in(is_dead) if cell in changes]
-            if not revived and not any(
-                self._reads([expr], node_cells) for expr in (*observed, guard, *changes.values())
-            ):
+            expressions = (*observed, guard, *changes.values())
+            if not revived and not any(self._reads([expr], node_cells) for expr in expressions):
                 continue
             dead_guard = self._substitute(guard, literals)
             for expr in (*observed, guard):

@@ -15,7 +15,7 @@ from conclave.compiler.expr import Expr
 from conclave.compiler.hashing import AS_KEY, require_consistent_hash, require_hashable
 from conclave.compiler.iteration import Visitor, WantsMore, reject_map, to_list, visit
 from conclave.compiler.lists import constant_key
-from conclave.compiler.sequences import sliced
+from conclave.compiler.sequences import select_entries, sliced
 from conclave.compiler.sorting import sort_elements
 from conclave.compiler.special_methods import SEQUENCE, as_builtin
 from conclave.compiler.symbolic_values import (
@@ -45,9 +45,7 @@ from conclave.language import types
 def _key_matches(evaluator: Evaluator, table: Aggregate, key: Any, node: Node) -> list[Expr]:
     require_hashable(evaluator, key, AS_KEY, node)
     require_consistent_hash(evaluator, [key, *(pair.items[0] for pair in table.items)], node)
-    return matches_of(
-        evaluator, key, [(pair.items[0], present) for pair, present in table.entries(evaluator.terms)], node
-    )
+    return matches_of(evaluator, key, table.keys(evaluator.terms), node)
 
 
 def _select_value(evaluator: Evaluator, table: Aggregate, matches: list[Expr], otherwise: Any) -> Any:
@@ -66,10 +64,7 @@ def look_up(evaluator: Evaluator, base: Any, key: Any, node: Node) -> Any:
     table = _load_table(evaluator, base, key)
     if table.missing is not None:
         present = evaluator.terms.or_(*_key_matches(evaluator, table, key, node))
-        fresh = evaluator.eval_under(
-            evaluator.terms.not_(present),
-            lambda: evaluator.to_object(evaluator.apply(table.missing, [], {}, node), node),
-        )
+        fresh = evaluator.apply_under(evaluator.terms.not_(present), table.missing, [], node)
         return _setdefault(evaluator, base, node, key, fresh)
     matches = _key_matches(evaluator, table, key, node)
     if table.cls is Counter:
@@ -121,9 +116,7 @@ def with_pairs(evaluator: Evaluator, source: Any, node: Node, table: Aggregate =
     for pair, present in pairs.entries(evaluator.terms):
         key_value = evaluator.rvalue(as_builtin(evaluator, pair, ["__iter__"], node), node)
         if (
-            not isinstance(key_value, Aggregate)
-            or not is_sequence(key_value)
-            or len(key_value.items) != 2
+            not (type(key_value) is Aggregate and is_sequence(key_value) and len(key_value.items) == 2)
             or key_value.presence
         ):
             raise evaluator.refuse(f"a dict of {describe(key_value)}", "give it pairs: (key, value)", node)
@@ -191,12 +184,9 @@ def _view(pick: Callable[[Any, Any], Any]) -> Callable[..., Stream]:
             def entry(key: Any, present: Expr) -> None:
                 table = evaluator.rvalue(base, node)
                 candidates = [pair.items[1] for pair in table.items if pair.items[0] is key] if is_dict(table) else []
-                value = (
-                    candidates[0]
-                    if len(candidates) == 1
-                    else evaluator.eval_under(present, lambda: _get_any(evaluator, base, key, node))
-                )
-                on_item(pick(key, value), present)
+                if len(candidates) != 1:
+                    candidates = [evaluator.eval_under(present, lambda: _get_any(evaluator, base, key, node))]
+                on_item(pick(key, candidates[0]), present)
 
             return visit(evaluator, base, node, entry, wants_more)
 
@@ -245,10 +235,8 @@ def pop(evaluator: Evaluator, receiver: Any, node: Node, key: Any, default: Any 
     matches = _key_matches(evaluator, table, key, node)
     if default is None:
         evaluator.check(terms.or_(*matches), "the dict has no such key", node)
-    pairs = zip(table.entries(terms), matches, strict=True)
-    evaluator.write(
-        box, table.with_entries([(pair, terms.and_(present, terms.not_(hit))) for (pair, present), hit in pairs]), node
-    )
+
+    evaluator.write(box, table.with_entries(select_entries(terms, table.entries(terms), matches, False)), node)
     return _select_value(evaluator, table, matches, NOTHING if default is None else default)
 
 
@@ -259,9 +247,7 @@ def _update(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> A
             raise evaluator.refuse("update on a Counter", "count in a loop: counts[key] += 1", node)
         if type(other) is Aggregate and len(other.items) == 1 and other.presence is None:
             key, value = with_pairs(evaluator, other, node).items[0].items
-            assign(
-                evaluator, target, key, value, node
-            )  # keeps the entries in place, so a loop over the dict can continue
+            assign(evaluator, target, key, value, node)  # keeps the entries in place for a loop over the dict
         else:
             evaluator.write(target, with_pairs(evaluator, other, node, evaluator.rvalue(target, node)), node)
         return NONE
@@ -285,9 +271,8 @@ def _most_common(evaluator: Evaluator, receiver: Any, node: Node, count: Any = N
     if count is None or is_none(count):
         return evaluator.box(ranked)
     limit, zero = evaluator.number(count, node), evaluator.terms.int(0)
-    return evaluator.box(
-        sliced(evaluator, ranked, (None, evaluator.terms.ite(evaluator.terms.lt(limit, zero), zero, limit), 1), node)
-    )
+    stop = evaluator.terms.ite(evaluator.terms.lt(limit, zero), zero, limit)
+    return evaluator.box(sliced(evaluator, ranked, (None, stop, 1), node))
 
 
 MAP_METHODS: dict[str, Callable[..., Any]] = {

@@ -8,7 +8,7 @@ from conclave.base.errors import ModelMistake
 from conclave.compiler import parts
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.symbolic_values import SelfReference, Value, scalar_index
+from conclave.compiler.symbolic_values import SelfReference, Value, has_type, scalar_index
 from conclave.frontend.core import Node
 from conclave.frontend.lowering import lower
 from conclave.language import types
@@ -16,16 +16,9 @@ from conclave.language import types
 
 def in_range(evaluator: Evaluator, value_type: types.Type, value: Any) -> Expr:
     """Return the condition that an integer is in the range of a type. It is true for all other values."""
-    if (
-        not isinstance(value_type, types.IntType)
-        or not isinstance(value, Value)
-        or not isinstance(value.type, types.IntType)
-    ):
+    if not (isinstance(value_type, types.IntType) and isinstance(value, Value) and has_type(value, types.IntType)):
         return evaluator.terms.true
-    terms = evaluator.terms
-    return terms.and_(
-        terms.le(terms.int(value_type.least), value.leaf), terms.le(value.leaf, terms.int(value_type.most))
-    )
+    return evaluator.terms.between(value_type.least, value.leaf, value_type.most)
 
 
 def is_up(evaluator: Evaluator, process: Value, node: Node | None = None) -> Expr:

@@ -81,14 +81,12 @@ def _collection_literal(evaluator: Evaluator, node: core.CollectionLiteral, fram
     if node.kind == "dict":
         table = DICT
         for item in node.items:
-            source = (
-                evaluator.eval_object(item.value, frame)
-                if isinstance(item, core.Spread)
-                else Aggregate((evaluator.eval_object(item, frame),))
-            )
+            source = evaluator.eval_object(item.value if isinstance(item, core.Spread) else item, frame)
             if isinstance(item, core.Spread):
                 evaluator.map_cases(source, partial(dicts.require_mapping, evaluator, node=item), item)
-            table = dicts.with_pairs(evaluator, source, item, table)
+            table = dicts.with_pairs(
+                evaluator, source if isinstance(item, core.Spread) else Aggregate((source,)), item, table
+            )
         return evaluator.box(table)
     literal = _items(evaluator, node.items, node.kind, frame)
     if node.kind == "set":

@@ -8,7 +8,17 @@ from typing import Any
 from conclave.compiler.expr import Expr, Op, postorder
 from conclave.compiler.system import CellState, Instance, TransitionSystem
 
-_BINARY: dict[Op, Callable[[Any, Any], Any]] = {
+_OPERATORS: dict[Op, Callable[..., Any]] = {
+    Op.NOT: lambda a: not a,
+    Op.AND: lambda *parts: all(parts),
+    Op.OR: lambda *parts: any(parts),
+    Op.ITE: lambda condition, a, b: a if condition else b,
+    Op.NARROW: lambda a: a,
+    Op.BIT: lambda k: 1 << k if k >= 0 else 0,
+    Op.POPCOUNT: lambda a: a.bit_count() if a >= 0 else 0,
+    Op.FIFO_EMPTY: tuple,
+    Op.POP: lambda queue: queue[1:],
+    Op.LENGTH: len,
     Op.EQ: lambda a, b: a == b,
     Op.LT: lambda a, b: a < b,
     Op.LE: lambda a, b: a <= b,
@@ -43,30 +53,16 @@ def _values(order: Sequence[Expr], cells: Sequence[Any]) -> dict[Expr, Any]:
 def value_of(expr: Expr, args: list[Any], cells: Sequence[Any]) -> Any:
     """Apply the operator of ``expr`` to the concrete values ``args``."""
     op = expr.op
-    if op in _BINARY:
-        return _BINARY[op](*args)
+    if op in _OPERATORS:
+        return _OPERATORS[op](*args)
     if op is Op.CONST:
         return expr.data
     if op is Op.CELL:
         return cells[expr.data]
     if op is Op.FIFO_CELL:
         return cells[expr.data[0]]
-    if op is Op.NOT:
-        return not args[0]
-    if op is Op.AND:
-        return all(args)
-    if op is Op.OR:
-        return any(args)
-    if op is Op.ITE:
-        return args[1] if args[0] else args[2]
     if op is Op.PICK:
         return args[1 + args[0]] if 0 <= args[0] < len(args) - 1 else args[1]
-    if op is Op.NARROW:
-        return args[0]
-    if op is Op.BIT:
-        return 1 << args[0] if args[0] >= 0 else 0
-    if op is Op.POPCOUNT:
-        return args[0].bit_count() if args[0] >= 0 else 0
     if op is Op.EXTRACT:
         shift, width = expr.data
         return args[0] >> shift & ((1 << width) - 1)
@@ -76,12 +72,6 @@ def value_of(expr: Expr, args: list[Any], cells: Sequence[Any]) -> Any:
             value |= (arg & ((1 << width) - 1)) << offset
             offset += width
         return value
-    if op is Op.FIFO_EMPTY:
-        return ()
-    if op is Op.POP:
-        return args[0][1:]
-    if op is Op.LENGTH:
-        return len(args[0])
     if op is Op.ENTRY:
         return expr.data.word(args[0])
     raise AssertionError(op)

@@ -23,7 +23,6 @@ from conclave.compiler.conversion import (
     SpreadExceeded,
     choose,
     convert,
-    count_present,
     is_int_enum,
     member_number,
     merge_cases,
@@ -52,6 +51,7 @@ from conclave.compiler.symbolic_values import (
     is_none,
     truth,
     unwrap,
+    without_optional,
 )
 from conclave.frontend.core import Expression, Node, Target
 from conclave.language import types
@@ -159,9 +159,8 @@ class Evaluator(ABC):
                 warn(self.model, warning)
             return as_rule_value(self.terms, value)
         if kind is Cases and any(isinstance(case, (Box, Alias, Value)) for case, _ in obj.cases):
-            return merge_cases(
-                self.terms, [(self._rvalue_under(case, guard, node), guard) for case, guard in obj.cases]
-            )
+            cases = [(self._rvalue_under(case, guard, node), guard) for case, guard in obj.cases]
+            return merge_cases(self.terms, cases)
         return obj
 
     def _rvalue_under(self, obj: Any, guard: Expr, node: Node) -> Any:
@@ -234,9 +233,7 @@ class Evaluator(ABC):
         return result[-1]
 
     def map_cases(self, obj: Any, compute: Callable[[Any], Any], node: Node) -> Any:
-        """Apply ``compute`` to an object. For ``Cases``, apply it to each case under its guard and merge the
-        results.
-        """
+        """Apply ``compute`` to an object. For ``Cases``, apply it to each case under its guard, and merge."""
         if type(obj) is not Cases:
             return compute(obj)
         context, failures = self.context, []
@@ -262,6 +259,12 @@ class Evaluator(ABC):
         result = self.map_cases(obj, lambda case: truth(compute(case)), node)
         return self.terms.false if result is NOTHING else result.leaves[0]
 
+    def test_pairs(self, a: Any, b: Any, compute: Callable[[Any, Any], Expr], node: Node) -> Expr:
+        return self.test_cases(a, lambda x: self.test_cases(b, lambda y: compute(x, y), node), node)
+
+    def apply_under(self, condition: Expr, callee: Any, arguments: Sequence[Any], node: Node) -> Any:
+        return self.eval_under(condition, lambda: self.to_object(self.apply(callee, arguments, {}, node), node))
+
     # Conversions.
 
     def convert(self, value: Any, value_type: types.Type, node: Node) -> Value:
@@ -279,17 +282,15 @@ class Evaluator(ABC):
         try:
             return convert(self.terms, self.snapshot(value, node), value_type, require)
         except ConversionError as problem:
-            raise self.refuse(
-                str(problem), SORT_REMEDY if str(problem) == NO_ORDER else self.type_remedy(value_type), node
-            ) from None
+            remedy = SORT_REMEDY if str(problem) == NO_ORDER else self.type_remedy(value_type)
+            raise self.refuse(str(problem), remedy, node) from None
 
     def to_stored(self, obj: Any, value_type: types.Type, node: Node) -> Value:
         """Convert an object for storing it in the state. See ``Context.defer_range_checks``."""
         context, value = self.context, self.rvalue(obj, node)
         if isinstance(value_type, types.IntType) and type(value) is Cases:
             value = self.map_cases(value, lambda case: self._as_number(case, value_type, node), node)
-        source_type = value.type if isinstance(value, Value) else None
-        source_type = source_type.element_type if isinstance(source_type, types.OptionalType) else source_type
+        source_type = without_optional(value.type) if isinstance(value, Value) else None
         if not isinstance(value_type, types.IntType) or source_type is None:
             return self.convert(value, value_type, node)
         if is_int_enum(source_type):
@@ -300,8 +301,8 @@ class Evaluator(ABC):
             result = self.convert(value, value_type, node)
             context.may_overflow |= len(context.checks) > before
             return result
-        leaf, terms = self.convert(value, source_type, node).leaf, self.terms
-        holds = terms.and_(terms.le(terms.int(value_type.least), leaf), terms.le(leaf, terms.int(value_type.most)))
+        leaf = self.convert(value, source_type, node).leaf
+        holds = self.terms.between(value_type.least, leaf, value_type.most)
         context.check(holds, f"a number leaves {value_type}", node.position, is_assertion=True)
         return Value(value_type, (leaf,))
 
@@ -312,7 +313,7 @@ class Evaluator(ABC):
         return integer(self.number(value, node))
 
     def type_remedy(self, wanted: types.Type) -> str:
-        inner = wanted.element_type if isinstance(wanted, types.OptionalType) else wanted
+        inner = without_optional(wanted)
         inner = inner.variants[0] if isinstance(inner, UnionType) else inner
         if isinstance(inner, types.EnumType):
             return f"write a member: {inner}.{inner.members[0].name}"
@@ -332,9 +333,8 @@ class Evaluator(ABC):
 
     def _declares(self, name: str, value_type: types.Type) -> bool:
         value = inspect.getattr_static(type(self.model), name, None)
-        return (
-            isinstance(value, Domain) and name not in self.model.variables and self.model._resolve(value) == value_type
-        )
+        model = self.model
+        return isinstance(value, Domain) and name not in model.variables and model._resolve(value) == value_type
 
     def try_convert(self, value: Any, value_type: types.Type, node: Node) -> tuple[Value | None, Expr]:
         """Return the converted value (None if it never converts) and the condition under which it converts."""
@@ -371,8 +371,9 @@ class Evaluator(ABC):
         self.check(present, problem, node)
         return inner
 
-    def unwrap_operand(self, value: Any, node: Node) -> Any:
-        """Unwrap an operand that is an optional set or another optional compound value."""
+    def operand(self, obj: Any, node: Node) -> Any:
+        """Return the value of an operand, unwrapped if it is an optional set or another optional compound value."""
+        value = self.rvalue(obj, node)
         if isinstance(value, Value) and not value.type.is_scalar:
             return self.not_none(value, "None as an operand", node)
         return value
@@ -391,14 +392,9 @@ class Evaluator(ABC):
         if isinstance(value, Value):
             value_type = value.type.element_type if isinstance(value.type, types.OptionalType) else value.type
             if isinstance(value_type, (types.IntType, types.BoolType)) or is_int_enum(value_type):
-                value = (
-                    value if value_type is value.type else self.not_none(value, "None where a number is needed", node)
-                )
-                return (
-                    member_number(self.terms, value)
-                    if isinstance(value_type, types.EnumType)
-                    else self.terms.number(value.leaf)
-                )
+                if value_type is not value.type:
+                    value = self.not_none(value, "None where a number is needed", node)
+                return member_number(self.terms, value) if is_int_enum(value.type) else self.terms.number(value.leaf)
             if isinstance(value_type, types.CounterType):
                 remedy = f"it is known by its distance from others only: compare two of {value.type}"
         refuse = self.would_raise if is_none(value) else self.refuse
@@ -420,11 +416,7 @@ class Evaluator(ABC):
         if value is NOTHING:  # the method always raises an exception
             return terms.false
         if isinstance(value, Aggregate):
-            return (
-                terms.true
-                if value.kind == "record"
-                else terms.lt(terms.int(0), count_present(terms, value.entries(terms)))
-            )
+            return terms.true if value.kind == "record" else terms.lt(terms.int(0), value.length(terms))
         if isinstance(value, Static) and isinstance(value.value, str | float | range | None):
             return terms.bool(bool(value.value))
         remedy = f"call it: {node.text}(...)" if isinstance(value, Method) else "write a condition"
@@ -538,9 +530,8 @@ class Evaluator(ABC):
         content = self.peek(obj)
         if type(obj) is Box:
             yield obj
-        for child in (
-            content.items if type(content) is Aggregate else [child for child, _ in getattr(content, "cases", ())]
-        ):
+        children = content.items if type(content) is Aggregate else [case for case, _ in getattr(content, "cases", ())]
+        for child in children:
             yield from self.boxes_in(child)
 
     def peek(self, obj: Any) -> Any:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
@@ -81,9 +82,8 @@ def execute_function(
             return NOTHING  # the result is unknown, and must not cause further mistakes
         if not has_type(result, BoolType) and is_predicate(evaluator, callee):
             check_result(evaluator, function, result)
-        return (
-            NO_RESULT if is_none(result) and writes == evaluator.context.writes and forgets_return(function) else result
-        )
+        did_nothing = is_none(result) and writes == evaluator.context.writes
+        return NO_RESULT if did_nothing and forgets_return(function) else result
     except RecursionError:
         if len(evaluator.call_stack) > 1:
             raise
@@ -149,9 +149,8 @@ class Executor:
             self.returns.append((self.context.path, NOTHING, self.frame.names))
             self._end_path()
         elif isinstance(statement, core.If):
-            self._branch(
-                self._fresh_condition(), lambda: self.block(statement.then), lambda: self.block(statement.otherwise)
-            )
+            then, otherwise = partial(self.block, statement.then), partial(self.block, statement.otherwise)
+            self._branch(self._fresh_condition(), then, otherwise)
         elif isinstance(statement, core.For | core.While):
             self.loops.append(LoopJumps())
             self._branch(self._fresh_condition(), lambda: self._iterate(statement.body), lambda: None)
@@ -161,10 +160,8 @@ class Executor:
         return self.terms.cell(-next(BOX_NUMBERS) - 3, 0, 1, Sort.BOOL)
 
     def _reads_parameter(self, node: core.Expression) -> bool:
-        return any(
-            isinstance(child, core.Attribute) and child.name in self.evaluator.model.parameters
-            for child in core.walk(node)
-        )
+        parameters = self.evaluator.model.parameters
+        return any(isinstance(child, core.Attribute) and child.name in parameters for child in core.walk(node))
 
     def _if(self, node: core.If, rest: Block) -> bool:
         """Execute an ``if``. When one side jumps away, execute ``rest`` inside the other side and return True."""
@@ -209,12 +206,11 @@ class Executor:
     def _delete(self, node: core.Delete) -> None:
         evaluator, frame, target = self.evaluator, self.frame, node.target
         base = evaluator.evaluate(target.base, frame)
-        is_slice = isinstance(target, core.Slice)
-        subscript = (
-            subscripts.bounds_of(evaluator, target, frame)  # type: ignore[arg-type]
-            if is_slice
-            else subscripts.key_of(evaluator, base, target, frame)  # type: ignore[arg-type]
-        )
+        subscript: Any
+        if isinstance(target, core.Slice):
+            subscript = subscripts.bounds_of(evaluator, target, frame)
+        else:
+            subscript = subscripts.key_of(evaluator, base, target, frame)
         evaluator.map_objects(base, lambda case: subscripts.delete(evaluator, case, subscript, target), node)
 
     def _return(self, node: core.Return) -> None:
@@ -249,9 +245,8 @@ class Executor:
         """Merge ``jumps`` into the current path. ``union`` is the combined path condition, if it is known."""
         context, terms, frame = self.context, self.terms, self.frame
         for path, names in jumps:
-            frame.names = (
-                names if context.path is terms.false else merge_names(self.evaluator, path, names, frame.names)
-            )
+            is_first = context.path is terms.false
+            frame.names = names if is_first else merge_names(self.evaluator, path, names, frame.names)
             context.path = terms.or_(context.path, path)
         if jumps and union is not None:
             context.path = union
@@ -279,13 +274,8 @@ class Executor:
         evaluator, frame, context, terms = self.evaluator, self.frame, self.context, self.terms
         collection = evaluator.evaluate(node.over, frame)
         is_lazy = isinstance(collection, Stream) or is_iterator(collection)
-        order_check = (
-            None
-            if is_ordered(
-                evaluator, evaluator.rvalue(collection, node) if isinstance(collection, Cases) else collection, node
-            )
-            else OrderCheck(evaluator, node, frame)
-        )
+        content = evaluator.rvalue(collection, node) if isinstance(collection, Cases) else collection
+        order_check = None if is_ordered(evaluator, content, node) else OrderCheck(evaluator, node, frame)
 
         def body(item: Any) -> None:
             with nullcontext() if order_check is None else order_check.iteration():

@@ -171,6 +171,12 @@ class Terms:
     def or_(self, *parts: Expr) -> Expr:
         return self._cached_junction(Op.OR, parts, self.false, self.true)
 
+    def implies(self, a: Expr, b: Expr) -> Expr:
+        return self.or_(self.not_(a), b)
+
+    def between(self, low: builtins.int, a: Expr, high: builtins.int) -> Expr:
+        return self.and_(self.le(self.int(low), a), self.le(a, self.int(high)))
+
     def _cached_junction(self, op: Op, parts: tuple[Expr, ...], neutral: Expr, absorbing: Expr) -> Expr:
         key = (op, parts)
         expr = self._junctions.get(key)
@@ -204,9 +210,8 @@ class Terms:
                 kept = [arg for arg in piece.args if arg.opposite not in flat]
                 if len(kept) < len(piece.args):
                     del flat[piece]
-                    return self._junction(
-                        op, [*flat, self._junction(dual, kept, absorbing, neutral)], neutral, absorbing
-                    )
+                    reduced = self._junction(dual, kept, absorbing, neutral)
+                    return self._junction(op, [*flat, reduced], neutral, absorbing)
         if not flat:
             return neutral
         if len(flat) == 1:
@@ -345,8 +350,9 @@ class Terms:
             for k in range(len(items) - 2, -1, -1):
                 expr = self.ite(self.eq(index, self.int(k)), items[k], expr)
             return expr
-        if items[0].kind is Sort.INT and all(
-            item.is_const and item.data == items[0].data + k for k, item in enumerate(items)
+        first = items[0]
+        if first.kind is Sort.INT and all(
+            item.is_const and item.data == first.data + k for k, item in enumerate(items)
         ):
             return self.narrow(self.add(index, items[0]), items[0].data, items[-1].data)
         low, high = min(item.low for item in items), max(item.high for item in items)

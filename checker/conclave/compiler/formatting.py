@@ -10,9 +10,7 @@ from collections.abc import Callable, Sequence
 from itertools import product
 from typing import Any
 
-from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.special_methods import custom_method
 from conclave.compiler.symbolic_values import (
     Aggregate,
@@ -28,11 +26,9 @@ from conclave.compiler.symbolic_values import (
     is_sequence,
     unwrap,
 )
-from conclave.compiler.tabulation import MAX_ROWS, tabulate_rows
+from conclave.compiler.tabulation import MAX_ROWS, Rows, expand_cases, guarded_rows, tabulate_rows
 from conclave.frontend.core import Node
 from conclave.language import types
-
-_Rows = list[tuple[Any, Expr]]
 
 
 class _Object:
@@ -70,25 +66,18 @@ def percent_format(evaluator: Evaluator, template: Any, value: Any, node: Node) 
     return format_values(evaluator, lambda a, b: a % b, [template, value], node)
 
 
-def _rows(evaluator: Evaluator, values: Sequence[Any]) -> _Rows:
+def _rows(evaluator: Evaluator, values: Sequence[Any]) -> Rows:
     columns = [_stand_ins(evaluator, value) for value in values]
     if math.prod(map(len, columns)) > MAX_ROWS:
         return []
-    return [
-        (tuple(stand_in for stand_in, _ in row), evaluator.terms.and_(*(guard for _, guard in row)))
-        for row in product(*columns)
-    ]
+    return guarded_rows(evaluator.terms, product(*columns))
 
 
-def _stand_ins(evaluator: Evaluator, obj: Any) -> _Rows:
+def _stand_ins(evaluator: Evaluator, obj: Any) -> Rows:
     """Return a Python object for each type that ``obj`` may have, with the condition that it has that type."""
     terms, value = evaluator.terms, obj.copy if isinstance(obj, Alias) else evaluator.peek(obj)
     if isinstance(value, Cases):
-        return [
-            (stand_in, terms.and_(guard, inner))
-            for case, guard in value.cases
-            for stand_in, inner in _stand_ins(evaluator, case)
-        ]
+        return expand_cases(terms, value, lambda case: _stand_ins(evaluator, case))
     if isinstance(value, Value) and isinstance(value.type, types.OptionalType):
         payload, present = unwrap(terms, value)
         return _stand_ins(evaluator, Cases(((payload, present), (Static(None), terms.not_(present)))))
@@ -101,7 +90,7 @@ def _stand_ins(evaluator: Evaluator, obj: Any) -> _Rows:
     if isinstance(value, Aggregate) and value.kind == "tuple":
         if value.presence is None:
             return [(_Tuple(row), guard) for row, guard in _rows(evaluator, value.items)]
-        length = count_present(terms, value.entries(terms))
+        length = value.length(terms)
         return [(_Tuple([_Part()] * k), terms.eq(length, terms.int(k))) for k in range(len(value.items) + 1)]
     is_indexed = is_sequence(value) or is_deque(value) or is_dict(value) or has_type(value, types.MapType)
     if is_indexed or custom_method(evaluator, value, ["__getitem__"]):

@@ -11,7 +11,7 @@ from typing import Any
 from conclave.compiler import dicts, iterators, records
 from conclave.compiler.attributes import attribute
 from conclave.compiler.comparison import is_string
-from conclave.compiler.conversion import ConversionError, as_set, count_present
+from conclave.compiler.conversion import ConversionError, as_set
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.formatting import format_values
@@ -54,10 +54,8 @@ def _when(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
 
 def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
     _require_rule(evaluator, node)
-    shown = {
-        name: parameter.show(evaluator.model.parameters[name])
-        for name, parameter in evaluator.model.declared_parameters.items()
-    }
+    model = evaluator.model
+    shown = {name: parameter.show(model.parameters[name]) for name, parameter in model.declared_parameters.items()}
     evaluator.context.reach(node, condition.leaf)
     evaluator.context.bound(condition.leaf, node.arguments[0].at.simplified_text(shown))
     return NONE
@@ -90,7 +88,7 @@ def _len(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
         return integer(size_of(evaluator, value))
     is_view = isinstance(value, Stream) and value.is_view
     if is_view or has_type(value, WideSetType) or (isinstance(value, Aggregate) and value.kind != "record"):
-        return integer(count_present(terms, to_list(evaluator, value, node).entries(terms)))
+        return integer(to_list(evaluator, value, node).length(terms))
     remedy = (
         "count its elements: sum(1 for ...)" if isinstance(value, Stream) else "use len with a collection or a domain"
     )
@@ -141,14 +139,9 @@ def _fold(evaluator: Evaluator, node: Builtin, function: Any, collection: Any, i
 
     def take(item: Any, present: Expr) -> None:
         nonlocal total, has_total
-        combined = evaluator.eval_under(
-            terms.and_(present, has_total),
-            lambda: evaluator.to_object(evaluator.apply(function, [total, item], {}, node), node),
-        )
-        total, has_total = (
-            evaluator.choose(present, evaluator.choose(has_total, combined, item), total),
-            terms.or_(has_total, present),
-        )
+        combined = evaluator.apply_under(terms.and_(present, has_total), function, [total, item], node)
+        total = evaluator.choose(present, evaluator.choose(has_total, combined, item), total)
+        has_total = terms.or_(has_total, present)
 
     require_order(evaluator, visit(evaluator, collection, node, take), node)
     evaluator.check(has_total, "reduce of nothing", node)
@@ -161,9 +154,8 @@ def _replace(evaluator: Evaluator, node: Builtin, record: Any, fields: Any) -> A
 
 
 def _copy(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
-    return evaluator.map_objects(
-        obj, lambda case: records.copy_object(evaluator, case, node, node.name == "deepcopy"), node
-    )
+    is_deep = node.name == "deepcopy"
+    return evaluator.map_objects(obj, lambda case: records.copy_object(evaluator, case, node, is_deep), node)
 
 
 BUILTINS: dict[str, Callable[..., Any]] = iterators.BUILTINS | {

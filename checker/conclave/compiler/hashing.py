@@ -45,9 +45,7 @@ def require_hashable(evaluator: Evaluator, obj: Any, role: str, node: Node) -> A
         raise evaluator.refuse(f"{describe(content)} {role}", _REMEDY, node)
     if _is_unhashable(content, is_object):
         raise evaluator.would_raise(f"{describe(content)} {role}", _REMEDY, node)
-    if evaluator.in_pure_call and _is_unhashable(
-        content, is_object=True
-    ):  # the argument may have been a mutable object
+    if evaluator.in_pure_call and _is_unhashable(content, is_object=True):  # the argument may have been mutable
         raise evaluator.refuse(f"{describe(content)} {role}", _REMEDY, node)
     for cls in classes_of(evaluator, content):
         _require_hash_by_value(evaluator, cls, type(content) is Opaque, role, node)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, MappingView, Set
 from contextlib import contextmanager, nullcontext
+from dataclasses import dataclass
 from functools import lru_cache, partial
 from typing import Any, NamedTuple
 
@@ -114,7 +115,7 @@ def visit(
     finally:
         evaluator.nested_loops.leave()
     if entries and has_item_writes(evaluator, collection, since, node) and is_dict(evaluator.peek(collection)):
-        grown = terms.lt(count_present(terms, entries), count_present(terms, evaluator.peek(collection).entries(terms)))
+        grown = terms.lt(count_present(terms, entries), evaluator.peek(collection).length(terms))
         evaluator.check(terms.not_(grown), "a dict gets a new key while a loop goes through it", node)
     return elements.is_ordered
 
@@ -130,7 +131,7 @@ def scanning(evaluator: Evaluator, collection: Any, node: Node, is_quantified: b
     with evaluator.terms.quantifying():
         elements = to_list(evaluator, collection, node)
     yield elements
-    boxes = (change.of for change in context.history[since:] if isinstance(change.of, Box))
+    boxes = (change.target for change in context.history[since:] if isinstance(change.target, Box))
     if context.writes != writes or any(box.number < first_box for box in boxes):
         # Read the queue as usual, since the loop's side effects may depend on how many elements it has.
         to_list(evaluator, collection, node)
@@ -147,30 +148,22 @@ def _visit_case(
     def on_case_item(item: Any, is_present: Expr) -> None:
         on_item(item, evaluator.terms.and_(guard, is_present))
 
-    return (
-        evaluator.eval_under(guard, lambda: visit(evaluator, collection, node, on_case_item, wants_more)) is not False
-    )
+    has_order = evaluator.eval_under(guard, lambda: visit(evaluator, collection, node, on_case_item, wants_more))
+    return has_order is not False
 
 
 def size_check(evaluator: Evaluator, collection: Any, node: Node) -> Callable[[], None]:
     """Return a check that a set or dict keeps its size from an iterator's creation to its first element."""
     before = evaluator.peek(collection)
-    deques = [
-        (case, evaluator.peek(case))
-        for case, _ in cases_of(evaluator.terms, collection)
-        if is_deque(evaluator.peek(case))
-    ]
+    contents = [(case, evaluator.peek(case)) for case, _ in cases_of(evaluator.terms, collection)]
 
     def check() -> None:
-        if any(evaluator.peek(box) is not content for box, content in deques):
+        if any(evaluator.peek(box) is not content for box, content in contents if is_deque(content)):
             raise evaluator.refuse(
                 "a deque changes while an iterator refers to it", "iterate over a copy: list(...)", node
             )
         if evaluator.peek(collection) is not before and (is_dict(before) or is_set(before)):
-            old, new = (
-                count_present(evaluator.terms, to_list(evaluator, version, node).entries(evaluator.terms))
-                for version in (before, collection)
-            )
+            old, new = (to_list(evaluator, version, node).length(evaluator.terms) for version in (before, collection))
             evaluator.check(
                 evaluator.terms.eq(old, new), "a set or dict changes its size while an iterator refers to it", node
             )
@@ -187,14 +180,14 @@ def has_item_writes(evaluator: Evaluator, collection: Any, since: int, node: Nod
     for change in context.history[since:]:
         for case in objects:
             place = case.place if isinstance(case, Alias) else case
-            if place is change.of and isinstance(place, Box) and not change.in_place:
+            if place is change.target and isinstance(place, Box) and not change.in_place:
                 has_writes = True
             elif not change.in_place or context.are_disjoint(context.path, change.path):
                 continue
-            elif place is change.of and isinstance(place, Box):
+            elif place is change.target and isinstance(place, Box):
                 problem = f"{node.text} grows or shrinks while a loop goes through it"
                 raise evaluator.refuse(problem, f"loop over a copy: list({node.text})", node)
-            elif isinstance(place, Place) and isinstance(change.of, Place) and place.rows == change.of.rows:
+            elif isinstance(place, Place) and isinstance(change.target, Place) and place.rows == change.target.rows:
                 problem = f"{node.text} changes while a loop goes through a copy of it; Python would see the change"
                 evaluator.warn("alias", problem, f"to loop over the old value, write {node.text}.copy()", node)
     return has_writes
@@ -226,9 +219,8 @@ def to_list(evaluator: Evaluator, collection: Any, node: Node) -> Aggregate:
     if (result := dispatch(evaluator, "iter", [collection], node, partial(to_list, evaluator, node=node))) is not None:
         if (elements := evaluator.rvalue(result, node)) is NOTHING:
             return LIST
-        return LIST.with_entries(
-            elements.entries(terms), elements.is_ordered and is_ordered(evaluator, collection, node)
-        )
+        has_order = elements.is_ordered and is_ordered(evaluator, collection, node)
+        return LIST.with_entries(elements.entries(terms), has_order)
     if has_type(collection, types.MapType):
         return _static_elements(evaluator, Static(collection.type.domain), node)
     value = evaluator.rvalue(collection, node)
@@ -243,7 +235,7 @@ def to_list(evaluator: Evaluator, collection: Any, node: Node) -> Aggregate:
         except ConversionError:
             return LIST.with_entries(_distinct(evaluator, value.entries(terms), node), False)
     if is_dict(value):
-        return LIST.with_entries([(pair.items[0], present) for pair, present in value.entries(terms)], value.is_ordered)
+        return LIST.with_entries(value.keys(terms), value.is_ordered)
     if isinstance(value, Aggregate) and value.kind != "record":
         return Aggregate(value.items, "list", value.presence, value.is_ordered)
     if has_type(value, (types.SetType, types.BagType, types.FifoType)):
@@ -269,11 +261,7 @@ def _distinct(evaluator: Evaluator, entries: Entries, node: Node) -> Entries:
     entries, distinct = list(presence.items()), []
     constants = [_as_constant(evaluator, item) for item in presence]
     for k, ((item, present), own) in enumerate(zip(entries, constants, strict=True)):
-        rivals = [
-            entries[j]
-            for j, other in enumerate(constants[:k])
-            if own is None or other is None or not own.differs(other)
-        ]
+        rivals = [entries[j] for j, other in enumerate(constants[:k]) if not (own and other and own.differs(other))]
         distinct.append((item, terms.and_(present, terms.not_(equals_any(evaluator, item, rivals, node)))))
     return distinct
 
@@ -343,9 +331,8 @@ def generator(evaluator: Evaluator, node: core.Generator, frame: Frame) -> Strea
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         check_size()
         inner = Frame(frame.function, dict(temporaries), frame.start, frame, is_generator=True)
-        in_order = _GeneratorUnroller(evaluator, node, inner, on_item, wants_more, is_all).unroll(
-            0, evaluator.terms.true, first
-        )
+        unroller = _GeneratorUnroller(evaluator, node, inner, on_item, wants_more, is_all)
+        in_order = unroller.unroll(0, evaluator.terms.true, first)
         if inner.is_captured:
             inner.names = dict.fromkeys(inner.names, _EXPIRED)
         return in_order
@@ -353,21 +340,17 @@ def generator(evaluator: Evaluator, node: core.Generator, frame: Frame) -> Strea
     return Stream(produce, is_ordered(evaluator, first, node))
 
 
+@dataclass
 class _GeneratorUnroller:
     """Unrolls the nested clauses of a generator, executing each element under its path condition."""
 
-    def __init__(
-        self,
-        evaluator: Evaluator,
-        node: core.Generator,
-        frame: Frame,
-        on_item: Visitor,
-        wants_more: WantsMore,
-        is_all: bool | None,
-    ) -> None:
-        self.evaluator, self.node, self.frame = evaluator, node, frame
-        self.on_item, self.wants_more, self.is_all = on_item, wants_more, is_all
-        self.in_order = True
+    evaluator: Evaluator
+    node: core.Generator
+    frame: Frame
+    on_item: Visitor
+    wants_more: WantsMore
+    is_all: bool | None
+    in_order: bool = True
 
     def unroll(self, k: int, present: Expr, first: Any = None) -> bool:
         """Unroll clause ``k`` and the clauses inside it. Return whether all iterables so far were ordered."""
@@ -402,13 +385,11 @@ class _GeneratorUnroller:
                 test(0, terms.and_(present, is_in))
 
             check_deadlines()  # a single rule can take very long to unroll
-            context.branch(
-                terms.and_(terms.true if self.wants_more is None else self.wants_more(), is_in), body, lambda: None
-            )
+            is_wanted = terms.true if self.wants_more is None else self.wants_more()
+            context.branch(terms.and_(is_wanted, is_in), body, lambda: None)
 
-        with scanning(
-            evaluator, collection, clause.over, self.is_all is not None and not _assigns_user_name(node)
-        ) as elements:
+        is_quantified = self.is_all is not None and not _assigns_user_name(node)
+        with scanning(evaluator, collection, clause.over, is_quantified) as elements:
             is_in_order = visit(evaluator, elements, clause.over, iterate, self.wants_more)
         if not is_in_order:
             self.in_order = False
@@ -420,21 +401,15 @@ class _GeneratorUnroller:
     def _is_order_free(self, before: tuple[Any, ...], first_box: int) -> bool:
         """Return whether the order of visiting a set, possibly with an early exit, had no effect."""
         changes = enumerate(self.evaluator.context.history[before[0] :], before[0])
-        changed = (change.of for index, change in changes if index not in self.evaluator.consumer_changes)
-        return (
-            not any(isinstance(target, Box) and target.number < first_box for target in changed)
-            and self._effects()[1:] == before[1:]
-        )
+        changed = (change.target for index, change in changes if index not in self.evaluator.consumer_changes)
+        changes_older_box = any(isinstance(target, Box) and target.number < first_box for target in changed)
+        return not changes_older_box and self._effects()[1:] == before[1:]
 
     def _effects(self) -> tuple[Any, ...]:
         context, outside = self.evaluator.context, self.frame
         while outside.is_generator and outside.enclosing is not None:
             outside = outside.enclosing
-        changed = (
-            len(context.history),
-            context.writes,
-            {name: value for name, value in outside.names.items() if name[0] != "%"},
-        )
+        changed = len(context.history), context.writes, outside.user_names
         return changed if self.wants_more is None else (*changed, *context.effects, len(context.checks))
 
     def _quantify_generic(self, clause: core.Clause, collection: Any, is_all: bool) -> Expr | None:
@@ -454,12 +429,8 @@ class _GeneratorUnroller:
             return None
         generic = terms.cell(GENERIC_ELEMENT, 0, max(packed.high for packed, _ in slots), Sort.INT)
         effects, checks, logged = context.effects, len(context.checks), len(context.log)
-        evaluator.assign(
-            clause.target,
-            evaluator.to_object(unpack(terms, container.type.element_type, generic), clause),
-            clause,
-            self.frame,
-        )
+        element = evaluator.to_object(unpack(terms, container.type.element_type, generic), clause)
+        evaluator.assign(clause.target, element, clause, self.frame)
         holds = evaluator.truth(evaluator.evaluate(predicate, self.frame), predicate)
         del context.log[logged:]  # these entries refer to the generic element
         context.reach(predicate, slots[0][1])  # a branch on whether there is any element
@@ -470,10 +441,8 @@ class _GeneratorUnroller:
         result = context.cells.scans.get((holds, container.leaves, is_all))
         if result is None:
             instances = substitute_each(terms, holds, GENERIC_ELEMENT, (packed for packed, _ in slots))
-            parts = [
-                terms.or_(terms.not_(present), instance) if is_all else terms.and_(present, instance)
-                for (_, present), instance in zip(slots, instances, strict=True)
-            ]
+            combine = terms.implies if is_all else terms.and_
+            parts = [combine(present, instance) for (_, present), instance in zip(slots, instances, strict=True)]
             result = terms.and_(*parts) if is_all else terms.or_(*parts)
             context.cells.scans[holds, container.leaves, is_all] = result
         return result

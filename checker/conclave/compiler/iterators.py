@@ -43,6 +43,7 @@ from conclave.compiler.symbolic_values import (
     is_sequence,
     is_set,
 )
+from conclave.compiler.tabulation import guarded_rows
 from conclave.frontend.core import Builtin, Node
 
 
@@ -108,36 +109,27 @@ def _enumerate(evaluator: Evaluator, node: Builtin, collection: Any, start: Any)
 @contextmanager
 def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Iterator[list[Aggregate]]:
     """Yield the elements of iterables that Python would read lazily during the block. Reject it if that matters."""
-    context, streams = (
-        evaluator.context,
-        [source for source in sources if isinstance(source, Stream) or is_iterator(source)],
-    )
-    since, first_box, outer_names = len(context.history), next(BOX_NUMBERS), evaluator.names_read
+    context, outer_names = evaluator.context, evaluator.names_read
+    since, first_box = len(context.history), next(BOX_NUMBERS)
     remedy = "write a list in place of the generator: [... for ...], or list(...)"
 
     def effects() -> tuple[Any, ...]:
-        names = [
-            {name: value for name, value in frame.names.items() if name[0] != "%"} for frame in evaluator.call_stack
-        ]
-        return context.effects, len(context.checks), names
+        return context.effects, len(context.checks), [frame.user_names for frame in evaluator.call_stack]
 
-    columns = [
-        None if any(source is stream for stream in streams) else to_list(evaluator, source, node) for source in sources
-    ]
+    is_stream = [isinstance(source, Stream) or is_iterator(source) for source in sources]
+    columns = {k: to_list(evaluator, source, node) for k, source in enumerate(sources) if not is_stream[k]}
     before, evaluator.names_read = effects(), []
     with recording(context) as produced:
         try:
-            elements = [
-                column or to_list(evaluator, source, node) for source, column in zip(sources, columns, strict=True)
-            ]
+            elements = [columns.get(k) or to_list(evaluator, source, node) for k, source in enumerate(sources)]
         finally:
             names_read, evaluator.names_read = evaluator.names_read, outer_names
     if outer_names is not None:
         outer_names += names_read
-    changed = (change.of for change in context.history[since:])
+    changed = (change.target for change in context.history[since:])
     if effects() != before or any(isinstance(box, Box) and box.number < first_box for box in changed):
         raise evaluator.refuse(f"a generator in {node.text} may go wrong or change the state", remedy, node)
-    if not any(map(is_iterator, streams)):  # a view of a map reads a copy
+    if not any(map(is_iterator, sources)):  # a view of a map reads a copy
         produced = {location: uses for location, uses in produced.items() if isinstance(location, tuple)}
     names = [(frame, name, frame.names.get(name)) for frame, name in names_read if not frame.is_generator]
     with ExitStack() as stack:
@@ -153,9 +145,8 @@ def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: An
     """One iterator among the arguments is consumed lazily; the other arguments are read in advance."""
     terms, is_strict = evaluator.terms, evaluator.truth(strict, node)
     cases = (case for source in collections.items for case, _ in cases_of(terms, evaluator.peek(source)))
-    if (collections.presence or not collections.is_ordered) and all(
-        is_sequence(case) or is_none(case) for case in cases
-    ):
+    is_fixed = collections.presence is None and collections.is_ordered
+    if not is_fixed and all(is_sequence(case) or is_none(case) for case in cases):
         return _transpose(evaluator, collections, is_strict, node)
     sources = fixed_arguments(evaluator, collections, node)
     for source in sources:
@@ -171,13 +162,8 @@ def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: An
             columns = [dense(evaluator, source, node) for source in prefetched]
             lengths = [count_present(terms, column) for column in columns]
             if lazy is None:
-                visit(
-                    evaluator,
-                    LIST.with_entries(_rows(evaluator, zip(*columns, strict=False))),
-                    node,
-                    on_item,
-                    wants_more,
-                )
+                rows = _rows(evaluator, zip(*columns, strict=False))
+                visit(evaluator, LIST.with_entries(rows), node, on_item, wants_more)
             else:
                 lengths.append(follow(lazy, columns, lengths, on_item, wants_more))
         is_checked = terms.and_(is_strict, terms.true if wants_more is None else wants_more())
@@ -214,16 +200,16 @@ def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: An
 def _transpose(evaluator: Evaluator, rows: Aggregate, is_strict: Expr, node: Node) -> Stream:
     """Evaluate ``zip(*rows)`` for tuples and lists, if their number depends on the state or they have no order."""
     terms, presence = evaluator.terms, [present for _, present in rows.entries(evaluator.terms)]
-    for row, present in rows.entries(terms):  # None fails when the zip is created
-        evaluator.eval_under(present, partial(to_list, evaluator, row, node))
+
+    def read_rows() -> list[Any]:
+        return [evaluator.eval_under(has, partial(to_list, evaluator, row, node)) for row, has in rows.entries(terms)]
+
+    read_rows()  # None fails when the zip is created
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         since, columns, fits, uneven = len(evaluator.context.history), [], terms.true, terms.false
-        elements = (
-            evaluator.eval_under(present, partial(to_list, evaluator, row, node))
-            for row, present in rows.entries(terms)
-        )
-        table = [[] if row is NOTHING else dense(evaluator, row, node) for row in elements]
+
+        table = [[] if row is NOTHING else dense(evaluator, row, node) for row in read_rows()]
         for column in itertools.zip_longest(*table, fillvalue=(NOTHING, terms.false)):
             pairs = [(present, has_item) for present, (_, has_item) in zip(presence, column, strict=True)]
             in_any = terms.or_(*(terms.and_(*pair) for pair in pairs))
@@ -253,15 +239,12 @@ def fixed_arguments(evaluator: Evaluator, arguments: Aggregate, node: Node) -> S
 
 
 def _rows(evaluator: Evaluator, rows: Iterable[Sequence[tuple[Any, Expr]]]) -> Entries:
-    return [
-        (Aggregate(tuple(item for item, _ in row)), evaluator.terms.and_(*(present for _, present in row)))
-        for row in rows
-    ]
+    return [(Aggregate(items), present) for items, present in guarded_rows(evaluator.terms, rows)]
 
 
 def _reversed(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
     collection = as_builtin(evaluator, collection, [*SEQUENCE, "__reversed__"], node)
-    value = evaluator.unwrap_operand(evaluator.rvalue(collection, node), node)
+    value = evaluator.operand(collection, node)
     if is_set(value) or is_iterator(collection):
         raise evaluator.refuse(
             f"{node.arguments[0].text} cannot be reversed",
@@ -275,9 +258,8 @@ def _reversed(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
         has_item_writes(evaluator, collection, created, node)  # rejects a list whose length has changed
         with _prefetched(evaluator, [collection], node) as (elements,):
             require_order(evaluator, elements.is_ordered, node)
-            return visit(
-                evaluator, LIST.with_entries(elements.entries(evaluator.terms)[::-1]), node, on_item, wants_more
-            )
+            backward = LIST.with_entries(elements.entries(evaluator.terms)[::-1])
+            return visit(evaluator, backward, node, on_item, wants_more)
 
     return Stream(produce)
 
@@ -324,7 +306,7 @@ def _combinations(evaluator: Evaluator, node: Builtin, collection: Any, length: 
 
 def _permutations(evaluator: Evaluator, node: Builtin, collection: Any, length: Any) -> Stream:
     elements = to_list(evaluator, collection, node)
-    length = integer(count_present(evaluator.terms, elements.entries(evaluator.terms))) if is_none(length) else length
+    length = integer(elements.length(evaluator.terms)) if is_none(length) else length
     count = constant_int(evaluator, length, "a length", node)
     require_unrollable(evaluator, math.perm(len(elements.items), max(count, 0)), node)
     evaluator.check(evaluator.terms.bool(count >= 0), "a negative length", node)

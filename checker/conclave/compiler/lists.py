@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 from itertools import pairwise
-from typing import Any
+from typing import Any, TypeGuard
 
 from conclave.compiler import sequences
 from conclave.compiler.comparison import Entries, matches_of
@@ -13,7 +13,7 @@ from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import to_list
-from conclave.compiler.sequences import SliceBounds, checked_index, dense, ranks, sliced
+from conclave.compiler.sequences import SliceBounds, checked_index, dense, ranks, select_entries, sliced
 from conclave.compiler.sorting import sort_elements
 from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Place, has_type, integer, is_deque, truth
 from conclave.frontend.core import Node
@@ -34,14 +34,14 @@ def _write(evaluator: Evaluator, target: Place | Box, value: Aggregate, node: No
     return NONE
 
 
+def _is_local_list(evaluator: Evaluator, target: Place | Box) -> TypeGuard[Box]:
+    return isinstance(target, Box) and isinstance(evaluator.peek(target), Aggregate)
+
+
 def extend(evaluator: Evaluator, receiver: Any, node: Node, more: Any, /) -> Any:
     """Execute ``receiver.extend(more)``. In a loop over a set this commutes, but the list loses its order."""
     terms, added, target = evaluator.terms, to_list(evaluator, more, node), evaluator.lvalue(receiver, node)
-    loses_order = (
-        isinstance(evaluator.peek(target), Aggregate)
-        and isinstance(target, Box)
-        and evaluator.context.is_shared(target)
-    )
+    loses_order = _is_local_list(evaluator, target) and evaluator.context.is_shared(target)
     with evaluator.context.commuting("append" if loses_order else None):
         old = to_list(evaluator, target, node)
         entries = old.entries(terms) + added.entries(terms)
@@ -62,38 +62,30 @@ def assign_slice(evaluator: Evaluator, receiver: Any, bounds: SliceBounds, value
     if step != 1:
         raise evaluator.refuse("an assignment to a slice with a step", "assign element by element in a loop", node)
     target, old = _read(evaluator, receiver, node)
-    indices, length = ranks(evaluator, old, node), count_present(terms, old.entries(terms))
+    indices, length = ranks(evaluator, old, node), old.length(terms)
     ahead = sequences.in_slice(evaluator, (None, lower or terms.int(0), 1), length, indices)
     selected = sequences.in_slice(evaluator, bounds, length, indices)
     rows = list(zip(old.entries(terms), ahead, selected, strict=True))
     before = [(item, terms.and_(present, is_ahead)) for (item, present), is_ahead, _ in rows]
-    after = [
-        (item, terms.and_(present, terms.not_(is_ahead), terms.not_(is_in)))
-        for (item, present), is_ahead, is_in in rows
-    ]
+    after = [(item, terms.and_(has, terms.not_(is_ahead), terms.not_(is_in))) for (item, has), is_ahead, is_in in rows]
     joined = LIST.with_entries(before + new.entries(terms) + after, new.is_ordered)
     max_length = len(old.items) + len(new.items)
-    return _write(
-        evaluator,
-        target,
-        LIST.with_entries(dense(evaluator, joined, node)[:max_length]) if len(joined.items) > max_length else joined,
-        node,
-    )
+    if len(joined.items) > max_length:
+        joined = LIST.with_entries(dense(evaluator, joined, node)[:max_length])
+    return _write(evaluator, target, joined, node)
 
 
 def assign_element(evaluator: Evaluator, receiver: Any, index: Any, value: Any, node: Node) -> None:
     """Execute ``receiver[index] = value``. Items keep their positions, so a loop over the list can continue."""
     terms, target = evaluator.terms, evaluator.lvalue(receiver, node)
-    if isinstance(target, Box) and isinstance(evaluator.peek(target), Aggregate):
+    if _is_local_list(evaluator, target):
         old = evaluator.context.load_box(target, constant_key(index))
     else:
         old = to_list(evaluator, target, node)
     k = checked_index(evaluator, old, index, node)
     indices = ranks(evaluator, old, node)
-    items = tuple(
-        evaluator.choose(terms.eq(k, position), value, item) for item, position in zip(old.items, indices, strict=True)
-    )
-    if isinstance(target, Box) and isinstance(evaluator.peek(target), Aggregate):
+    items = tuple(evaluator.choose(terms.eq(k, at), value, item) for item, at in zip(old.items, indices, strict=True))
+    if _is_local_list(evaluator, target):
         evaluator.store_item(target, replace(old, items=items), constant_key(index))
     else:
         _write(evaluator, target, replace(old, items=items), node)
@@ -142,10 +134,8 @@ def _find(evaluator: Evaluator, elements: Aggregate, item: Any, node: Node) -> l
 def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     terms = evaluator.terms
     target, old = _read(evaluator, receiver, node)
-    pairs = zip(old.entries(terms), _find(evaluator, old, item, node), strict=True)
-    rest = old.with_entries(
-        [(element, terms.and_(present, terms.not_(matches))) for (element, present), matches in pairs]
-    )
+
+    rest = old.with_entries(select_entries(terms, old.entries(terms), _find(evaluator, old, item, node), False))
     if rest.is_ordered and len(rest.items) == len(old.items):
         rest = LIST.with_entries(dense(evaluator, rest, node)[:-1])
     return _write(evaluator, target, rest, node)

@@ -15,7 +15,7 @@ from conclave.compiler.formatting import format_values
 from conclave.compiler.iteration import to_list
 from conclave.compiler.special_methods import tabulate_checked
 from conclave.compiler.symbolic_values import Aggregate, Method, Opaque, Static, Stream, Text, describe, has_type
-from conclave.compiler.tabulation import is_enumerable, tabulate
+from conclave.compiler.tabulation import is_enumerable, positional_call, tabulate
 from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.model import did_you_mean
@@ -44,13 +44,7 @@ def _tabulated_method(name: str) -> Callable[..., Any]:
         for item in to_list(evaluator, arguments[0], node).items if name == "join" and arguments else ():
             evaluator.map_cases(item, lambda case: require_string(evaluator, case, node), node)
         if name == "format" and isinstance(receiver, Static):
-            count, template = len(arguments), receiver.value
-            return format_values(
-                evaluator,
-                lambda *row: template.format(*row[:count], **dict(zip(keywords, row[count:], strict=True))),
-                [*arguments, *keywords.values()],
-                node,
-            )
+            return format_values(evaluator, *positional_call(receiver.value.format, arguments, keywords), node)
         if name in ("format", "join"):
             return Text()
         if keywords or not all(is_enumerable(evaluator.snapshot(arg, node)) for arg in arguments):
@@ -77,15 +71,14 @@ _BY_KIND: dict[str, Mapping[str, Callable[..., Any]]] = {
     "tuple": lists.TUPLE_METHODS,
     "record": {},
 }
+_NAMED_TUPLE_METHODS = {**lists.TUPLE_METHODS, "_replace": _replace}
 _STRING_METHODS = {name: _tabulated_method(name) for name in dir(str) if not name.startswith("_")}
 
 
 def _read_only_method(name: str) -> Callable[..., Any]:
-
     def method(evaluator: Evaluator, receiver: Opaque, node: Node, /, *arguments: Any) -> Any:
-        result = tabulate_checked(
-            evaluator, lambda value, *row: getattr(value, name)(*row), [receiver, *arguments], node
-        )
+        operands = [receiver, *arguments]
+        result = tabulate_checked(evaluator, lambda value, *row: getattr(value, name)(*row), operands, node)
         return records.copy_object(evaluator, result, node) if name == "copy" else result
 
     return method
@@ -101,11 +94,7 @@ def methods_of(value: Any) -> Mapping[str, Callable[..., Any]]:
     if isinstance(value, Aggregate):
         if value.cls is Counter:
             return dicts.COUNTER_METHODS | _COPY
-        return (
-            {**lists.TUPLE_METHODS, "_replace": _replace}
-            if value.cls and value.kind == "tuple"
-            else _BY_KIND[value.kind]
-        )
+        return _NAMED_TUPLE_METHODS if value.cls and value.kind == "tuple" else _BY_KIND[value.kind]
     if isinstance(value, Opaque):
         return _OPAQUE_METHODS
     if is_string(value):
@@ -132,7 +121,6 @@ _signature = cache(inspect.signature)
 def call_method(
     evaluator: Evaluator, method: Method, arguments: Sequence[Any], keywords: dict[str, Any], node: Node
 ) -> Any:
-
     def call(receiver: Any) -> Any:
         method_of(evaluator, receiver, method.name, node)
         function = methods_of(evaluator.peek(receiver))[method.name]

@@ -8,16 +8,17 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
+from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.compiler.context import Cells, Context
 from conclave.compiler.environment import never_returns
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr, Sort, Terms
-from conclave.compiler.packing import pack, slot_content, unpack
+from conclave.compiler.expr import Expr, Terms
+from conclave.compiler.packing import pack, queue_of, slot_content, unpack
 from conclave.compiler.symbolic_execution import SymbolicExecution
-from conclave.compiler.symbolic_values import Value, constant, field_of, first_value, unwrap
+from conclave.compiler.symbolic_values import Value, constant, field_of, first_value, map_values, unwrap
 from conclave.compiler.system import LinkNormalizer, Normalizer
 from conclave.language import types
 from conclave.language.counters import CounterVariable, counter_minima, counter_types, counters_in
@@ -25,8 +26,14 @@ from conclave.language.model import Model
 from conclave.language.referenced_names import reachable_names
 from conclave.language.types import CounterType
 
-_Occurrence = tuple[CounterType, Expr, Expr, Expr]
-"""A counter in the state: its kind, whether its node is permanently down, whether it is present, and its value."""
+
+class _Occurrence(NamedTuple):
+    """A counter in the state. It is dead if its node is permanently down."""
+
+    kind: CounterType
+    is_dead: Expr
+    is_present: Expr
+    value: Expr
 
 
 def normalize_counters(evaluator: Evaluator) -> tuple[Expr, Mapping[int, Expr] | None]:
@@ -41,7 +48,7 @@ def normalize_counters(evaluator: Evaluator) -> tuple[Expr, Mapping[int, Expr] |
     if not any(number in context.changes for row in rows for number in row) and dead == _dead_nodes(before):
         context.used |= before.context.used
         return evaluator.terms.int(0), None
-    raw_updates = _updates(evaluator)
+    raw_updates = context.updates()
     minima = _minima(evaluator.terms, _occurrences(evaluator, evaluator.model.counting, dead))
     return _shift_variables(evaluator, evaluator.model.counting, dead, minima), raw_updates
 
@@ -62,12 +69,10 @@ def build_normalizer(model: Model, cells: Cells) -> Normalizer:
     is_normal = terms.and_(*dead_are_zero, *(terms.or_(*tests) for tests in zeros.values()))
     shifts = {kind: _fresh_int(terms, k + 1, kind.spread.bit_length()) for k, kind in enumerate(kinds)}
     advances = _shift_variables(evaluator, unqueued, dead, shifts)
-    links = tuple(
-        _link_normalizer(evaluator, variable.name, shifts) for variable in model.counting if variable.name in queued
-    )
-    return Normalizer(
-        is_normal, _minima_by_kind(terms, kinds, counters), tuple(shifts.values()), _updates(evaluator), advances, links
-    )
+    names = [variable.name for variable in model.counting if variable.name in queued]
+    links = tuple(_link_normalizer(evaluator, name, shifts) for name in names)
+    minima = _minima_by_kind(terms, kinds, counters)
+    return Normalizer(is_normal, minima, tuple(shifts.values()), evaluator.context.updates(), advances, links)
 
 
 def _fresh_int(terms: Terms, index: int, bits: int) -> Expr:
@@ -84,23 +89,11 @@ def _link_normalizer(evaluator: Evaluator, network: str, shifts: Mapping[Counter
     terms, cells, carries = evaluator.terms, evaluator.context.cells, evaluator.model.networks[network].carries
     packed = _fresh_int(terms, 0, carries.bits)
     message = unpack(terms, carries, packed)
-    counters = [(counter, terms.false, present, number) for counter, present, number in _counters_of(cells, message)]
+    counters = [_Occurrence(kind, terms.false, has, number) for kind, has, number in _counters_of(cells, message)]
     shifted = pack(terms, Value(carries, _map_counters(cells, message, partial(_shift, terms, shifts))))
-    queues = tuple(
-        evaluator.context.current(cell) for cell in cells.places[network].rows[0] if cell not in cells.constants
-    )
+    variable_cells = (cell for cell in cells.places[network].rows[0] if cell not in cells.constants)
+    queues = tuple(map(evaluator.context.current, variable_cells))
     return LinkNormalizer(queues, packed, _minima_by_kind(terms, list(shifts), counters), shifted)
-
-
-def _updates(evaluator: Evaluator) -> dict[int, Expr]:
-    context, updates = evaluator.context, {}
-    for number, value in context.changes.items():
-        if number != Context.SENT and value is not context.cells.read(number, context.used):
-            leaf = context.cells.cells[number].leaf
-            if value.kind is Sort.INT and isinstance(leaf, types.ScalarLeaf):
-                value = evaluator.terms.narrow(value, leaf.low, leaf.high)
-            updates[number] = value
-    return updates
 
 
 def _occurrences(
@@ -108,11 +101,10 @@ def _occurrences(
 ) -> Iterator[_Occurrence]:
     cells = evaluator.context.cells
     for variable in counting:
-        for is_dead, value in _per_node(
-            evaluator.terms, evaluator.context.load(cells.places[variable.name]), dead.get(variable.name)
-        ):
+        whole = evaluator.context.load(cells.places[variable.name])
+        for is_dead, value in _per_node(evaluator.terms, whole, dead.get(variable.name)):
             for counter, present, number in _counters_of(cells, value):
-                yield counter, is_dead, present, number
+                yield _Occurrence(counter, is_dead, present, number)
 
 
 def _minima(terms: Terms, counters: Iterable[_Occurrence]) -> dict[CounterType, Expr]:
@@ -144,9 +136,8 @@ def _shift_variables(
         for is_dead, value in _per_node(terms, context.load(place), dead.get(variable.name)):
             shifted = _map_counters(cells, value, shift)
             if is_dead is not terms.false:
-                shifted = tuple(
-                    map(partial(terms.ite, is_dead), _map_counters(cells, value, lambda *_: terms.int(0)), shifted)
-                )
+                zeroed = _map_counters(cells, value, lambda *_: terms.int(0))
+                shifted = tuple(map(partial(terms.ite, is_dead), zeroed, shifted))
             leaves += shifted
         for cell, leaf in zip(place.rows[0], leaves, strict=True):
             if leaf is not context.current(cell):
@@ -177,13 +168,10 @@ def check_initial_counters(model: Model) -> None:
 
 def _dead_nodes(evaluator: Evaluator) -> dict[str, list[Expr]]:
     """For each variable with counters per node, return the condition that each node is permanently down."""
+    terms, per_node = evaluator.terms, (variable for variable in evaluator.model.counting if variable.ignores_dead)
     return {
-        variable.name: [
-            never_returns(evaluator, constant(evaluator.terms, variable.type.domain, node))
-            for node in variable.type.keys
-        ]
-        for variable in evaluator.model.counting
-        if variable.ignores_dead
+        variable.name: [never_returns(evaluator, constant(terms, variable.type.domain, i)) for i in variable.type.keys]
+        for variable in per_node
     }
 
 
@@ -192,15 +180,7 @@ def _per_node(terms: Terms, value: Value, dead: list[Expr] | None) -> Iterator[t
     if dead is None:
         yield terms.false, value
         return
-    assert isinstance(value.type, types.MapType)
-    for k, is_dead in enumerate(dead):
-        yield is_dead, _entry(value, k)
-
-
-def _entry(value: Value, k: int) -> Value:
-    value_type: types.MapType = value.type  # type: ignore[assignment]
-    width = len(value_type.element_type.leaves)
-    return Value(value_type.element_type, value.leaves[k * width : (k + 1) * width])
+    yield from zip(dead, map_values(value), strict=True)
 
 
 def _counters_of(cells: Cells, value: Value) -> Sequence[tuple[CounterType, Expr, Expr]]:
@@ -233,13 +213,10 @@ def _parts_of(terms: Terms, value: Value) -> Iterator[tuple[Value, Expr]]:
     elif isinstance(value_type, types.RecordType):
         yield from ((field_of(value, k), terms.true) for k in range(len(value_type.types)))
     elif isinstance(value_type, types.MapType):
-        yield from ((_entry(value, k), terms.true) for k in range(len(value_type.keys)))
+        yield from ((part, terms.true) for part in map_values(value))
     elif isinstance(value_type, types.BagType):
         for slot in value.leaves:
-            yield (
-                unpack(terms, value_type.element_type, slot_content(terms, slot)),
-                terms.not_(terms.eq(slot, terms.int(0))),
-            )
+            yield unpack(terms, value_type.element_type, slot_content(terms, slot)), terms.truth(slot)
     elif isinstance(value_type, types.FifoType):
         for k in range(value_type.capacity):
             item = terms.item(value.leaf, terms.int(k))
@@ -253,21 +230,14 @@ def _map_counters(cells: Cells, value: Value, change: Callable[[CounterType, Exp
         return value.leaves
     if isinstance(value_type, CounterType):
         return (change(value_type, value.leaf),)
-    parts = [
-        (Value(part.type, _map_counters(cells, part, change)), has_part)
-        for part, has_part in _cached_parts(cells, value)
-    ]
+    parts = [(Value(part.type, _map_counters(cells, part, change)), has) for part, has in _cached_parts(cells, value)]
     if isinstance(value_type, types.RecordType | types.MapType):
         return tuple(leaf for part, _ in parts for leaf in part.leaves)
     if isinstance(value_type, types.BagType):
-        return tuple(
-            terms.ite(has_part, terms.add(pack(terms, part), terms.int(1)), terms.int(0)) for part, has_part in parts
-        )
+        return tuple(terms.ite(has, terms.add(pack(terms, part), terms.int(1)), terms.int(0)) for part, has in parts)
     if isinstance(value_type, types.FifoType):
-        queue = terms.fifo_empty(value_type.element_type.bits, value_type.capacity)
-        for part, has_part in parts:
-            queue = terms.ite(has_part, terms.push(queue, pack(terms, part)), queue)
-        return (queue,)
+        packed = ((pack(terms, part), has_part) for part, has_part in parts)
+        return (queue_of(terms, value_type.element_type.bits, value_type.capacity, packed),)
     (part, has_part), blank = parts[0], first_value(terms, value_type)
     leaves = (terms.add(part.leaf, terms.int(1)),) if value_type.is_scalar else (terms.true, *part.leaves)
     return tuple(terms.ite(has_part, x, y) for x, y in zip(leaves, blank.leaves, strict=True))

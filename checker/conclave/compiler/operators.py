@@ -54,9 +54,8 @@ _UNARY: dict[str, Callable[[Any], Any]] = {"-": operator.neg, "+": operator.pos,
 
 def unary(evaluator: Evaluator, symbol: str, value: Any, node: Node) -> Any:
     terms = evaluator.terms
-    if (
-        result := dispatch(evaluator, f"unary {symbol}", [value], node, partial(unary, evaluator, symbol, node=node))
-    ) is not None:
+    retry = partial(unary, evaluator, symbol, node=node)
+    if (result := dispatch(evaluator, f"unary {symbol}", [value], node, retry)) is not None:
         return result
     if is_float(value):
         return tabulate(evaluator, _UNARY[symbol], [value], node)
@@ -68,10 +67,7 @@ def unary(evaluator: Evaluator, symbol: str, value: Any, node: Node) -> Any:
 
 def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node) -> Any:
     """Apply a binary operator to two objects (see ``Evaluator.to_object``)."""
-    a, b = (
-        evaluator.unwrap_operand(evaluator.rvalue(left, node), node),
-        evaluator.unwrap_operand(evaluator.rvalue(right, node), node),
-    )
+    a, b = evaluator.operand(left, node), evaluator.operand(right, node)
     if has_type(a, types.IntType) and has_type(b, types.IntType):  # fast path
         return _integer_operator(evaluator, symbol, a, b, node)
     if is_deque(a) or is_deque(b):
@@ -81,9 +77,8 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
         as_builtin(evaluator, b, ["__rdivmod__", "__rfloordiv__", "__rmod__"], node)
     if symbol == "|" and any(type(arg) is Opaque and type(arg.value) is defaultdict for arg in (a, b)):
         return binary(evaluator, symbol, copy_object(evaluator, a, node), copy_object(evaluator, b, node), node)
-    if (
-        result := dispatch(evaluator, symbol, [left, right], node, partial(binary, evaluator, symbol, node=node))
-    ) is not None:
+    retry = partial(binary, evaluator, symbol, node=node)
+    if (result := dispatch(evaluator, symbol, [left, right], node, retry)) is not None:
         return result
     if symbol == "%" and isinstance(a, Static) and is_string(a):
         return percent_format(evaluator, a, right, node)
@@ -109,19 +104,11 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
         if a.cls is a.missing is None and b.cls is not Counter:
             a = replace(a, cls=b.cls, missing=b.missing)
         return evaluator.box(dicts.with_pairs(evaluator, b, node, a))
-    if (
-        symbol == "|"
-        and all(isinstance(arg, Static) and isinstance(arg.value, type | UnionType | None) for arg in (a, b))
-        and (a.value, b.value) != (None, None)
-    ):
+    are_classes = all(isinstance(arg, Static) and isinstance(arg.value, type | UnionType | None) for arg in (a, b))
+    if symbol == "|" and are_classes and (a.value, b.value) != (None, None):
         return Static(a.value | b.value)
     if symbol in "&|^" and has_type(a, types.BoolType) and has_type(b, types.BoolType):
-        operations = {
-            "&": evaluator.terms.and_,
-            "|": evaluator.terms.or_,
-            "^": lambda x, y: evaluator.terms.not_(evaluator.terms.eq(x, y)),
-        }
-        return truth(operations[symbol](a.leaf, b.leaf))
+        return truth(sets.combine_leaves(evaluator.terms, symbol, a.leaf, b.leaf))
     if counters.is_counter(a) or counters.is_counter(b):
         return counters.counter_arithmetic(evaluator, symbol, a, b, node)
     return _integer_operator(evaluator, symbol, a, b, node)
@@ -163,9 +150,7 @@ def _sequence_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: 
         times, is_ordered = evaluator.number(b, node), a.is_ordered
         require_unrollable(evaluator, times.high * len(a.items), node)
         repeats = (terms.lt(terms.int(k), times) for k in range(times.high))
-        entries = [
-            (item, terms.and_(is_repeated, present)) for is_repeated in repeats for item, present in a.entries(terms)
-        ]
+        entries = [(item, terms.and_(is_repeated, has)) for is_repeated in repeats for item, has in a.entries(terms)]
     else:
         raise evaluator.would_raise(
             f"{describe(a)} {symbol} {describe(b)}", "join two lists or two tuples with +: xs + [x]", node

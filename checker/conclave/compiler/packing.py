@@ -17,9 +17,7 @@ def pack(terms: Terms, value: Value) -> Expr:
     """Pack a value into one integer. See ``Type.pack``."""
 
     def flatten(leaf: FifoLeaf, queue: Expr) -> list[Expr]:
-        slots = [
-            terms.ite(present, item, terms.int(0)) for item, present in queue_elements(terms, queue, leaf.capacity)
-        ]
+        slots = [terms.ite(has, item, terms.int(0)) for item, has in queue_elements(terms, queue, leaf.capacity)]
         return [terms.length(queue), *slots, *[terms.int(0)] * (leaf.capacity - len(slots))]
 
     parts = []

@@ -7,7 +7,7 @@ from typing import Any
 
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.symbolic_values import Alias, Place, Value, field_of
+from conclave.compiler.symbolic_values import Alias, Place, Value, field_of, map_values
 from conclave.frontend.core import Node
 from conclave.language import types
 
@@ -54,10 +54,8 @@ def element(evaluator: Evaluator, base: Place | Value, k: Expr) -> Place | Value
         return constant_element(evaluator, base, k.data)
     width, count = len(map_type.element_type.leaves), len(map_type.keys)
     if isinstance(base, Value):
-        parts = [base.leaves[j * width : (j + 1) * width] for j in range(count)]
-        return Value(
-            map_type.element_type, tuple(evaluator.terms.pick(k, [part[j] for part in parts]) for j in range(width))
-        )
+        columns = zip(*(part.leaves for part in map_values(base)), strict=True)
+        return Value(map_type.element_type, tuple(evaluator.terms.pick(k, column) for column in columns))
     rows = tuple(row[j * width : (j + 1) * width] for row in base.rows for j in range(count))
     selector = k
     if base.selector is not None:

@@ -6,10 +6,11 @@ from collections.abc import Callable
 from typing import Any
 
 from conclave.compiler import lists
+from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.packing import bag_add, bag_remove, pack, queue_elements, queue_of, unpack
-from conclave.compiler.sequences import SliceBounds, from_end, in_slice
+from conclave.compiler.sequences import SliceBounds, from_end, in_slice, select_entries
 from conclave.compiler.symbolic_values import NONE, Box, Place, Value, first_value
 from conclave.frontend.core import Node
 from conclave.language import types
@@ -19,20 +20,16 @@ def size_of(evaluator: Evaluator, value: Value) -> Expr:
     terms = evaluator.terms
     if isinstance(value.type, types.FifoType):
         return terms.length(value.leaf)
-    total = terms.int(0)
-    for slot in value.leaves:
-        total = terms.add(total, terms.number(terms.not_(terms.eq(slot, terms.int(0)))))
-    return terms.narrow(total, 0, len(value.leaves))
+    return terms.narrow(
+        count_present(terms, ((slot, terms.truth(slot)) for slot in value.leaves)), 0, len(value.leaves)
+    )
 
 
 def element(evaluator: Evaluator, base: Any, index: Any, node: Node) -> Value:
     queue = evaluator.rvalue(base, node)
     evaluator.context.record_element_read(queue)
-    return unpack(
-        evaluator.terms,
-        queue.type.element_type,
-        evaluator.terms.item(queue.leaf, _checked_index(evaluator, queue, index, node)),
-    )
+    k = _checked_index(evaluator, queue, index, node)
+    return unpack(evaluator.terms, queue.type.element_type, evaluator.terms.item(queue.leaf, k))
 
 
 def delete(evaluator: Evaluator, target: Place | Box, index: Any, node: Node) -> None:
@@ -57,21 +54,8 @@ def sliced(evaluator: Evaluator, queue: Value, bounds: SliceBounds, is_inside: b
     assert isinstance(queue_type, types.FifoType)
     entries = queue_elements(terms, queue.leaf, queue_type.capacity)
     selected = in_slice(evaluator, bounds, terms.length(queue.leaf), [terms.int(k) for k in range(len(entries))])
-    kept = [
-        (packed, terms.and_(present, is_in if is_inside else terms.not_(is_in)))
-        for (packed, present), is_in in zip(entries, selected, strict=True)
-    ]
-    return Value(
-        queue_type,
-        (
-            queue_of(
-                terms,
-                queue_type.element_type.bits,
-                queue_type.capacity,
-                kept[::-1] if is_inside and bounds[2] < 0 else kept,
-            ),
-        ),
-    )
+    kept = select_entries(terms, entries, selected, is_inside)[:: -1 if is_inside and bounds[2] < 0 else 1]
+    return Value(queue_type, (queue_of(terms, queue_type.element_type.bits, queue_type.capacity, kept),))
 
 
 def push(evaluator: Evaluator, target: Place | Box, packed: Expr, problem: str, node: Node) -> None:
@@ -91,14 +75,9 @@ def put(evaluator: Evaluator, target: Place | Box, item: Value, problem: str, no
 def _append(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     queue_type = evaluator.peek(receiver).type
     packed = pack(evaluator.terms, evaluator.convert(item, queue_type.element_type, node))
-    push(
-        evaluator,
-        evaluator.lvalue(receiver, node),
-        packed,
-        f"a queue of capacity {queue_type.capacity} is full",
-        node,
-    )
-    evaluator.record_stored(item, evaluator.lvalue(receiver, node))
+    target = evaluator.lvalue(receiver, node)
+    push(evaluator, target, packed, f"a queue of capacity {queue_type.capacity} is full", node)
+    evaluator.record_stored(item, target)
     return NONE
 
 
@@ -114,14 +93,10 @@ def _popleft(evaluator: Evaluator, receiver: Any, node: Node) -> Value:
 
 def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     terms, target, queue_type = evaluator.terms, evaluator.lvalue(receiver, node), evaluator.peek(receiver).type
-    packed, queue = (
-        pack(terms, evaluator.convert(item, queue_type.element_type, node)),
-        evaluator.rvalue(target, node).leaf,
-    )
-    hits = [
-        terms.and_(terms.lt(terms.int(k), terms.length(queue)), terms.eq(terms.item(queue, terms.int(k)), packed))
-        for k in range(queue_type.capacity)
-    ]
+    packed = pack(terms, evaluator.convert(item, queue_type.element_type, node))
+    queue = evaluator.rvalue(target, node).leaf
+    slots = map(terms.int, range(queue_type.capacity))
+    hits = [terms.and_(terms.lt(k, terms.length(queue)), terms.eq(terms.item(queue, k), packed)) for k in slots]
     evaluator.check(terms.or_(*hits), "the element is not in the queue", node)
     first = terms.int(len(hits) - 1)
     for k in range(len(hits) - 2, -1, -1):
@@ -138,18 +113,15 @@ def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
 def _add(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     bag_type = evaluator.peek(receiver).type
     problem = f"a bag of at most {bag_type.most} elements is full"
-    put(
-        evaluator, evaluator.lvalue(receiver, node), evaluator.convert(item, bag_type.element_type, node), problem, node
-    )
-    evaluator.record_stored(item, evaluator.lvalue(receiver, node))
+    target = evaluator.lvalue(receiver, node)
+    put(evaluator, target, evaluator.convert(item, bag_type.element_type, node), problem, node)
+    evaluator.record_stored(item, target)
     return NONE
 
 
 def _remove_from_bag(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    target, converted = (
-        evaluator.lvalue(receiver, node),
-        evaluator.convert(item, evaluator.peek(receiver).type.element_type, node),
-    )
+    target = evaluator.lvalue(receiver, node)
+    converted = evaluator.convert(item, evaluator.peek(receiver).type.element_type, node)
     bag, is_found = bag_remove(evaluator.terms, evaluator.rvalue(target, node), pack(evaluator.terms, converted))
     evaluator.check(is_found, "the element is not in the bag", node)
     evaluator.write(target, bag, node)

@@ -6,6 +6,7 @@ import inspect
 from collections import defaultdict, deque
 from dataclasses import replace
 from enum import Enum, EnumMeta
+from functools import partial
 from types import UnionType
 from typing import Any, get_args
 
@@ -34,7 +35,7 @@ from conclave.compiler.symbolic_values import (
     to_builtin,
     unwrap,
 )
-from conclave.compiler.tabulation import tabulate
+from conclave.compiler.tabulation import positional_call, tabulate
 from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.counters import counters_in
@@ -75,13 +76,8 @@ def make_record(
         if name not in keywords and counters_in(part) and not isinstance(part, types.OptionalType):
             remedy = f"say it: {name}=..., or declare Optional({part})"
             raise evaluator.refuse(f"a record without {name}, an unbounded counter", remedy, node)
-        leaves.extend(
-            (
-                evaluator.convert(keywords[name], part, node)
-                if name in keywords
-                else first_value(evaluator.terms, part)
-            ).leaves
-        )
+        value = keywords[name] if name in keywords else first_value(evaluator.terms, part)
+        leaves += evaluator.convert(value, part, node).leaves
     return evaluator.box(Value(record_type, tuple(leaves)))
 
 
@@ -89,13 +85,7 @@ def make_instance(evaluator: Evaluator, cls: type, positional: Any, keywords: di
     if (extra := custom_behavior(cls)) is not None:
         raise evaluator.refuse(f"{cls.__name__} has {extra}, so it is more than its fields", f"remove {extra}", node)
     if "__new__" in user_attributes(cls):
-        count = len(positional)
-        return tabulate(
-            evaluator,
-            lambda *row: cls(*row[:count], **dict(zip(keywords, row[count:], strict=True))),
-            [*positional, *keywords.values()],
-            node,
-        )
+        return tabulate(evaluator, *positional_call(cls, positional, keywords), node)
     try:
         fields = inspect.signature(cls).bind(*positional, **keywords).arguments
     except TypeError as problem:
@@ -104,9 +94,8 @@ def make_instance(evaluator: Evaluator, cls: type, positional: Any, keywords: di
         ) from None
     for name, default in field_defaults(cls).items():
         if name not in fields:  # all named tuples share their defaults
-            fields[name] = (
-                evaluator.from_python(default, node) if issubclass(cls, tuple) else new_object(evaluator, default)
-            )
+            is_shared = issubclass(cls, tuple)
+            fields[name] = evaluator.from_python(default, node) if is_shared else new_object(evaluator, default)
     record = instance(cls, tuple(fields[name] for name in field_names(cls)))
     return record if is_frozen(cls) else evaluator.box(record)
 
@@ -115,10 +104,8 @@ def new_object(evaluator: Evaluator, plain: Any) -> Any:
     """Return a Python object as a fresh object, which a rule may mutate."""
     value = from_plain(evaluator.terms, plain)
     if type(plain) is defaultdict:
-        value = replace(
-            to_builtin(evaluator.terms, plain, describe(value)),
-            missing=plain.default_factory and Static(plain.default_factory),
-        )
+        factory = plain.default_factory and Static(plain.default_factory)
+        value = replace(to_builtin(evaluator.terms, plain, describe(value)), missing=factory)
     return evaluator.box(value) if isinstance(plain, list | set | dict) and type(value) is not Opaque else value
 
 
@@ -176,14 +163,10 @@ def copy_object(evaluator: Evaluator, obj: Any, node: Node, is_deep: bool = Fals
     else:
         value = evaluator.rvalue(obj, node)
     if is_deep and isinstance(value, Aggregate) and value.kind != "set":
-        copies = (
-            evaluator.map_objects(item, lambda case: copy_object(evaluator, case, node, True), node)
-            for item in value.items
-        )
+        copy_deeply = partial(copy_object, evaluator, node=node, is_deep=True)
+        copies = (evaluator.map_objects(item, copy_deeply, node) for item in value.items)
         value = replace(value, items=tuple(copies))
-    is_mutable = isinstance(obj, (Box, Place, Alias)) or (
-        isinstance(obj, Value) and not isinstance(obj.type, LocalSetType)
-    )
+    is_mutable = isinstance(obj, (Box, Place, Alias)) or (isinstance(obj, Value) and not has_type(obj, LocalSetType))
     return evaluator.box(value) if is_mutable and not (isinstance(value, Value) and value.type.is_scalar) else value
 
 
@@ -214,9 +197,7 @@ def class_of(evaluator: Evaluator, obj: Any, node: Node) -> Any:
 
 def is_instance(evaluator: Evaluator, obj: Any, classes: Any, node: Node) -> Expr:
     candidates = classes.items if isinstance(classes, Aggregate) else (classes,)
-    if not all(
-        isinstance(candidate, Static) and isinstance(candidate.value, type | UnionType) for candidate in candidates
-    ):
+    if not all(isinstance(cls, Static) and isinstance(cls.value, type | UnionType) for cls in candidates):
         raise evaluator.refuse(
             f"isinstance with {describe(classes)}, which is no class", "name a dataclass or an enum", node
         )
@@ -224,6 +205,5 @@ def is_instance(evaluator: Evaluator, obj: Any, classes: Any, node: Node) -> Exp
     for cls in (cls for candidate in wanted for cls in get_args(candidate) or [candidate]):
         if getattr(type(cls).__instancecheck__, "__module__", "abc") not in ("abc", "typing"):
             raise unsupported(evaluator, f"{type(cls).__name__}.__instancecheck__", node)
-    return evaluator.test_cases(
-        class_of(evaluator, obj, node), lambda cls: evaluator.terms.bool(issubclass(cls.value, wanted)), node
-    )
+    actual = class_of(evaluator, obj, node)
+    return evaluator.test_cases(actual, lambda cls: evaluator.terms.bool(issubclass(cls.value, wanted)), node)

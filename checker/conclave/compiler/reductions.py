@@ -37,10 +37,8 @@ def reduce(evaluator: Evaluator, node: Reduce, frame: Frame) -> Any:
     iterable = evaluator.evaluate(node.over, frame)
     if node.key is None and node.kind in ("any", "all", "sum", "min", "max", "sorted"):
         reject_map(evaluator, iterable, node.over)
-    options = [
-        None if option is None else evaluator.eval_pure(option, "an argument that", frame)
-        for option in (node.key, node.default, node.reverse)
-    ]
+    nodes = node.key, node.default, node.reverse
+    options = [option and evaluator.eval_pure(option, "an argument that", frame) for option in nodes]
     return _REDUCTIONS[node.kind](evaluator, node, iterable, *options)
 
 

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from itertools import accumulate
 from typing import Any
 
 from conclave.compiler.conversion import SORT_REMEDY, count_present
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
+from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.symbolic_values import NOTHING, Aggregate, describe
 from conclave.frontend.core import Node
 
@@ -17,6 +17,14 @@ def require_order(evaluator: Evaluator, is_ordered: bool, node: Node) -> None:
     """Reject an operation that depends on an order that Python does not guarantee."""
     if not is_ordered:
         raise evaluator.refuse(f"{node.text} depends on the order of a set, which has none", SORT_REMEDY, node)
+
+
+def select_entries(
+    terms: Terms, entries: Sequence[tuple[Any, Expr]], tests: Iterable[Expr], outcome: bool
+) -> list[tuple[Any, Expr]]:
+    """Return the entries, each present only if its test has the given outcome."""
+    pairs = zip(entries, tests, strict=True)
+    return [(item, terms.and_(present, test if outcome else terms.not_(test))) for (item, present), test in pairs]
 
 
 def ranks(evaluator: Evaluator, sequence: Aggregate, node: Node) -> list[Expr]:
@@ -42,10 +50,8 @@ def arranged(
 ) -> list[tuple[Any, Expr]]:
     """Return the entries reordered so that each item is at its index."""
     terms, length = evaluator.terms, count_present(evaluator.terms, entries)
-    return [
-        (at_rank(evaluator, entries, indices, terms.int(k)), terms.lt(terms.int(k), length))
-        for k in range(len(entries))
-    ]
+    positions = map(terms.int, range(len(entries)))
+    return [(at_rank(evaluator, entries, indices, k), terms.lt(k, length)) for k in positions]
 
 
 def dense(evaluator: Evaluator, sequence: Aggregate, node: Node) -> list[tuple[Any, Expr]]:
@@ -64,7 +70,7 @@ def from_end(evaluator: Evaluator, index: Expr, length: Expr) -> Expr:
 def checked_index(evaluator: Evaluator, sequence: Aggregate, index: Any, node: Node) -> Expr:
     """Resolve an index, which may count from the end. An index out of range is a model error."""
     terms, k = evaluator.terms, evaluator.number(index, node)
-    length = count_present(terms, sequence.entries(terms))
+    length = sequence.length(terms)
     in_range = terms.and_(terms.le(terms.sub(terms.int(0), length), k), terms.lt(k, length))
     size = f" of {length.data}" if length.is_const else ""
     evaluator.check(in_range, f"{describe(sequence)}{size} has no element with this index", node)
@@ -106,13 +112,7 @@ def sliced(
     """Return the items inside a slice, or those outside it."""
     terms, entries = evaluator.terms, sequence.entries(evaluator.terms)
     is_whole = bounds == (None, None, 1)
-    selected = in_slice(
-        evaluator, bounds, count_present(terms, entries), [] if is_whole else ranks(evaluator, sequence, node)
-    )
-    kept = [
-        (item, terms.and_(present, is_in if is_inside else terms.not_(is_in)))
-        for (item, present), is_in in zip(entries, selected or [terms.true] * len(entries), strict=True)
-    ]
-    return Aggregate((), sequence.kind).with_entries(
-        kept[::-1] if is_inside and bounds[2] < 0 else kept, sequence.is_ordered
-    )
+    selected = in_slice(evaluator, bounds, sequence.length(terms), [] if is_whole else ranks(evaluator, sequence, node))
+    kept = select_entries(terms, entries, selected or [terms.true] * len(entries), is_inside)
+    kept = kept[::-1] if is_inside and bounds[2] < 0 else kept
+    return Aggregate((), sequence.kind).with_entries(kept, sequence.is_ordered)

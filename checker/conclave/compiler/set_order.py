@@ -81,27 +81,18 @@ class OrderCheck:
         if not exits:
             return True
         context = self.evaluator.context
-        written = (
-            location for footprint in self.footprints for location, kinds in footprint.items() if kinds != {READ}
-        )
-        is_read_only = not any(
-            isinstance(location, tuple) and location[0].number < self.first_box for location in written
-        )
+        written = (target for footprint in self.footprints for target, kinds in footprint.items() if kinds != {READ})
+        is_read_only = not any(isinstance(target, tuple) and target[0].number < self.first_box for target in written)
         has_constant_exit = len(exits) == 1 and all(map(_is_constant, exits[0]))
-        assigns_only_at_exit = has_constant_exit and not self.accumulators.keys() & {
-            name
-            for statement in core.walk(*self.loop.body)
-            if isinstance(statement, core.Assign | core.Update) and statement not in exits[0]
-            for name in core.assigned(statement)
-        }
+        writes = (node for node in core.walk(*self.loop.body) if isinstance(node, core.Assign | core.Update))
+        assigned = {name for node in writes if node not in exits[0] for name in core.assigned(node)}
+        assigns_only_at_exit = has_constant_exit and assigned.isdisjoint(self.accumulators)
         return is_read_only and assigns_only_at_exit and self.before == (context.effects, len(context.checks))
 
 
 def _exits(body: core.Block, in_loop: bool = False) -> Iterator[core.Block]:
     """Yield the blocks that exit a loop with this body."""
-    if any(
-        isinstance(statement, core.Return) or (isinstance(statement, core.Break) and not in_loop) for statement in body
-    ):
+    if any(isinstance(statement, core.Return if in_loop else core.Return | core.Break) for statement in body):
         yield body
     for statement in body:
         if isinstance(statement, core.If):
@@ -129,9 +120,8 @@ def _accumulators(loop: core.For, function: core.Function) -> frozenset[str]:
             kind, mentions = (extremes[node], 2) if node in extremes else _classify_update(node, node.target.name)
             kinds.setdefault(node.target.name, set()).add(kind)
             other_uses[node.target.name] -= mentions
-    return frozenset(
-        name for name, classes in kinds.items() if len(classes) == 1 and None not in classes and not other_uses[name]
-    )
+    commuting = (name for name, classes in kinds.items() if len(classes) == 1 and None not in classes)
+    return frozenset(name for name in commuting if not other_uses[name])
 
 
 def _match_min_max(node: core.Node) -> tuple[core.Node, str] | None:
@@ -157,9 +147,7 @@ def _classify_update(node: core.Assign | core.Update, name: str) -> tuple[Any, i
         kind, operands = value.operator, (value.left,) if value.operator == "-" else (value.left, value.right)
     elif isinstance(value, core.Reduce) and value.kind in ("min", "max") and value.key is None:
         kind, operands = value.kind, value.over.items if isinstance(value.over, core.CollectionLiteral) else ()
-    elif isinstance(value, core.Junction) and all(
-        core.is_condition(operand) or operand.text == name for operand in value.operands
-    ):
+    elif isinstance(value, core.Junction) and all(core.is_condition(x) or x.text == name for x in value.operands):
         is_call_free = not any(isinstance(child, core.Call) for child in core.walk(value))
         kind, operands = ("and", value.is_and) if is_call_free else None, value.operands
     return kind if any(isinstance(operand, core.Local) and operand.name == name for operand in operands) else None, 2

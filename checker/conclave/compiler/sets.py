@@ -7,7 +7,7 @@ that, and otherwise an ``Aggregate``.
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import reduce
+from functools import partial, reduce
 from typing import Any
 
 from conclave.compiler.comparison import Entries, as_masks, contains, entries_of, is_subset
@@ -16,7 +16,7 @@ from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Sort, Terms
 from conclave.compiler.hashing import lookup_key, require_consistent_hash, require_hashable
 from conclave.compiler.iteration import to_list
-from conclave.compiler.sequences import element
+from conclave.compiler.sequences import element, select_entries
 from conclave.compiler.symbolic_values import (
     NONE,
     SET,
@@ -75,22 +75,19 @@ def combine(evaluator: Evaluator, operator: str, a: Any, b: Any, node: Node) -> 
         masks = x, _restrict(evaluator, b, set_type, node) if operator in "&-" else evaluator.convert(b, set_type, node)
     if masks is not None:
         pairs = zip(masks[0].leaves, masks[1].leaves, strict=True)
-        return Value(masks[0].type, tuple(_leaf(terms, operator, x, y) for x, y in pairs))
+        return Value(masks[0].type, tuple(combine_leaves(terms, operator, x, y) for x, y in pairs))
 
     def kept(source: Any, tested: Any, if_member: bool) -> Entries:
-        tests = (
-            (item, present, contains(evaluator, tested, item, node)) for item, present in entries_of(evaluator, source)
-        )
-        return [
-            (item, terms.and_(present, is_in if if_member else terms.not_(is_in))) for item, present, is_in in tests
-        ]
+        entries = entries_of(evaluator, source)
+        tests = (contains(evaluator, tested, item, node) for item, _ in entries)
+        return select_entries(terms, entries, tests, if_member)
 
     if operator == "|":
         return SET.with_entries(entries_of(evaluator, a) + entries_of(evaluator, b))
     return SET.with_entries(kept(a, b, operator == "&") + (kept(b, a, False) if operator == "^" else []))
 
 
-def _leaf(terms: Terms, operator: str, x: Expr, y: Expr) -> Expr:
+def combine_leaves(terms: Terms, operator: str, x: Expr, y: Expr) -> Expr:
     if x.kind is Sort.BOOL:
         if operator == "^":
             return terms.not_(terms.eq(x, y))
@@ -138,9 +135,8 @@ def _add(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
 def _discard(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     terms, target, content = evaluator.terms, evaluator.lvalue(receiver, node), evaluator.peek(receiver)
     if not is_declared(content) or isinstance(content.type, WideSetType):
-        return change(
-            evaluator, receiver, "-", literal(evaluator, [(lookup_key(evaluator, item, node), terms.true)], node), node
-        )
+        removed = literal(evaluator, [(lookup_key(evaluator, item, node), terms.true)], node)
+        return change(evaluator, receiver, "-", removed, node)
     converted, fits = _try_element(evaluator, item, content.type, node)
     bit = terms.ite(fits, terms.bit(ordinal_of(terms, converted)), terms.int(0))
     with evaluator.context.commuting("-"):
@@ -156,9 +152,8 @@ def change(evaluator: Evaluator, receiver: Any, operator: str, operand: Any, nod
 
 
 def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    evaluator.check(
-        contains(evaluator, evaluator.lvalue(receiver, node), item, node), "the element is not in the set", node
-    )
+    is_member = contains(evaluator, evaluator.lvalue(receiver, node), item, node)
+    evaluator.check(is_member, "the element is not in the set", node)
     return _discard(evaluator, receiver, node, item)
 
 
@@ -175,11 +170,8 @@ def _pop(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
 
 def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
     content = evaluator.peek(receiver)
-    evaluator.write(
-        evaluator.lvalue(receiver, node),
-        first_value(evaluator.terms, content.type) if is_declared(content) else SET,
-        node,
-    )
+    empty = first_value(evaluator.terms, content.type) if is_declared(content) else SET
+    evaluator.write(evaluator.lvalue(receiver, node), empty, node)
     return NONE
 
 
@@ -202,9 +194,7 @@ def _update(operator: str) -> Callable[..., Any]:
     def method(evaluator: Evaluator, receiver: Any, node: Node, *operands: Any) -> Any:
         for operand in [from_iterable(evaluator, operand, node) for operand in operands]:
             evaluator.map_objects(
-                receiver,
-                lambda case, operand=operand: change(evaluator, case, operator, operand, node),  # type: ignore[misc]
-                node,
+                receiver, partial(change, evaluator, operator=operator, operand=operand, node=node), node
             )
         return NONE
 
@@ -212,15 +202,13 @@ def _update(operator: str) -> Callable[..., Any]:
 
 
 def _issubset(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
-    return truth(
-        is_subset(evaluator, evaluator.rvalue(receiver, node), from_iterable(evaluator, other, node), False, node)
-    )
+    subset, superset = evaluator.rvalue(receiver, node), from_iterable(evaluator, other, node)
+    return truth(is_subset(evaluator, subset, superset, False, node))
 
 
 def _issuperset(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
-    return truth(
-        is_subset(evaluator, from_iterable(evaluator, other, node), evaluator.rvalue(receiver, node), False, node)
-    )
+    subset, superset = from_iterable(evaluator, other, node), evaluator.rvalue(receiver, node)
+    return truth(is_subset(evaluator, subset, superset, False, node))
 
 
 def _isdisjoint(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:

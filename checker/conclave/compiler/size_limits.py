@@ -55,12 +55,7 @@ def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Dea
     for rule in model.rules:
         steps = _count_instances(model, rule)
         if steps > MAX_INSTANCES:
-            remedy = _remedy(
-                model,
-                lambda resized: all(
-                    _count_instances(resized, other_rule) <= MAX_INSTANCES for other_rule in resized.rules
-                ),
-            )
+            remedy = _remedy(model, lambda small: all(_count_instances(small, r) <= MAX_INSTANCES for r in small.rules))
             problem = f"the rule {rule.name} has {format_count(steps)} choices of its parameters, too many to compile"
             raise UsageError(f"{problem}; {remedy}")
     if _state_size(model) > MAX_STATE_SIZE:
@@ -144,9 +139,8 @@ def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _E
     seconds = large_time * float(wanted / large) ** (math.log(ratio) / math.log(large / small))  # a lower bound
     if estimate.margin * seconds > MAX_COMPILE_SECONDS:
         # This is an upper bound on the size that fits.
-        fitting = large + int(
-            math.log(max(1.0, MAX_COMPILE_SECONDS / 2 / large_time)) * (large - small) / math.log(ratio)
-        )
+        headroom = max(1.0, MAX_COMPILE_SECONDS / 2 / large_time)
+        fitting = large + int(math.log(headroom) * (large - small) / math.log(ratio))
         raise UsageError(
             f"{name}={wanted} is too large: to compile the model would take {_format_duration(seconds)} or more; "
             f"try {name}={min(fitting, wanted - 1)}, or wait for it with --seconds"

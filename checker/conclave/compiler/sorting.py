@@ -28,7 +28,7 @@ def _key_of(evaluator: Evaluator, key: Any, item: Any, present: Expr, node: Node
     if callable(key):  # a key function supplied by the compiler
         return key(item)
     writes = evaluator.context.writes
-    result = evaluator.eval_under(present, lambda: evaluator.to_object(evaluator.apply(key, [item], {}, node), node))
+    result = evaluator.apply_under(present, key, [item], node)
     if evaluator.context.writes != writes:
         raise evaluator.refuse(f"the key of {node.text} changes the state", "compute the key without assigning", node)
     return result
@@ -36,14 +36,9 @@ def _key_of(evaluator: Evaluator, key: Any, item: Any, present: Expr, node: Node
 
 def _may_tie(evaluator: Evaluator, keyed: Keyed, node: Node) -> bool:
     """Return whether two different items may have equal keys."""
-    terms = evaluator.terms
     for (a, x, has_a), (b, y, has_b) in combinations(keyed, 2):
-        both = terms.and_(has_a, has_b)
-        if (
-            a is not x
-            and a != b
-            and evaluator.test_under(both, partial(equal, evaluator, x, y, node)) is not terms.false
-        ):
+        both = evaluator.terms.and_(has_a, has_b)
+        if a is not x and a != b and evaluator.test_under(both, partial(equal, evaluator, x, y, node)).high:
             return True
     return False
 
@@ -57,19 +52,14 @@ def _has_set(key: Any) -> bool:
 def _with_ranks(evaluator: Evaluator, keyed: Keyed) -> Keyed:
     """Replace enum keys that have a custom ``__lt__`` with their ranks, if that method is a strict weak order."""
     keys = [key for _, key, _ in keyed]
-    if (
-        keys
-        and custom_method(evaluator, keys[0], ORDER)
-        and all(has_type(k, EnumType) and k.type == keys[0].type for k in keys)
-    ):
+    has_own_order = keys and custom_method(evaluator, keys[0], ORDER)
+    if has_own_order and all(has_type(key, EnumType) and key.type == keys[0].type for key in keys):
         members = keys[0].type.members
         with suppress(Exception):  # comparing the keys is then rejected later
             ranks = [sum(rival < member for rival in members) for member in members]
             if all((a < b) == (x < y) for (a, x), (b, y) in product(zip(members, ranks, strict=True), repeat=2)):
                 numbers = list(map(evaluator.terms.int, ranks))
-                return [
-                    (item, integer(evaluator.terms.pick(key.leaf, numbers)), present) for item, key, present in keyed
-                ]
+                return [(item, integer(evaluator.terms.pick(key.leaf, numbers)), has) for item, key, has in keyed]
     return keyed
 
 
@@ -89,11 +79,8 @@ def sort_elements(evaluator: Evaluator, elements: Aggregate, key: Any, reverse: 
 
         def is_inverted(x: Any = x, y: Any = y) -> Expr:
             descending = evaluator.test_under(reverse, lambda: less(evaluator, x, y, True, node))
-            return terms.ite(
-                reverse,
-                descending,
-                evaluator.test_under(terms.not_(reverse), lambda: less(evaluator, y, x, True, node)),
-            )
+            ascending = evaluator.test_under(terms.not_(reverse), lambda: less(evaluator, y, x, True, node))
+            return terms.ite(reverse, descending, ascending)
 
         inverted = evaluator.eval_under(terms.and_(has_x, has_y), lambda: truth(is_inverted()))
         swapped = terms.false if inverted is NOTHING else inverted.leaf
@@ -120,16 +107,12 @@ def extreme(
         new = _key_of(evaluator, key, item, present, node)
         keyed.append((item, new, present))
         old_item, old, nonempty = best
-        better = evaluator.test_under(
-            terms.and_(present, nonempty), lambda: compare(evaluator, ">" if is_max else "<", new, old, node)
-        )
+        is_better = partial(compare, evaluator, ">" if is_max else "<", new, old, node)
+        better = evaluator.test_under(terms.and_(present, nonempty), is_better)
         take = terms.and_(present, terms.or_(terms.not_(nonempty), better))
         chosen = evaluator.choose(take, item, old_item)
-        best[:] = (
-            chosen,
-            chosen if new is item and old is old_item else evaluator.choose(take, new, old),
-            terms.or_(nonempty, present),
-        )
+        chosen_key = chosen if new is item and old is old_item else evaluator.choose(take, new, old)
+        best[:] = chosen, chosen_key, terms.or_(nonempty, present)
 
     if not visit(evaluator, collection, source, on_item):
         has_own_order = any(custom_method(evaluator, key, ORDER) for _, key, _ in keyed)

@@ -10,6 +10,7 @@ import inspect
 import operator
 from collections.abc import Callable, Collection, Sequence
 from enum import Flag
+from itertools import compress
 from types import FunctionType
 from typing import Any
 
@@ -111,10 +112,8 @@ def as_builtin(evaluator: Evaluator, obj: Any, names: Collection[str], node: Nod
 
 def _as_base(evaluator: Evaluator, constant: Opaque, node: Node) -> Any:
     _record_use(evaluator, constant, "inspected", node)
-    base, is_mutable = (
-        to_builtin(evaluator.terms, constant.value, describe(constant)),
-        isinstance(constant.value, list | set | dict),
-    )
+    base = to_builtin(evaluator.terms, constant.value, describe(constant))
+    is_mutable = isinstance(constant.value, list | set | dict)
     return Box(base, evaluator.terms.true, describe(constant)) if is_mutable else base
 
 
@@ -131,12 +130,8 @@ def dispatch(
     else:  # fast path
         return None
     function, names = _OPERATIONS[operation]
-    methods = [
-        custom_method(evaluator, operand, candidates) for operand, candidates in zip(operands, names, strict=True)
-    ]
-    if not any(methods) and not any(
-        candidates and is_opaque(arg) for arg, candidates in zip(operands, names, strict=True)
-    ):
+    methods = [custom_method(evaluator, arg, hooks) for arg, hooks in zip(operands, names, strict=True)]
+    if not any(methods) and not any(map(is_opaque, compress(operands, names))):
         return None
     if evaluator.context.loop_start and any(methods) and _may_accumulate(evaluator, operation, operands):
         problem = f"{node.text} calls {next(filter(None, methods))} in a loop over a set, whose order may matter then"
@@ -145,17 +140,9 @@ def dispatch(
     for k, operand in enumerate(objects):
         if type(evaluator.peek(operand)) is Cases:
             return evaluator.map_objects(operand, lambda case: retry(*objects[:k], case, *objects[k + 1 :]), node)  # noqa: B023
-    has_base = [
-        type(arg) is Opaque and arg.base is not None and bool(candidates)
-        for arg, candidates in zip(objects, names, strict=True)
-    ]
+    has_base = [type(arg) is Opaque and arg.base is not None and bool(names[k]) for k, arg in enumerate(objects)]
     if not any(methods) and any(has_base):
-        return retry(
-            *(
-                _as_base(evaluator, arg, node) if use_base else arg
-                for arg, use_base in zip(objects, has_base, strict=True)
-            )
-        )
+        return retry(*(_as_base(evaluator, arg, node) if has_base[k] else arg for k, arg in enumerate(objects)))
     if all(is_enumerable(evaluator.snapshot(operand, node)) for operand in objects):
         return tabulate_checked(evaluator, function, objects, node, is_lookup=operation == "[]")
     if methods[0] is None and any(methods) and _have_one_class(evaluator, objects):
@@ -164,9 +151,8 @@ def dispatch(
         return _inline(evaluator, names[0][0], objects, node)
     if any(methods[1:]) and has_type(objects[0], types.IntType | types.BoolType):
         return _inline(evaluator, names[1][0], objects[::-1], node)
-    raise unsupported(
-        evaluator, next(filter(None, methods), f"the class of {' and '.join(map(describe, objects))}"), node
-    )
+    culprit = next(filter(None, methods), f"the class of {' and '.join(map(describe, objects))}")
+    raise unsupported(evaluator, culprit, node)
 
 
 def _may_accumulate(evaluator: Evaluator, operation: str, operands: Sequence[Any]) -> bool:
@@ -183,9 +169,7 @@ def _inline(evaluator: Evaluator, name: str, operands: Sequence[Any], node: Node
     cls = classes_of(evaluator, operands[0])[0]
     method = inspect.getattr_static(cls, name, None)
     receiver = evaluator.not_none(operands[0], "None as an operand", node)
-    is_view = has_type(
-        evaluator.peek(receiver), ClassType
-    )  # the interpreter's view of the state has no special methods
+    is_view = has_type(evaluator.peek(receiver), ClassType)  # the interpreter's views have no special methods
     if isinstance(method, FunctionType) and not is_foreign(method, type(evaluator.model)) and not is_view:
         result = evaluator.call(method, [receiver, *operands[1:]], {}, node.position)
         if all(case != Static(NotImplemented) for case, _ in cases_of(evaluator.terms, result)):

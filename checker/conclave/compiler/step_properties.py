@@ -34,6 +34,7 @@ from conclave.compiler.symbolic_values import (
     constant,
     describe,
     first_value,
+    map_values,
 )
 from conclave.compiler.system import Check, Instance, Predicate, TransitionSystem, count_initial
 from conclave.frontend import core
@@ -118,9 +119,7 @@ def step_predicate(
     for step in steps:
         check_deadlines()
         changes = step.updates if step.raw_updates is None else step.raw_updates
-        allowed, context = (
-            refinement.allows(changes) if refinement is not None else _allows(name, function, model, cells, changes)
-        )
+        allowed, context = refinement.allows(changes) if refinement else _allows(name, function, model, cells, changes)
         taken = terms.and_(step.guard, terms.not_(step.error))
         parts.append(terms.or_(terms.not_(taken), allowed))
         checks += [replace(check, path=terms.and_(taken, check.path)) for check in context.checks]
@@ -173,9 +172,8 @@ class _RefinementCheck:
         stutters = _cells_equal(terms, self._start, end)
         if stutters is terms.true:
             return stutters, context
-        return terms.or_(
-            stutters, *(terms.and_(enabled, _cells_equal(terms, after, end)) for enabled, after in self._abstract)
-        ), context
+        matches = (terms.and_(enabled, _cells_equal(terms, after, end)) for enabled, after in self._abstract)
+        return terms.or_(stutters, *matches), context
 
     def initial_condition(self) -> Expr:
         """Return a condition that is false in the first initial state whose image is not initial, if there is one."""
@@ -202,14 +200,10 @@ class _RefinementCheck:
         context, node = Context(self._cells, writable=False), lower(self._refinement.method)
         context.changes = dict(changes)
         evaluator = SymbolicExecution(self._model, context)
-        result = evaluator.snapshot(
-            execute_function(evaluator, self._refinement.method, [SelfReference()], {}, None), node
-        )
-        image = [
-            leaf
-            for value_type in self._refinement.abstract.variables.values()
-            for leaf in first_value(evaluator.terms, value_type).leaves
-        ]
+        returned = execute_function(evaluator, self._refinement.method, [SelfReference()], {}, None)
+        result = evaluator.snapshot(returned, node)
+        declared = self._refinement.abstract.variables.values()
+        image = [leaf for value_type in declared for leaf in first_value(evaluator.terms, value_type).leaves]
         for case, guard in result.cases if isinstance(result, Cases) else [(result, evaluator.terms.true)]:
             leaves = evaluator.eval_under(guard, lambda case=case: self._leaves(evaluator, case, node))  # type: ignore[misc]
             if leaves is not NOTHING:
@@ -228,11 +222,7 @@ class _RefinementCheck:
             value_type = refinement.abstract.variables[name]
             values[name] = self._cells.places[source] if source else first_value(evaluator.terms, value_type)
         variables = refinement.abstract.variables.items()
-        return [
-            leaf
-            for name, value_type in variables
-            for leaf in _convert_leaves(evaluator, values[name], value_type, node)
-        ]
+        return [leaf for name, kind in variables for leaf in _convert_leaves(evaluator, values[name], kind, node)]
 
 
 def _convert_leaves(
@@ -247,10 +237,7 @@ def _convert_leaves(
         and source_type.keys == value_type.keys
     ):
         return evaluator.convert(value, value_type, node).leaves
-    width = len(source_type.element_type.leaves)
-    parts = (
-        Value(source_type.element_type, value.leaves[k * width : (k + 1) * width]) for k in range(len(value_type.keys))
-    )
+    parts = map_values(value)
     return tuple(leaf for part in parts for leaf in _convert_leaves(evaluator, part, value_type.element_type, node))
 
 

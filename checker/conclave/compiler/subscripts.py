@@ -68,11 +68,9 @@ def element(evaluator: Evaluator, base: Any, key: Any, node: Index) -> Any:
     if isinstance(base, Static) and isinstance(base.value, range):
         return sequences.element(evaluator, to_list(evaluator, base, node), key, node)
     if is_string(content) or evaluator.enum_of(base):
-        return (
-            tabulate(evaluator, operator.getitem, [base, key], node)
-            if is_string(content)
-            else tabulate(evaluator, base.value.__getitem__, [key], node)
-        )
+        if is_string(content):
+            return tabulate(evaluator, operator.getitem, [base, key], node)
+        return tabulate(evaluator, base.value.__getitem__, [key], node)
     raise _not_indexable(evaluator, base, node)
 
 
@@ -150,9 +148,8 @@ def delete(evaluator: Evaluator, base: Any, subscript: Any, node: Index | Slice)
     if has_type(content, types.FifoType):
         target = evaluator.lvalue(base, node)
         if is_slice:
-            evaluator.write(
-                target, queues.sliced(evaluator, evaluator.rvalue(target, node), subscript, is_inside=False), node
-            )
+            rest = queues.sliced(evaluator, evaluator.rvalue(target, node), subscript, is_inside=False)
+            evaluator.write(target, rest, node)
         else:
             queues.delete(evaluator, target, subscript, node)
     elif is_sequence(content) and is_slice:
@@ -160,9 +157,7 @@ def delete(evaluator: Evaluator, base: Any, subscript: Any, node: Index | Slice)
     elif is_sequence(content) or (is_deque(content) and not is_slice):
         lists.pop(evaluator, base, node, subscript)
     elif is_dict(content) and not is_slice:
-        dicts.pop(
-            evaluator, base, node, subscript, NONE if content.cls is Counter else None
-        )  # a Counter may lack the key
+        dicts.pop(evaluator, base, node, subscript, NONE if content.cls is Counter else None)  # may lack the key
     else:
         remedy = (
             "a map keeps all its keys: declare its values Optional(...), and assign None"

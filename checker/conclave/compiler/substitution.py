@@ -31,9 +31,8 @@ def substitute_each(terms: Terms, root: Expr, cell: int, values: Iterable[Expr])
     for value in values:
         replaced: dict[Expr, Expr] = {}
         for expr in depends:
-            replaced[expr] = (
-                with_args(terms, expr, [replaced.get(arg, arg) for arg in expr.args]) if expr.args else value
-            )
+            args = [replaced.get(arg, arg) for arg in expr.args]
+            replaced[expr] = with_args(terms, expr, args) if args else value
         yield replaced.get(root, root)
 
 

@@ -115,11 +115,9 @@ class SymbolicExecution(Evaluator):
         is_new = bool(objects) and all(isinstance(obj, Box) and obj.constant is None for obj in objects)
         value = evaluator.rvalue(result, lower(call[0])) if is_new else result
         is_pure = context.writes == 0 and context.enabled is context.terms.true and not context.horizon
-        return (
-            PureCall(context.reads, value, context.checks, is_new, context.log)
-            if is_pure and _is_immutable(value)
-            else None
-        )
+        if not is_pure or not _is_immutable(value):
+            return None
+        return PureCall(context.reads, value, context.checks, is_new, context.log)
 
 
 _IMMUTABLE = (Value, SelfReference, Static)

@@ -6,7 +6,7 @@ from collections import Counter, OrderedDict
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
-from functools import lru_cache
+from functools import lru_cache, reduce
 from itertools import combinations, count
 from numbers import Number
 from typing import Any, NamedTuple
@@ -88,6 +88,13 @@ class Aggregate:
         """Return each item with its presence condition."""
         return list(zip(self.items, self.presence or [terms.true] * len(self.items), strict=True))
 
+    def keys(self, terms: Terms) -> list[tuple[Any, Expr]]:
+        """Return each key of a dict with its presence condition."""
+        return [(pair.items[0], present) for pair, present in self.entries(terms)]
+
+    def length(self, terms: Terms) -> Expr:
+        return reduce(terms.add, (terms.number(present) for _, present in self.entries(terms)), terms.int(0))
+
     def with_entries(self, entries: Sequence[tuple[Any, Expr]], is_ordered: bool = True) -> Aggregate:
         """Return a collection of the same kind with other entries, without those that are never present."""
         kept = [(item, present) for item, present in entries if present.high]
@@ -147,9 +154,8 @@ class Place(NamedTuple):
     def part(self, value_type: Type, start: int, text: str) -> Place:
         """Return the part of the given type whose leaves begin at index ``start``."""
         end = start + len(value_type.leaves)
-        return Place(
-            value_type, self.selector, tuple(row[start:end] for row in self.rows), text, self.optional, self.depth + 1
-        )
+        rows = tuple(row[start:end] for row in self.rows)
+        return Place(value_type, self.selector, rows, text, self.optional, self.depth + 1)
 
 
 @dataclass(eq=False, repr=False)
@@ -183,6 +189,10 @@ class Frame:
     is_generator: bool = False
     is_captured: bool = False
     """Whether a closure or generator may read the variables later."""
+
+    @property
+    def user_names(self) -> dict[str, Any]:
+        return {name: value for name, value in self.names.items() if name[0] != "%"}
 
 
 @dataclass(eq=False, repr=False)
@@ -285,7 +295,7 @@ def typed_leaves(terms: Terms, value_type: Type, leaves: Sequence[Expr]) -> list
 def from_plain(terms: Terms, value: Any, name: str | None = None) -> Any:
     """Return a Python object as a ``Value``, an ``Aggregate``, an ``Opaque`` or a ``Static``.
 
-    If ``name`` is given, the object belongs to that constant. Each mutable object in it then becomes a read-only ``Box``.
+    If ``name`` is given, the object belongs to that constant, and each mutable part becomes a read-only ``Box``.
     """
     cls: Any = type(value)
     if cls is int:
@@ -402,6 +412,16 @@ def field_of(value: Value, k: int) -> Value:
     return Value(value_type.types[k], value.leaves[value_type.starts[k] : value_type.starts[k + 1]])
 
 
+def map_values(value: Value) -> list[Value]:
+    map_type: Any = value.type
+    width = len(map_type.element_type.leaves)
+    return [Value(map_type.element_type, value.leaves[k * width : (k + 1) * width]) for k in range(len(map_type.keys))]
+
+
+def without_optional(value_type: Any) -> Any:
+    return value_type.element_type if isinstance(value_type, types.OptionalType) else value_type
+
+
 def variants_of(terms: Terms, value: Value) -> list[tuple[Value, Expr]]:
     """Return a union value as each of its variants, with the condition that it is that variant."""
     value_type = value.type
@@ -409,10 +429,8 @@ def variants_of(terms: Terms, value: Value) -> list[tuple[Value, Expr]]:
     variants = []
     for k, (variant, places) in enumerate(zip(value_type.variants, value_type.field_indices, strict=True)):
         parts = (field_of(value, index) for index in places)
-        inner = (
-            part if part.type == field_type else unwrap(terms, part)[0]
-            for part, field_type in zip(parts, variant.types, strict=True)
-        )
+        pairs = zip(parts, variant.types, strict=True)
+        inner = (part if part.type == field_type else unwrap(terms, part)[0] for part, field_type in pairs)
         leaves = tuple(leaf for part in inner for leaf in part.leaves)
         variants.append((Value(variant, leaves), terms.eq(value.leaf, terms.int(k))))
     return variants
@@ -420,7 +438,7 @@ def variants_of(terms: Terms, value: Value) -> list[tuple[Value, Expr]]:
 
 def is_instance_type(value_type: Type) -> bool:
     """Return whether rules see the values of a type as immutable instances, or None."""
-    inner = value_type.element_type if isinstance(value_type, types.OptionalType) else value_type
+    inner = without_optional(value_type)
     return isinstance(inner, UnionType) or (isinstance(inner, ClassType) and inner.is_frozen)
 
 
@@ -428,9 +446,8 @@ def to_instance(terms: Terms, value: Value) -> Any:
     """Return a value of a class or union type as an ``Aggregate`` or ``Cases``. Other values are unchanged."""
     value_type = value.type
     if isinstance(value_type, ClassType):
-        return instance(
-            value_type.cls, tuple(as_rule_value(terms, field_of(value, k)) for k in range(len(value_type.types)))
-        )
+        fields = (field_of(value, k) for k in range(len(value_type.types)))
+        return instance(value_type.cls, tuple(as_rule_value(terms, part) for part in fields))
     if isinstance(value_type, UnionType):
         cases = [(to_instance(terms, case), matches) for case, matches in variants_of(terms, value)]
     elif is_instance_type(value_type):

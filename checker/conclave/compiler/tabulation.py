@@ -6,13 +6,13 @@ Floats and strings exist only as such tables, so their semantics are exactly Pyt
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from itertools import product
 from typing import Any
 
 from conclave.compiler.conversion import merge_cases
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
+from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.symbolic_values import (
     NOTHING,
     Aggregate,
@@ -30,6 +30,8 @@ from conclave.language import types
 from conclave.language.counters import counters_in
 
 MAX_ROWS = 4096
+
+Rows = list[tuple[Any, Expr]]
 
 
 def is_float(value: Any) -> bool:
@@ -58,11 +60,7 @@ def possible_values(evaluator: Evaluator, value: Any, node: Node) -> list[tuple[
     if isinstance(value, Static | Opaque):
         return [(value.value, terms.true)]
     if isinstance(value, Cases):
-        return [
-            (plain, terms.and_(outer, inner))
-            for case, outer in value.cases
-            for plain, inner in possible_values(evaluator, case, node)
-        ]
+        return expand_cases(terms, value, lambda case: possible_values(evaluator, case, node))
     if isinstance(value, Aggregate):
         return _rows(evaluator, value.items, node)
     if isinstance(value.type, types.IntType):  # it may be temporarily out of range
@@ -74,13 +72,25 @@ def possible_values(evaluator: Evaluator, value: Any, node: Node) -> list[tuple[
     return [(value.type.at(k), terms.eq(index, terms.int(k))) for k in indices]
 
 
+def expand_cases(terms: Terms, value: Cases, expand: Callable[[Any], Rows]) -> Rows:
+    return [(plain, terms.and_(outer, inner)) for case, outer in value.cases for plain, inner in expand(case)]
+
+
+def guarded_rows(terms: Terms, rows: Iterable[Sequence[tuple[Any, Expr]]]) -> Rows:
+    """Turn each row of guarded items into a tuple, guarded by the conjunction."""
+    return [(tuple(item for item, _ in row), terms.and_(*(guard for _, guard in row))) for row in rows]
+
+
+def positional_call(function: Any, arguments: Sequence[Any], keywords: dict[str, Any]) -> tuple[Any, list[Any]]:
+    """Return a function and arguments that make the same call without keywords."""
+    count, values = len(arguments), [*arguments, *keywords.values()]
+    return lambda *row: function(*row[:count], **dict(zip(keywords, row[count:], strict=True))), values
+
+
 def _rows(evaluator: Evaluator, values: Sequence[Any], node: Node) -> list[tuple[Any, Expr]]:
     columns = [possible_values(evaluator, value, node) for value in values]
     _check_row_count(evaluator, math.prod(map(len, columns)), node)
-    return [
-        (tuple(plain for plain, _ in row), evaluator.terms.and_(*(guard for _, guard in row)))
-        for row in product(*columns)
-    ]
+    return guarded_rows(evaluator.terms, product(*columns))
 
 
 def _check_row_count(evaluator: Evaluator, count: int, node: Node) -> None:
@@ -91,9 +101,8 @@ def _check_row_count(evaluator: Evaluator, count: int, node: Node) -> None:
 
 def tabulate(evaluator: Evaluator, function: Callable[..., Any], arguments: Sequence[Any], node: Node) -> Any:
     """Apply a Python function to symbolic arguments. An exception is a model error."""
-    return tabulate_rows(
-        evaluator, function, _rows(evaluator, [evaluator.snapshot(arg, node) for arg in arguments], node), node
-    )
+    rows = _rows(evaluator, [evaluator.snapshot(arg, node) for arg in arguments], node)
+    return tabulate_rows(evaluator, function, rows, node)
 
 
 def tabulate_rows(
@@ -107,20 +116,16 @@ def tabulate_rows(
         try:
             result = function(*row)
         except Exception as problem:  # a user's special method may raise anything
-            message = (
-                "division by zero"
-                if isinstance(problem, ZeroDivisionError)
-                else f"{node.text} raises {type(problem).__name__}"
-            )
+            is_division = isinstance(problem, ZeroDivisionError)
+            message = "division by zero" if is_division else f"{node.text} raises {type(problem).__name__}"
             failures.setdefault(message, []).append(guard)
         else:
             identity = repr(result) if type(result) in (int, str, float) else id(result)
             results.setdefault((type(result), identity), (result, []))[1].append(guard)
     for message, conditions in failures.items():
         evaluator.check(terms.not_(terms.or_(*conditions)), message, node)
-    name = (
-        None if rows and rows[0][0] and type(rows[0][0][0]) is str else node.text
-    )  # methods of strings return new objects
+    is_fresh = any(type(first) is str for row, _ in rows[:1] for first in row[:1])  # as the result of str.split is
+    name = None if is_fresh else node.text
     cases = [(from_plain(terms, result, name), terms.or_(*conditions)) for result, conditions in results.values()]
     if cases and all(isinstance(case, Static) and case.value is not None for case, _ in cases):
         return from_cases(cases)

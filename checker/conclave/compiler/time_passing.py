@@ -29,11 +29,8 @@ def _timer_cells(evaluator: Evaluator, arguments: Sequence[Any]) -> list[int]:
     """Return the cells of all timers, or of the timers that follow the clock in ``arguments``."""
     clocks = [_constant_node(argument) for argument in arguments[1:]]
     places = evaluator.context.cells.places
-    return [
-        places[timer.variable].rows[0][timer.leaf]
-        for timer in evaluator.model._timers
-        if not clocks or timer.clock == clocks[0]
-    ]
+    timers = (timer for timer in evaluator.model._timers if not clocks or timer.clock == clocks[0])
+    return [places[timer.variable].rows[0][timer.leaf] for timer in timers]
 
 
 def _constant_node(value: Any) -> Any:

@@ -105,12 +105,8 @@ def _diagnose(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str
         return "an iterator", FORGOT_ALL.replace("list(...)", f"list({node.text})")
     if isinstance(value, Method | Closure):
         return describe(value), "call it"
-    if (
-        isinstance(value, Aggregate)
-        and value.cls is None
-        and value.kind != "dict"
-        and _hides_false(evaluator, value, node)
-    ):
+    is_plain = isinstance(value, Aggregate) and value.cls is None and value.kind != "dict"
+    if is_plain and _hides_false(evaluator, value, node):
         return f"a {value.kind} of truth values", FORGOT_ALL
     return None
 
@@ -118,9 +114,8 @@ def _diagnose(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str
 def _hides_false(evaluator: Evaluator, collection: Aggregate, node: core.Node) -> bool:
     """Return whether a collection may contain False, which does not make the collection false."""
     terms, entries = evaluator.terms, collection.entries(evaluator.terms)
-    if not any(present.low for _, present in entries) and any(
-        map(_has_bool_collection, evaluator.model.variables.values())
-    ):
+    may_be_empty = not any(present.low for _, present in entries)
+    if may_be_empty and any(map(_has_bool_collection, evaluator.model.variables.values())):
         return False  # it may be the content of a link or a bag, which is tested for emptiness
     for item, present in entries:
         if has_type(item, types.BoolType):
