@@ -34,14 +34,14 @@ def _write(evaluator: Evaluator, target: Place | Box, value: Aggregate, node: No
     return NONE
 
 
-def _is_local_list(evaluator: Evaluator, target: Place | Box) -> TypeGuard[Box]:
+def _is_local_list(target: Place | Box, evaluator: Evaluator) -> TypeGuard[Box]:
     return isinstance(target, Box) and isinstance(evaluator.peek(target), Aggregate)
 
 
 def extend(evaluator: Evaluator, receiver: Any, node: Node, more: Any, /) -> Any:
     """Execute ``receiver.extend(more)``. In a loop over a set this commutes, but the list loses its order."""
     terms, added, target = evaluator.terms, to_list(evaluator, more, node), evaluator.lvalue(receiver, node)
-    loses_order = _is_local_list(evaluator, target) and evaluator.context.is_shared(target)
+    loses_order = _is_local_list(target, evaluator) and evaluator.context.is_shared(target)
     with evaluator.context.commuting("append" if loses_order else None):
         old = to_list(evaluator, target, node)
         entries = old.entries(terms) + added.entries(terms)
@@ -78,14 +78,14 @@ def assign_slice(evaluator: Evaluator, receiver: Any, bounds: SliceBounds, value
 def assign_element(evaluator: Evaluator, receiver: Any, index: Any, value: Any, node: Node) -> None:
     """Execute ``receiver[index] = value``. Items keep their positions, so a loop over the list can continue."""
     terms, target = evaluator.terms, evaluator.lvalue(receiver, node)
-    if _is_local_list(evaluator, target):
+    if _is_local_list(target, evaluator):
         old = evaluator.context.load_box(target, constant_key(index))
     else:
         old = to_list(evaluator, target, node)
     k = checked_index(evaluator, old, index, node)
     indices = ranks(evaluator, old, node)
     items = tuple(evaluator.choose(terms.eq(k, at), value, item) for item, at in zip(old.items, indices, strict=True))
-    if _is_local_list(evaluator, target):
+    if _is_local_list(target, evaluator):
         evaluator.store_item(target, replace(old, items=items), constant_key(index))
     else:
         _write(evaluator, target, replace(old, items=items), node)

@@ -302,7 +302,7 @@ def from_plain(terms: Terms, value: Any, name: str | None = None) -> Any:
         return integer(terms.int(value))
     if cls is bool:
         return truth(terms.bool(value))
-    content = None
+    content: Any = None
     if isinstance(value, Enum):
         enum = _enum_type(cls)
         if has_distinct_members(cls) and any(value is member for member in enum.members):
