@@ -6,7 +6,7 @@ import textwrap
 import pytest
 
 from conclave import check
-from conclave.actors import local, numbering, sandbox
+from conclave.actors import numbering, sandbox
 from conclave.errors import ModelMistake
 
 pytestmark = pytest.mark.filterwarnings("ignore:the model has only one state")
@@ -187,8 +187,7 @@ def test_an_invariant_must_not_change_actors(tmp_path):
 
 
 def test_a_step_that_does_not_end(tmp_path, monkeypatch):
-    for module in (sandbox, local):
-        monkeypatch.setattr(module, "STEP_TIMEOUT_SECONDS", 0.3)
+    monkeypatch.setattr(sandbox, "STEP_TIMEOUT_SECONDS", 0.3)
     mistake = refusal(written(tmp_path, "while self.x == 0: self.y = 1"))
     assert "has not ended" in mistake.problem and line_of(mistake).startswith("while")
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import lru_cache, partial
@@ -14,10 +15,10 @@ from conclave.actors.formatting import format_message
 from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.model import ActorSystem
 from conclave.actors.numbering import LookupKind, Numbering
-from conclave.actors.predicates import check_predicates
+from conclave.actors.predicates import predicate_mistakes
 from conclave.actors.tables import TABLES, GlobalPredicate, Tables, predicate_of, rightful
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.language.binding import parameter_values
+from conclave.language.binding import MAX_LEAVES, parameter_values
 from conclave.language.bound_rules import Rule
 from conclave.language.marks import INVARIANT, MARK_KINDS, REACHABLE, put_mark
 from conclave.language.model import Model, State
@@ -41,6 +42,8 @@ _STEP_KINDS = {
     "crash_in_timeout": LookupKind.CUT_TIMEOUT,
 }
 """The kind of step that each rule of ``ActorSystem`` looks up."""
+_MAX_NODES = math.isqrt(MAX_LEAVES)
+"""Each pair of nodes has a link, which is part of the state."""
 _UNSET = "unset"
 _MAX_SHOWN_ATTRIBUTES = 10
 _FAULT_KINDS = {"crash": LookupKind.CRASH, "restart": LookupKind.RESTART}
@@ -152,6 +155,8 @@ def _mentions_leader(cls: type[Actor]) -> bool:
 def _parameter_values(model_type: Any, parameters: Mapping[str, Any]) -> dict[str, Any]:
     """Return the value of each parameter. Raise ``UsageError`` as ``Model`` does."""
     values = parameter_values(model_type, {name: argument for name, argument in parameters.items() if name != SIZES})
+    if values["n"] > _MAX_NODES:
+        raise UsageError(f"n={values['n']} is too large: actors allow at most {_MAX_NODES} nodes. Begin with n=3")
     for name, value in values.items():
         if hasattr(model_type.declared_parameters[name], "expand") and not isinstance(value, tuple):
             values[name] = (value,) * values["n"]
@@ -164,9 +169,7 @@ def _parameter_values(model_type: Any, parameters: Mapping[str, Any]) -> dict[st
 
 
 def _new_behavior(model_type: Any, values: dict[str, Any]) -> Behavior:
-    config = config_of(model_type._actor_class, values)
-    for cls in dict.fromkeys(config.classes):
-        check_predicates(cls)
+    config = config_of(model_type._actor_class, values, predicate_mistakes)
     party_may_crash = [bool(limit) for _, limit in _party_crash_limits(config)]
     return Behavior(config, [bool(values["crashes"])] * config.n + party_may_crash)
 

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from types import SimpleNamespace
 from typing import Any
 
 from conclave.actors.actor import Actor, DeclaredAttribute
-from conclave.base.errors import ModelMistake
+from conclave.base.errors import ModelMistake, raise_all
 from conclave.language.params import Parameter, PerNodeParameter
 from conclave.language.party import OneParty, Parties, party_argument
 from conclave.language.source_positions import class_position, position_of
 
+_Check = Callable[[type[Actor]], Iterator[ModelMistake]]
 _HANDLERS = {
     "__init__": (),
     "on_start": (),
@@ -67,8 +68,8 @@ def _declared_in(cls: type[Actor]) -> dict[str, Parameter | Parties]:
     return {name: value.declaration for name, value in members.items() if isinstance(value, DeclaredAttribute)}
 
 
-def config_of(cls: type[Actor], parameters: Mapping[str, Any]) -> ActorConfig:
-    """Create the configuration for these parameter values. Raise ``ModelMistake`` for an invalid handler."""
+def config_of(cls: type[Actor], parameters: Mapping[str, Any], *checks: _Check) -> ActorConfig:
+    """Create a configuration. Raise ``ModelMistake`` for all invalid handlers, and for all that ``checks`` find."""
     n, declared = parameters["n"], declarations(cls)
     classes, names, values = [cls] * n, [f"node {i}" for i in range(n)], dict(parameters)
     parties = {name: item for name, item in declared.items() if isinstance(item, Parties)}
@@ -82,12 +83,11 @@ def config_of(cls: type[Actor], parameters: Mapping[str, Any]) -> ActorConfig:
         values[name] = len(classes) if is_single else range(len(classes), len(classes) + count)
         names += [party.title] if is_single else [f"{party.title} {k}" for k in range(count)]
         classes += [party.actor] * count
-    for member_class in dict.fromkeys(classes):
-        _check_handlers(member_class)
+    raise_all(m for member in dict.fromkeys(classes) for check in (_handler_mistakes, *checks) for m in check(member))
     return ActorConfig(n, tuple(classes), tuple(names), values, parties)
 
 
-def _check_handlers(cls: type[Actor]) -> None:
+def _handler_mistakes(cls: type[Actor]) -> Iterator[ModelMistake]:
     for name, arguments in _HANDLERS.items():
         method = getattr(cls, name)
         if not inspect.isfunction(method):
@@ -97,9 +97,9 @@ def _check_handlers(cls: type[Actor]) -> None:
         is_async = inspect.iscoroutinefunction(inspect.unwrap(method))
         if is_async != (name == "run") or inspect.isgeneratorfunction(method):
             problem = f"only run may wait, and it must be async: {name} does not fit"
-            raise ModelMistake(problem, f"write {header}", position)
+            yield ModelMistake(problem, f"write {header}", position)
         try:
             inspect.signature(method, follow_wrapped=False).bind("self", *arguments)
         except TypeError:
             remedy = f"write {header}" + ("; declare parameters in the class: lease = Param(3)" * (name == "__init__"))
-            raise ModelMistake(f"{cls.__name__}.{name} takes other arguments than it gets", remedy, position) from None
+            yield ModelMistake(f"{cls.__name__}.{name} takes other arguments than it gets", remedy, position)

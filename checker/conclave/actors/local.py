@@ -21,11 +21,12 @@ from conclave.actors.config import ActorConfig
 from conclave.actors.dead_handlers import record_dropped_coroutines
 from conclave.actors.formatting import format_state, format_value
 from conclave.actors.frames import UnreadableState
+from conclave.actors.import_draws import is_stdlib
 from conclave.actors.line_tracer import LineTracer, SourceLine
 from conclave.actors.predicates import truth_of
 from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage, disk_snapshot
-from conclave.actors.sandbox import STEP_TIMEOUT_SECONDS, CallMonitor, StepTimeout, call_sandboxed, capture_output
-from conclave.actors.shared_data import SharedData, is_stdlib
+from conclave.actors.sandbox import CallMonitor, call_sandboxed, capture_output
+from conclave.actors.shared_data import SharedData
 from conclave.actors.snapshot import Snapshot, attributes_of
 from conclave.base.errors import ModelFault, ModelMistake, Position
 from conclave.language.source_positions import class_position, is_checker_file, position_of
@@ -106,7 +107,7 @@ class Behavior:
     def __init__(self, config: ActorConfig, may_crash: Sequence[bool]) -> None:
         self.config, self.may_crash = config, may_crash
         self.shared = SharedData(set(config.classes))
-        self.monitor = CallMonitor(self.shared)
+        self.monitor = CallMonitor(self.shared, dict.fromkeys(config.classes))
         self.tracer = LineTracer(set(config.classes))
         self.states: dict[Hashable, LocalState] = {}
         self.work = 0
@@ -178,8 +179,6 @@ class Behavior:
         try:
             call = call_sandboxed, self.monitor, self._take, process, move
             is_within = call_sandboxed(*call[1:]) if output is None else self.tracer.traced(*call)
-        except StepTimeout as error:
-            raise self._timeout_error(error) from None
         except ModelMistake:
             raise
         except (Exception, SystemExit) as error:
@@ -243,8 +242,6 @@ class Behavior:
         try:
             with capture_output():
                 return call_sandboxed(self.monitor, function, *arguments)
-        except StepTimeout as error:
-            raise self._timeout_error(error) from None
         except (ModelMistake, ModelFault):
             raise
         except Exception as error:
@@ -345,12 +342,6 @@ class Behavior:
         problem = traceback.format_exception_only(error)[0].strip().partition("\n")[0]
         lines = "".join(["Traceback (most recent call last):\n", *traceback.format_list(frames[-12:]), problem])
         return ModelFault(problem, _innermost_position(error) or self._position("", me)), lines.splitlines()
-
-    def _timeout_error(self, error: StepTimeout) -> ModelMistake:
-        remedy = "a step has to end: wait with a timer, or in run with await self.sleep(...)"
-        return ModelMistake(
-            f"a step has not ended after {STEP_TIMEOUT_SECONDS:g} seconds", remedy, _innermost_position(error)
-        )
 
     def most_varied(self, me: int) -> str:
         """Return the attribute with the most distinct values in an actor's latest states."""

@@ -52,8 +52,8 @@ def truth_of(result: Any, predicate: Callable[..., Any]) -> bool:
     raise ModelMistake(f"{function.__name__} returns {description}, not a truth value", remedy, place)
 
 
-def check_predicates(cls: type) -> None:
-    """Raise ``ModelMistake`` if a test inside of a predicate of a class ignores a condition."""
+def predicate_mistakes(cls: type) -> Iterator[ModelMistake]:
+    """Yield an error for each test inside of a predicate of a class that ignores a condition."""
     functions = {}
     for name in dir(cls):
         member = inspect.getattr_static(cls, name)
@@ -62,15 +62,15 @@ def check_predicates(cls: type) -> None:
             functions[name] = function
     for name, function in functions.items():
         if name in PREDICATES or any(hasattr(function, mark) for mark in MARK_KINDS):
-            _check_inner_tests(function, functions)
+            yield from _test_mistakes(function, functions)
 
 
 def always_none_error(function: Callable[..., Any]) -> ModelMistake:
     return ModelMistake(f"{function.__name__} always returns None", "did you forget return?", position_of(function))
 
 
-def _check_inner_tests(predicate: Any, methods: Mapping[str, Any]) -> None:
-    """Refuse a test inside of a predicate that ignores a condition, as in ``all(actor.is_ok for actor in actors)``."""
+def _test_mistakes(predicate: Any, methods: Mapping[str, Any]) -> Iterator[ModelMistake]:
+    """Yield an error for each test that ignores a condition, as in ``all(actor.is_ok for actor in actors)``."""
     try:
         source, first = inspect.getsourcelines(predicate)
         tree = ast.parse(textwrap.dedent("".join(source)))
@@ -83,7 +83,7 @@ def _check_inner_tests(predicate: Any, methods: Mapping[str, Any]) -> None:
             problem, remedy = f"the truth of {ast.unparse(test)} ignores its elements", _FORGOT_ALL
         else:
             continue
-        raise ModelMistake(problem, remedy, Position(inspect.getfile(predicate), first + test.lineno - 1, 1))
+        yield ModelMistake(problem, remedy, Position(inspect.getfile(predicate), first + test.lineno - 1, 1))
 
 
 def _is_method(name: str, methods: Mapping[str, Any]) -> bool:

@@ -6,24 +6,29 @@ This tells the user about behavior that tables cannot represent. It is no defens
 from __future__ import annotations
 
 import _random
+import ast
 import ctypes
 import gc
+import inspect
 import io
 import logging
 import sys
 import threading
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
 from types import CodeType, FrameType, ModuleType
 from typing import Any
 
-from conclave.actors.shared_data import SharedData, is_stdlib
-from conclave.base.errors import ModelMistake, Position
+from conclave.actors.import_draws import is_stdlib, resolve, syntax_tree
+from conclave.actors.line_tracer import lines_of, user_functions
+from conclave.actors.shared_data import SharedData
+from conclave.actors.snapshot import LOCK, Snapshot
+from conclave.base.errors import ModelMistake, Position, raise_all
 from conclave.language.source_positions import is_checker_file
 
 _CLOCK = "a clock", "count ticks with self.set_timer(name, ticks) or await self.sleep(ticks)"
-_RANDOMNESS = "a source of random numbers", "write self.choose(options): the checker tries each"
+_RANDOMNESS = "a source of random numbers", "write self.choose(options, at_random=True); as an id, use self.me"
 _FILES = "input or output", "keep what has to survive in self.disk, and talk to others with self.send"
 _THREADS = "threads or tasks", "use handlers, or async def run(self) with self.sleep, self.receive and self.request"
 
@@ -51,14 +56,12 @@ _HARMLESS_OWNERS = {list, dict, set, frozenset, str, bytes, tuple, int}
 
 STEP_TIMEOUT_SECONDS = 5.0
 """Limit on a step's processor time. The limit on wall-clock time is twelve times as long."""
+_BLOCKED_SAMPLES = 6
+"""The watchdog samples a step twenty times within that limit. If this many samples in a row are idle, it is blocked."""
 
 
-class ForbiddenCall(BaseException):
+class StepAborted(BaseException):
     """Aborts a step that cannot be checked. An actor's ``except Exception`` does not catch it."""
-
-
-class StepTimeout(BaseException):
-    """Aborts a step that takes too long."""
 
 
 def user_position(frame: FrameType | None) -> Position | None:
@@ -71,25 +74,22 @@ def user_position(frame: FrameType | None) -> Position | None:
 class CallMonitor:
     """A profile function that refuses forbidden calls under any alias, and reports new functions to ``shared``."""
 
-    def __init__(self, shared: SharedData) -> None:
-        self._shared = shared
+    def __init__(self, shared: SharedData, classes: Iterable[type]) -> None:
+        self.shared, self._classes = shared, classes
         self._seen: dict[int, CodeType] = {}
         self.refusal: ModelMistake | None = None
-        """Stored here because a bare ``except`` may swallow ``ForbiddenCall``."""
+        """Stored here because a bare ``except`` may swallow ``StepAborted``."""
 
-    def __call__(self, frame: FrameType, event: str, function: Any) -> None:
+    def __call__(self, frame: FrameType, event: str, value: Any) -> None:
         if event == "call":
             if id(frame.f_code) not in self._seen:
                 self._on_new_code(frame)
-        elif event == "c_call" and type(owner := function.__self__) not in _HARMLESS_OWNERS:
-            if isinstance(owner, ModuleType):
-                name = f"{owner.__name__}.{function.__name__}"
-                effect = _FORBIDDEN_BUILTINS.get(name, _FORBIDDEN_BUILTINS.get(owner.__name__))
-            elif isinstance(owner, type):
-                name = f"{owner.__name__}.{function.__name__}"
-                effect = _FORBIDDEN_BUILTINS.get(name)
-            else:
-                name, effect = function.__qualname__, _effect_of(owner)
+        elif event == "return":
+            if root := self.shared.caches.get(id(frame.f_code)):
+                is_constructor = frame.f_code.co_name == "__init__"
+                self.shared.add_result(root, frame.f_locals[frame.f_code.co_varnames[0]] if is_constructor else value)
+        elif event == "c_call" and type(value.__self__) not in _HARMLESS_OWNERS:
+            name, effect = _builtin_effect(value)
             if effect is not None:
                 self._refuse(frame, name.replace("posix.", "os.").removeprefix("io.").removeprefix("_io."), effect)
 
@@ -103,21 +103,49 @@ class CallMonitor:
             self._seen[id(code)] = code
         elif not _is_exempt(frame):
             self._seen[id(code)] = code
-            self._shared.add_function(frame)
+            self.shared.add_function(frame)
 
     def _refuse(self, frame: FrameType, name: str, effect: tuple[str, str]) -> None:
         if not _is_exempt(frame) and not is_checker_file(frame.f_code.co_filename):  # such as a handler of signals
-            problem = f"the actor calls {name}: a check cannot depend on {effect[0]}"
-            self.refusal = ModelMistake(problem, effect[1], user_position(frame))
-            raise ForbiddenCall
+            self.refusal = _call_error(name, effect, user_position(frame))
+            raise StepAborted
+
+    def further_obstacles(self, refused: Position | None) -> Iterator[ModelMistake]:
+        """Yield the errors that would follow a refusal: shared data, and forbidden calls in the actors' methods."""
+        yield from self.shared.obstacles()
+        methods = [method for cls in self._classes for base in cls.__mro__ for method in user_functions(base)]
+        for file, namespace in {method.__code__.co_filename: method.__globals__ for method in methods}.items():
+            lines = set[int]().union(*(lines_of(m.__code__) for m in methods if m.__globals__ is namespace))
+            lines -= {refused.line} if refused and refused.file == file else set()
+            calls = (node for node in ast.walk(syntax_tree(namespace)) if isinstance(node, ast.Call))
+            for call in sorted((call for call in calls if call.lineno in lines), key=lambda call: call.lineno):
+                if effect := _static_effect(resolve(call.func, namespace)):
+                    yield _call_error(ast.unparse(call.func), effect, Position(file, call.lineno, call.col_offset + 1))
 
 
-def _effect_of(owner: Any) -> tuple[str, str] | None:
-    """Return the (effect, remedy) of calling a method of an object that was created before the check."""
+def _call_error(name: str, effect: tuple[str, str], position: Position | None) -> ModelMistake:
+    return ModelMistake(f"the actor calls {name}: a check cannot depend on {effect[0]}", effect[1], position)
+
+
+def _builtin_effect(function: Any) -> tuple[str, tuple[str, str] | None]:
+    """Return the name of a C function, and the (effect, remedy) of calling it."""
+    owner = function.__self__
+    if isinstance(owner, ModuleType | type):
+        name = f"{owner.__name__}.{function.__name__}"
+        return name, _FORBIDDEN_BUILTINS.get(name, _FORBIDDEN_BUILTINS.get(owner.__name__))
     if isinstance(owner, _random.Random):
-        return _RANDOMNESS
+        return function.__qualname__, _RANDOMNESS
     is_file = isinstance(owner, io.IOBase) and not isinstance(owner, io.StringIO | io.BytesIO)
-    return _FILES if is_file or type(owner).__module__ in ("socket", "_socket", "sqlite3", "mmap") else None
+    is_io = is_file or type(owner).__module__ in ("socket", "_socket", "sqlite3", "mmap")
+    return function.__qualname__, _FILES if is_io else None
+
+
+def _static_effect(callee: Any) -> tuple[str, str] | None:
+    if inspect.isbuiltin(callee):
+        return _builtin_effect(callee)[1]
+    module = getattr(callee, "__module__", None) or ""
+    indirect = {"uuid.uuid4": _RANDOMNESS, "threading.Thread": _THREADS, "threading.Timer": _THREADS}
+    return indirect.get(f"{module}.{getattr(callee, '__name__', '')}", _FORBIDDEN_MODULES.get(module.partition(".")[0]))
 
 
 def _is_exempt(frame: FrameType | None) -> bool:
@@ -130,11 +158,11 @@ def _is_exempt(frame: FrameType | None) -> bool:
 
 
 def call_sandboxed(monitor: CallMonitor, function: Any, *arguments: Any) -> Any:
-    """Call actor code. Raise ``ModelMistake`` for a forbidden call, and ``StepTimeout`` if it does not return."""
+    """Call actor code. Raise ``ModelMistake`` for a forbidden call, or if it does not return."""
     before, monitor.refusal = sys.getprofile(), None
     gc_was_enabled = gc.isenabled()
     gc.disable()  # the finalizers and callbacks of a collection are not the actor's
-    _WATCHDOG.begin()
+    _WATCHDOG.begin(monitor)
     sys.setprofile(monitor)
     try:
         return function(*arguments)
@@ -144,36 +172,60 @@ def call_sandboxed(monitor: CallMonitor, function: Any, *arguments: Any) -> Any:
         if gc_was_enabled:
             gc.enable()
         if monitor.refusal is not None:
-            raise monitor.refusal from None
+            raise_all([monitor.refusal, *monitor.further_obstacles(monitor.refusal.position)])
 
 
 class _Watchdog:
-    """A thread that lives while steps execute, and raises ``StepTimeout`` in a step that takes too long."""
+    """A thread that lives while steps execute, and aborts a step that takes too long or waits for a lock."""
 
     def __init__(self) -> None:
-        self.step: tuple[int, int] | None = None
+        self.step: tuple[int, int, CallMonitor] | None = None
         self._steps = 0
         self._thread: threading.Thread | None = None
 
-    def begin(self) -> None:
+    def begin(self, monitor: CallMonitor) -> None:
         self._steps += 1
-        self.step = self._steps, threading.get_ident()
+        self.step = self._steps, threading.get_ident(), monitor
         if self._thread is None or not self._thread.is_alive():
             self._thread = threading.Thread(target=self._watch, name="watchdog", daemon=True)
             self._thread.start()
 
     def _watch(self) -> None:
-        pause, steps, since = threading.Event(), -1, (0.0, 0.0)
-        while not pause.wait(STEP_TIMEOUT_SECONDS / 20) and (self.step is not None or steps != self._steps):
-            step, now = self.step, (time.process_time(), time.monotonic())
+        pause, interval = threading.Event(), STEP_TIMEOUT_SECONDS / 20
+        steps, samples = -1, list[float]()
+        while not pause.wait(interval) and (self.step is not None or steps != self._steps):
+            step = self.step
             if step is None or step[0] != steps:
-                steps, since = self._steps, now
-            elif (
-                now[0] - since[0] > STEP_TIMEOUT_SECONDS or now[1] - since[1] > 12 * STEP_TIMEOUT_SECONDS
-            ) and "pydevd" not in sys.modules:
-                ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(step[1]), ctypes.py_object(StepTimeout))
-                since = now
+                steps, samples = self._steps, []
+            samples.append(time.process_time())
+            is_idle = len(samples) > _BLOCKED_SAMPLES and samples[-1] - samples[-1 - _BLOCKED_SAMPLES] < interval / 10
+            is_overdue = samples[-1] - samples[0] > STEP_TIMEOUT_SECONDS or len(samples) > 12 * 20
+            if step and (is_idle or is_overdue) and "pydevd" not in sys.modules and _abort(*step[1:], is_overdue):
+                samples = []
         self._thread = None
+
+
+def _abort(thread: int, monitor: CallMonitor, is_overdue: bool) -> bool:
+    """Abort a step that is overdue, or idle with a lock held. Return whether it was aborted."""
+    frame, snapshot = sys._current_frames()[thread], Snapshot({}, id)
+    with suppress(RuntimeError):  # a step that runs may change its data meanwhile
+        snapshot.freeze(dict(frame.f_locals))
+    reachable = [*(obj for _, obj in snapshot.seen.values()), *monitor.shared.objects()]
+    locks = {obj for obj in reachable if type(obj) is LOCK and obj.locked()}
+    if is_overdue:
+        problem = f"a step has not ended after {STEP_TIMEOUT_SECONDS:g} seconds"
+        remedy = "a step has to end: wait with a timer, or in run with await self.sleep(...)"
+    elif locks:
+        problem = "the actor waits for a lock that is held already, and no other thread can release it"
+        remedy = "use threading.RLock(), or remove the lock: the steps of an actor never overlap"
+    else:
+        return False
+    monitor.refusal = ModelMistake(problem, remedy, user_position(frame))
+    ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(StepAborted))
+    for lock in locks:  # a thread receives the exception only after its wait has ended
+        with suppress(RuntimeError):
+            lock.release()
+    return True
 
 
 _WATCHDOG = _Watchdog()

@@ -6,22 +6,25 @@ Everything that a function names is snapshotted before it first runs. If a snaps
 from __future__ import annotations
 
 import dis
+import gc
 import inspect
 import linecache
 import re
 import sys
 import threading
 from collections.abc import Hashable, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from types import CodeType, FrameType, ModuleType
 from typing import Any
 
 from conclave.actors.actor import Actor, DeclaredAttribute
-from conclave.actors.snapshot import Snapshot
-from conclave.base.errors import ModelMistake, Position
+from conclave.actors.import_draws import ImportDraws, is_stdlib
+from conclave.actors.snapshot import CACHE, Snapshot
+from conclave.base.errors import ModelMistake, Position, raise_all
 from conclave.language.source_positions import is_checker_file
 
 _MISSING = object()
+_HARMLESS = 'if it affects no actor, write harmless = ("{}",)'
 _CHANGES = (
     r"\b{}\b[\w.\[\]'\"() ]*?(\s*([-+*/|&^]|//)?=[^=]|\.(add|append|clear|discard|extend|insert|pop|remove|set|update))"
 )
@@ -30,12 +33,15 @@ _changed: dict[tuple[int, str], tuple[Any, ModelMistake]] = {}
 """Roots that have changed in this process, with their errors. A second check may not see the same change again."""
 
 
-def is_stdlib(module: str | None) -> bool:
-    return (module or "").partition(".")[0] in sys.stdlib_module_names
-
-
 def _opaque(value: Any) -> Hashable:
+    if type(value).__module__ == "itertools":
+        return object()  # from Python 3.14 on, their position is hidden, so any use counts as a change
     return id(value), repr(vars(value)) if isinstance(value, threading.local) else None
+
+
+def _is_lru_table(table: dict[Any, Any]) -> bool:
+    """Return whether a dict is the index of a bounded cache, rather than one of its results."""
+    return bool(table) and all(type(link).__name__ == "_lru_list_elem" for link in table.values())
 
 
 @dataclass
@@ -44,11 +50,20 @@ class _Root:
     """A class, or the globals of a module."""
     name: str
     snapshot: Hashable = None
+    results: list[tuple[Any, Hashable]] = field(default_factory=list)
+    """The mutable objects that a cache inside of the value hands out, each with its first snapshot."""
+
+    @property
+    def member(self) -> Any:
+        return (self.owner if isinstance(self.owner, dict) else vars(self.owner)).get(self.name, _MISSING)
 
     @property
     def value(self) -> Any:
-        value = (self.owner if isinstance(self.owner, dict) else vars(self.owner)).get(self.name, _MISSING)
-        return _MISSING if isinstance(value, ModuleType) else value  # an import changes nothing
+        return _MISSING if isinstance(self.member, ModuleType) else self.member  # an import changes nothing
+
+    @property
+    def has_changed(self) -> bool:
+        return any(Snapshot({}, _opaque).freeze(x) != old for x, old in [(self.value, self.snapshot), *self.results])
 
     @property
     def title(self) -> str:
@@ -65,7 +80,13 @@ class SharedData:
         self._held: list[Any] = []
         self._roots: dict[tuple[int, str], _Root] = {}
         self._classes: dict[type, set[str]] = {}
+        self._modules: dict[ModuleType, set[str]] = {}
+        """The modules that actors can reach, each with the names that it had then."""
+        self._names: set[str] = set()
         self._codes: list[CodeType] = []
+        self._draws, self._drawn = ImportDraws(), list[ModelMistake]()
+        self.caches: dict[int, _Root] = {}
+        """For each function behind a ``functools.cache``, by the ``id`` of its code, the root that holds the cache."""
         self._harmless = {name for cls in classes for name in cls.harmless}
         for cls in classes:
             self._add_class(cls)
@@ -76,21 +97,39 @@ class SharedData:
         self._codes.append(code)
         names = {*code.co_names, *(c for c in code.co_consts if isinstance(c, str) and c.isidentifier())}
         loaded = {op.argval for op in dis.get_instructions(code) if op.opname.endswith(("_GLOBAL", "_NAME"))}
-        self._add_names(frame.f_globals, set(frame.f_globals) if "globals" in loaded else loaded, names, set())
-        for name in code.co_names:  # a module may be imported inside of the function
-            if name in sys.modules and not is_stdlib(name):
-                self._add_names(vars(sys.modules[name]), names, names, set())
-        for value in list(frame.f_locals.values()):
-            self._add_class(value if isinstance(value, type) else type(value))
+        self._names |= names
+        self._add_names(frame.f_globals, set(frame.f_globals) if "globals" in loaded else loaded)
+        imported = names | ({frame.f_globals.get("__name__", "")} if "modules" in names else set())
+        for value in [*(sys.modules[name] for name in imported & sys.modules.keys()), *frame.f_locals.values()]:
+            self._add_namespace(value if isinstance(value, type | ModuleType) else type(value))
+        for module in list(self._modules):  # another function may have put the module into an attribute
+            self._add_names(vars(module), names & vars(module).keys())
+
+    def add_result(self, root: _Root, result: Any) -> None:
+        """Snapshot an object that a cache is about to store."""
+        snapshot = Snapshot({}, _opaque)
+        frozen = snapshot.freeze(result)
+        if snapshot.seen:
+            root.results.append((result, frozen))
+            self.size += snapshot.size
+
+    def obstacles(self) -> list[ModelMistake]:
+        """Return an error for each shared value that has changed or was drawn at import."""
+        changed = [root for root in self._roots.values() if root.has_changed]
+        new = [_Root(cls, name) for cls, names in self._classes.items() for name in vars(cls).keys() - names]
+        for module, names in self._modules.items():
+            new += [_Root(vars(module), name) for name in vars(module).keys() - names if name in self._names]
+        new = [root for root in new if root.value is not _MISSING and not root.name.startswith("__")]
+        changed += [root for root in new if root.name not in self._harmless]
+        for root in changed:
+            _changed.setdefault((id(root.owner), root.name), (root.owner, self._error(root)))
+        return [_changed[id(root.owner), root.name][1] for root in changed] + self._drawn
 
     def check(self) -> None:
-        for key, root in self._roots.items():
-            if Snapshot({}, _opaque).freeze(root.value) != root.snapshot:
-                raise _changed.setdefault(key, (root.owner, self._error(root)))[1].with_traceback(None)
-        for cls, names in self._classes.items():
-            for name in vars(cls).keys() - names - self._harmless:
-                if not name.startswith("__"):
-                    raise _changed.setdefault((id(cls), name), (cls, self._error(_Root(cls, name))))[1]
+        raise_all(self.obstacles())
+
+    def objects(self) -> list[Any]:
+        return [obj for seen in self._held for _, obj in seen.values()]
 
     def position_of_name(self, name: str) -> Position | None:
         """Return an executed line that mentions ``name``, preferably one that modifies it."""
@@ -111,23 +150,22 @@ class SharedData:
             position = Position(code.co_filename, code.co_firstlineno, 1)
         return ModelMistake(
             f"{subject} changes, and all actors would share it",
-            f'keep it in an attribute that on_start sets; if it affects no actor, write harmless = ("{root.name}",)',
+            f"keep it in an attribute that on_start sets; {_HARMLESS.format(root.name)}",
             position,
         )
 
-    def _add_names(self, namespace: dict[str, Any], names: set[str], inner: set[str], visited: set[int]) -> None:
-        """Snapshot the globals ``names`` of a module, and the ``inner`` names of the modules among them."""
-        visited.add(id(namespace))
-        in_stdlib = is_stdlib(namespace.get("__name__"))
-        for name in sorted(names) if not is_checker_file(namespace.get("__file__") or "") else ():
-            value = namespace.get(name, _MISSING)
-            if isinstance(value, ModuleType):
-                if id(vars(value)) not in visited:
-                    self._add_names(vars(value), inner, inner, visited)
-            elif isinstance(value, type):
-                self._add_class(value)
-            if not name.startswith("__") and not isinstance(value, ModuleType) and (value is _MISSING or not in_stdlib):
+    def _add_names(self, namespace: dict[str, Any], names: Iterable[str]) -> None:
+        """Snapshot some globals of a module."""
+        for name in sorted(names) if not is_stdlib(namespace.get("__name__")) else ():
+            if not name.startswith("__"):
                 self._add(_Root(namespace, name))
+
+    def _add_namespace(self, value: type | ModuleType) -> None:
+        if isinstance(value, type):
+            self._add_class(value)
+        elif value not in self._modules and not is_checker_file(vars(value).get("__file__") or ""):
+            self._modules[value] = set(vars(value))
+            self._add_names(vars(value), self._names & vars(value).keys())
 
     def _add_class(self, cls: type) -> None:
         for base in cls.__mro__ if cls not in self._classes else ():
@@ -137,8 +175,6 @@ class SharedData:
             members: Mapping[str, Any] = vars(base)
             self._classes[base] = set(members)
             for name, value in list(members.items()):
-                if isinstance(value, type):
-                    self._add_class(value)
                 is_special = name.startswith(("__", "_abc_")) or (name[0] == name[-1] == "_" and len(name) > 2)
                 if not isinstance(value, DeclaredAttribute) and (not is_special or hasattr(value, "__code__")):
                     self._add(_Root(base, name))
@@ -153,3 +189,27 @@ class SharedData:
         self.size += snapshot.size
         self._held.append(snapshot.seen)
         self.constants |= {number: number for number in snapshot.seen}
+        for cache in (obj for _, obj in snapshot.seen.values() if type(obj) is CACHE):
+            self._add_cache(root, cache)
+        for namespace in [*snapshot.namespaces, *([root.member] if isinstance(root.member, ModuleType) else [])]:
+            self._add_namespace(namespace)
+        self._check_draws(root)
+
+    def _add_cache(self, root: _Root, cache: Any) -> None:
+        function = cache.__wrapped__
+        self.caches[id(getattr(function.__init__ if isinstance(function, type) else function, "__code__", None))] = root
+        for entry in gc.get_referents(cache) if cache.cache_info().currsize else ():  # its results are among them
+            is_table = type(entry) is dict and (cache.cache_info().maxsize is None or _is_lru_table(entry))
+            for result in entry.values() if is_table else [entry]:
+                self.add_result(root, result)
+
+    def _check_draws(self, root: _Root) -> None:
+        if isinstance(root.owner, dict):
+            draw = self._draws.find(root.owner, root.name)
+        else:
+            module = sys.modules.get(root.owner.__module__)
+            draw = self._draws.find(vars(module), f"{root.owner.__qualname__}.{root.name}") if module else None
+        if draw is not None and root.value is not _MISSING:
+            problem = f"{root.title} depends on {draw[0]} at import: all actors would share one value"
+            remedy = "use self.me as an id, or self.choose(options) in on_start"
+            self._drawn.append(ModelMistake(problem, f"{remedy}; {_HARMLESS.format(root.name)}", draw[1]))

@@ -8,6 +8,7 @@ omit state.
 from __future__ import annotations
 
 import gc
+import itertools
 import logging
 import re
 import struct
@@ -26,11 +27,14 @@ from conclave.actors.frames import UnreadableState, blocked_frames, suspended_fr
 
 _PLAIN = {int, str, bytes, type(None)}
 _BY_IDENTITY = (Enum, type, types.ModuleType, types.CodeType, logging.Logger, logging.Handler)
+_NAMESPACES = (type, types.ModuleType)
 _IN_C = (types.MethodDescriptorType, types.WrapperDescriptorType)
 _BY_IDENTITY_IN_C = (*_IN_C, types.GetSetDescriptorType, types.MemberDescriptorType, types.ClassMethodDescriptorType)
 _VALUES = (tuple, frozenset, int, float, complex, str, bytes, range, slice, re.Pattern, weakref.ref)
 _METHODS = (types.MethodType, types.BuiltinFunctionType, types.MethodWrapperType, types.FunctionType)
 _HEAP_TYPE = 1 << 9
+CACHE: Any = type(cache(int))
+LOCK: Any = type(threading.Lock())
 
 _CONTENTS: dict[type, Callable[[Any], Any]] = {
     object: lambda value: None,
@@ -59,9 +63,10 @@ _CONTENTS: dict[type, Callable[[Any], Any]] = {
     weakref.ref: lambda value: value(),
     re.Pattern: attrgetter("pattern", "flags"),
     ContextVar: lambda value: value.get(None),
-    type(cache(int)): lambda value: (value.__wrapped__, _has_mutable_keys(value)),
+    CACHE: lambda value: (value.__wrapped__, _has_mutable_keys(value)),
+    itertools.count: repr,  # from Python 3.14 on, it cannot be pickled
     struct.Struct: attrgetter("format"),
-    type(threading.Lock()): lambda value: value.locked(),
+    LOCK: lambda value: value.locked(),
     type(threading.RLock()): lambda value: re.findall(r"count=\d+", repr(value))[0],
 }
 """Extracts an object's state besides its attributes, by its C base class."""
@@ -87,6 +92,8 @@ class Snapshot:
         self._known, self._opaque, self._is_ordered = known, opaque, is_ordered
         self.seen: dict[int, tuple[int, Any]] = {}
         """The mutable objects visited, with their numbers. Holding them prevents reuse of their ``id``."""
+        self.namespaces: list[Any] = []
+        """The modules and classes visited, whose contents are not part of the snapshot."""
         self.size = 0
 
     def skip(self, *objects: Any) -> Snapshot:
@@ -107,6 +114,8 @@ class Snapshot:
         if id(value) in self.seen:
             return "again", self.seen[id(value)][0]
         if issubclass(cls, _BY_IDENTITY) or cls in _BY_IDENTITY_IN_C:
+            if issubclass(cls, _NAMESPACES):
+                self.namespaces.append(value)
             return cls, value
         base, is_value, _ = layout(cls)
         if not is_value or (cls is types.FunctionType and vars(value)):
