@@ -28,6 +28,7 @@ from conclave.language.properties import (
     when_stuck,
 )
 from conclave.language.rules import RuleKind
+from conclave.language.tables import has_tables
 
 CAN_ELECT = atom("can elect")
 
@@ -117,7 +118,7 @@ def termination(m: Election) -> Formula | LeftOut:
 @temporal(
     otherwise="the live nodes do not agree on one live leader permanently",
     told_by=lambda m: who_follows_whom(m),
-    witness=lambda m: leader_crashes(m),
+    witness=lambda m: leader_crashes(m) if m.crashes else None,
     lacking="no leader ever crashes",
 )
 def recovery(m: Election) -> Formula | LeftOut:
@@ -128,7 +129,7 @@ def recovery(m: Election) -> Formula | LeftOut:
     elected: after each of them it is the same leader. Faults stop as in ``termination``. The property is checked only
     if nodes may crash. It holds vacuously if no leader ever crashes.
     """
-    if m.crashes == 0:
+    if m.crashes == 0 and not has_tables(m):  # actors check it on request, or if they are never quiescent
         return left_out("no node can crash")
     settled = [eventually_always(atom(agreed_on, arguments=(i,)) | ~CAN_ELECT) for i in m.Node]
     return provided_faults_stop(m, reduce(or_, settled))

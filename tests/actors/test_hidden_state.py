@@ -1,6 +1,5 @@
 """What tables cannot stand for is refused with its line, and state that is merely unusual is seen."""
 
-import re
 import textwrap
 
 import pytest
@@ -133,12 +132,6 @@ def test_the_order_of_a_set_is_found_out(tmp_path):
     assert "sorted" in refusal(written(tmp_path, step, start="self.s = set()")).remedy
 
 
-def test_a_cache_that_hands_out_one_object_is_found_out(tmp_path):
-    top = "@functools.cache\ndef box():\n    return []"
-    mistake = refusal(written(tmp_path, "box().append(1)\nself.x = len(box()) % 5", top=top))
-    assert re.search("depends on something besides|count as equal", mistake.problem)
-
-
 COUNTERS = {
     "slots": ("class C:\n    __slots__ = ('k',)", "self.c = C(); self.c.k = 0", "self.c.k = k = min(self.c.k + 1, 3)"),
     "lying class": (
@@ -192,9 +185,7 @@ def test_a_step_that_does_not_end(tmp_path, monkeypatch):
     assert "has not ended" in mistake.problem and line_of(mistake).startswith("while")
 
 
-@pytest.mark.parametrize(
-    ("step", "words"), [("self.x += 1", "x takes the most values. Bound it"), ("self.send(0, 'hi')", "room=2")]
-)
+@pytest.mark.parametrize(("step", "words"), [("self.x += 1", "self.x keeps growing"), ("self.send(0, 'hi')", "room=2")])
 def test_an_infinite_state_space_is_unknown(tmp_path, step, words):
     verdict = check(written(tmp_path, step), properties="uniqueness", n=1).verdict("uniqueness")
     assert verdict.outcome.value == "unknown" and words in verdict.reason

@@ -112,14 +112,14 @@ class Actor:
         """Cancel a timer if it is running."""
         self._runtime.cancel_timer(name)
 
-    def choose(self, options: Iterable[T]) -> T:
-        """Return a random option. The checker explores all of them."""
+    def choose(self, options: Iterable[T], *, at_random: bool = False) -> T:
+        """Return one of the options. The checker explores all; with ``at_random``, each has the same probability."""
         choices = list(options)
         if not choices:
             raise ValueError("choose() needs at least one option")
         if isinstance(options, set | frozenset):
             choices.sort(key=repr)
-        return choices[self._runtime.choose(choices)]
+        return choices[self._runtime.choose(choices, bool(at_random))]
 
     async def sleep(self, ticks: int | None = None) -> None:
         """Wait for ``ticks``, or for any time if ``ticks`` is None."""

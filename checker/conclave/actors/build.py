@@ -198,7 +198,7 @@ def _bind(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[s
         "size": config.size,
         "states": shape.states,
         **{name: getattr(tables, name) for name in ("steps", "views", "pairs", "prefixes", "predicate_tables")},
-        **{name: getattr(tables, name) for name in ("clock", "posts", "folds", "awaited", "watched")},
+        **{name: getattr(tables, name) for name in ("clock", "ways", "posts", "folds", "awaited", "watched")},
         "radices": tuple(tables.radices),
         "ticking": tuple(timer in shape.timed for timer in range(shape.timers)),
         "waiting": tuple(timer in shape.untimed for timer in range(shape.timers)),
@@ -264,6 +264,7 @@ def _types(tables: Tables) -> dict[str, NumberedType]:
 
     return {
         **{kind.name: hidden(shape.max_outcomes[kind]) for kind in LookupKind},
+        **{f"{kind.name} draws": hidden(shape.draws[kind]) for kind in LookupKind},
         "members": NumberedType(0, config.size - 1, lambda i: str(i) if i < config.n else config.names[i]),
         "states": NumberedType(0, shape.states - 1, state, changes),
         "messages": NumberedType(0, shape.messages - 1, message),
@@ -279,7 +280,7 @@ def _specialize(rule: Rule, model: ActorSystem) -> Rule | None:
     timers = {"on_timed": shape.timed, "on_untimed": shape.untimed}
     if not shape.max_outcomes[step_kind] or not timers.get(rule.name, True):
         return None
-    if shape.max_outcomes[step_kind] == 1:
+    while rule.parameters and rule.parameters[-1].name in ("way", "draw") and rule.parameters[-1].type.size == 1:
         rule = replace(rule, parameters=rule.parameters[:-1])
     if rule.name == ("on_timed" if model._tables.numbering.shape(INITIAL_SIZE).timed else "on_untimed"):
         rule = replace(rule, name="on_timeout")
@@ -304,7 +305,8 @@ def outcome_of(model: ActorSystem, rule: Rule, step: Step, before: State) -> tup
     given = {argument.name: argument.value for argument in step.arguments}
     model.load(before)
     payload = given.get("message", given.get("timer", 0))
-    key = model._key(step.arguments[0].value, step_kind, payload, given.get("sender", 0), given.get("way", 0))
+    way = given.get("way", 0) + model._ways * given.get("draw", 0)
+    key = model._key(step.arguments[0].value, step_kind, payload, given.get("sender", 0), way)
     local, outcome = model._tables.outcome(key)
     return None if outcome is None else (local, outcome)
 

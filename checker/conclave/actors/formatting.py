@@ -41,7 +41,7 @@ def format_value(value: Any, depth: int = _MAX_DEPTH) -> str:
     if depth == 0:
         return "..."
     if is_record:
-        fields = (f"{_unmangle(name)}={format_value(v, depth - 1)}" for name, v in _user_attributes(value).items())
+        fields = (f"{_unmangle(name)}={format_value(v, depth - 1)}" for name, v in user_attributes(value).items())
         return f"{cls.__name__}({', '.join(fields)})"
     if isinstance(value, dict):
         entries = (f"{format_value(key, depth - 1)}: {format_value(v, depth - 1)}" for key, v in value.items())
@@ -59,7 +59,7 @@ def format_state(runtime: Runtime) -> dict[str, str]:
     if actor is not None:
         state = state_of(actor)
         is_named = isinstance(state, dict) and all(isinstance(name, str) for name in state)
-        parts |= _flatten("", state if is_named else _user_attributes(actor), 2, {id(actor)})
+        parts |= _flatten("", state if is_named else user_attributes(actor), 2, {id(actor)})
         parts |= {"leader": format_value(actor.leader)} if actor.leader is not None else {}
         parts |= {"term": format_value(actor.term)} if actor.term else {}
         parts |= _suspended_frames(runtime)
@@ -68,7 +68,7 @@ def format_state(runtime: Runtime) -> dict[str, str]:
 
 def format_all_attributes(runtime: Runtime) -> dict[str, str]:
     """Return an actor's attributes, ignoring ``state()``."""
-    return dict(_flatten("", _user_attributes(runtime.actor), 2, {id(runtime.actor)}))
+    return dict(_flatten("", user_attributes(runtime.actor), 2, {id(runtime.actor)}))
 
 
 def _flatten(prefix: str, values: dict[str, Any], depth: int, seen: set[int]) -> Iterator[tuple[str, str]]:
@@ -76,7 +76,7 @@ def _flatten(prefix: str, values: dict[str, Any], depth: int, seen: set[int]) ->
         if id(value) in seen:
             continue
         if depth and _is_plain_object(value):
-            yield from _flatten(f"{prefix}{_unmangle(name)}.", _user_attributes(value), depth - 1, seen | {id(value)})
+            yield from _flatten(f"{prefix}{_unmangle(name)}.", user_attributes(value), depth - 1, seen | {id(value)})
         else:
             yield f"{prefix}{_unmangle(name)}", format_value(value, 3)
 
@@ -97,7 +97,7 @@ def _is_plain_object(value: Any) -> bool:
     return cls.__repr__ is object.__repr__
 
 
-def _user_attributes(value: Any) -> dict[str, Any]:
+def user_attributes(value: Any) -> dict[str, Any]:
     return {name: item for name, item in attributes_of(value).items() if not isinstance(item, Runtime)}
 
 

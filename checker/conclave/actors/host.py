@@ -214,7 +214,7 @@ class Host(Runtime):
         if name in self._timers:
             self._timers.pop(name).cancel()
 
-    def choose(self, options: Sequence[Any]) -> int:
+    def choose(self, options: Sequence[Any], at_random: bool) -> int:
         return random.randrange(len(options))
 
     def suspects(self, j: int) -> bool:

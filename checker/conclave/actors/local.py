@@ -9,7 +9,6 @@ from __future__ import annotations
 import sys
 import traceback
 import weakref
-from collections import Counter
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import closing
 from copy import deepcopy
@@ -73,6 +72,7 @@ class MoveOutcome(NamedTuple):
     after: the successor; None if the actor raises an exception or leaves its bound.
     ticks: the timers that are set.
     options: the number of options of each ``choose``.
+    draws: the last entries of ``options``, which belong to random choices.
     lines: the executed lines that were not yet known to be reached.
     """
 
@@ -83,12 +83,13 @@ class MoveOutcome(NamedTuple):
     output: tuple[str, ...] = ()
     failure: ModelFault | None = None
     options: tuple[int, ...] = ()
+    draws: tuple[int, ...] = ()
     lines: tuple[SourceLine, ...] = ()
 
     def is_idle(self, before: LocalState) -> bool:
         """Return whether a timer expired without effect, as in polling. That is not a step."""
         is_timeout = self.move is not None and self.move.event.kind is EventKind.TIMEOUT
-        return is_timeout and self.after is before and not self.sent and not self.ticks
+        return is_timeout and self.after is before and not self.sent and not self.ticks and not self.draws
 
 
 class EventOutcomes(NamedTuple):
@@ -183,17 +184,20 @@ class Behavior:
             raise
         except (Exception, SystemExit) as error:
             failure, lines = self._to_model_error(error, local.me)
+        if process.chooses_after_draw:
+            problem = "a step calls choose without at_random=True after a random choice"
+            raise ModelMistake(problem, "make that choice first, or at random too", self._position("choose", local.me))
         self.makes_requests |= process.has_requested
         move = move._replace(choices=tuple(k for k, _ in process.chosen))
         shown = [f"chooses {format_value(options[k])}" for k, options in process.chosen]
         printed = [] if output is None else output.getvalue().splitlines()[:_MAX_OUTPUT_LINES]
         shown += [*(f"| {line}" for line in printed), *lines]
         if failure is not None or not is_within:
-            return MoveOutcome(move, None, output=tuple(shown), failure=failure)
+            return MoveOutcome(move, None, output=tuple(shown), failure=failure, draws=process.draws)
         sent = tuple((target, self._intern_message(value, local.me)) for target, value in process.sent)
         ticks = tuple((name, left) for name, left in process.ticks.items() if left or local.timers.get(name))
-        counts = tuple(len(options) for _, options in process.chosen)
-        return MoveOutcome(move, self._intern_state(process, local, move), sent, ticks, tuple(shown), options=counts)
+        after, counts = self._intern_state(process, local, move), tuple(len(options) for _, options in process.chosen)
+        return MoveOutcome(move, after, sent, ticks, tuple(shown), None, counts, process.draws)
 
     def _take(self, process: CheckedProcess, move: ActorMove) -> bool:
         process.take(move, records_disk=self.may_crash[process.me])
@@ -342,12 +346,6 @@ class Behavior:
         problem = traceback.format_exception_only(error)[0].strip().partition("\n")[0]
         lines = "".join(["Traceback (most recent call last):\n", *traceback.format_list(frames[-12:]), problem])
         return ModelFault(problem, _innermost_position(error) or self._position("", me)), lines.splitlines()
-
-    def most_varied(self, me: int) -> str:
-        """Return the attribute with the most distinct values in an actor's latest states."""
-        latest = [local for local in self.states.values() if local.me == me][-60:]
-        values = {pair for local in latest for pair in self.parts(local).items()}
-        return next((name for name, _ in Counter(name for name, _ in sorted(values)).most_common(1)), "its state")
 
 
 def _innermost_position(error: BaseException) -> Position | None:

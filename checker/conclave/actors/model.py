@@ -23,7 +23,7 @@ from conclave.actors.tables import (
     WITHIN,
     Tables,
 )
-from conclave.language.domains import Domain, Map, Range
+from conclave.language.domains import Domain, Map, Range, Uniform
 from conclave.language.election import Election
 from conclave.language.network import Network
 from conclave.language.params import UNLIMITED, Param
@@ -44,10 +44,6 @@ class Numbered(Domain[int]):
     def resolve(self, known: Mapping[str, Any], model: Any) -> Type:
         resolved: Type = model._types[self.type_name]
         return resolved
-
-
-def _outcome_domain(kind: int) -> Numbered:
-    return Numbered(LookupKind(kind).name)
 
 
 class ActorSystem(Election):
@@ -77,6 +73,7 @@ class ActorSystem(Election):
         _predicate_tables: ClassVar[tuple[Table, ...]]
         _size: ClassVar[int]
         _clock: ClassVar[int]
+        _ways: ClassVar[int]
         _states: ClassVar[int]
         _radices: ClassVar[tuple[int, ...]]
         _posts: ClassVar[tuple[tuple[int, ...], ...]]
@@ -98,47 +95,47 @@ class ActorSystem(Election):
         """For each party, which declaration it belongs to."""
         _party_crashes: ClassVar[tuple[int, ...]]
 
-    # Steps of actors. ``way`` selects one of several outcomes.
+    # Steps of actors. The scheduler chooses ``way``, and ``draw`` stands for the actor's random choices.
 
-    @rule(i=Member, way=_outcome_domain(START), prompt=True)
-    def on_start(self, i: int, way: int = 0) -> None:
+    @rule(i=Member, way=Numbered("START"), draw=Uniform(Numbered("START draws")), prompt=True)
+    def on_start(self, i: int, way: int = 0, draw: int = 0) -> None:
         """An actor starts."""
-        self._start(i, START, way)
+        self._start(i, START, way + self._ways * draw)
 
-    @receive(net, way=_outcome_domain(MESSAGE))
-    def on_message(self, i: int, sender: int, message: int, way: int = 0) -> None:
+    @receive(net, way=Numbered("MESSAGE"), draw=Uniform(Numbered("MESSAGE draws")))
+    def on_message(self, i: int, sender: int, message: int, way: int = 0, draw: int = 0) -> None:
         """A message arrives."""
-        self._take(i, MESSAGE, message, sender, way)
+        self._take(i, MESSAGE, message, sender, way + self._ways * draw)
 
-    @rule(i=Member, timer=Alarm, way=_outcome_domain(TIMEOUT), prompt=True)
-    def on_timed(self, i: int, timer: int, way: int = 0) -> None:
+    @rule(i=Member, timer=Alarm, way=Numbered("TIMEOUT"), draw=Uniform(Numbered("TIMEOUT draws")), prompt=True)
+    def on_timed(self, i: int, timer: int, way: int = 0, draw: int = 0) -> None:
         """The ticks of a timer are over."""
         when(self._is_due(i, timer))
-        self._expire(i, TIMEOUT, timer, way)
+        self._expire(i, TIMEOUT, timer, way + self._ways * draw)
 
-    @rule(i=Member, timer=Alarm, way=_outcome_domain(TIMEOUT))
-    def on_untimed(self, i: int, timer: int, way: int = 0) -> None:
+    @rule(i=Member, timer=Alarm, way=Numbered("TIMEOUT"), draw=Uniform(Numbered("TIMEOUT draws")))
+    def on_untimed(self, i: int, timer: int, way: int = 0, draw: int = 0) -> None:
         """A timer without ticks expires."""
         when(self._is_waiting(i, timer))
-        self._expire(i, TIMEOUT, timer, way)
+        self._expire(i, TIMEOUT, timer, way + self._ways * draw)
 
     # Faults. ``build.py`` turns ``crash_in_message`` into one.
 
-    @fault(i=Member, way=_outcome_domain(CUT_START))
+    @fault(i=Member, way=Numbered("CUT_START"))
     def crash_in_start(self, i: int, way: int = 0) -> None:
         """An actor crashes while it starts: after it has sent a message, and before a write to its disk."""
         self._may_crash(i)
         self._start(i, CUT_START, way)
         self._go_down(i)
 
-    @receive(net, way=_outcome_domain(CUT_MESSAGE))
+    @receive(net, way=Numbered("CUT_MESSAGE"))
     def crash_in_message(self, i: int, sender: int, message: int, way: int = 0) -> None:
         """An actor crashes while it handles a message: after it has sent one, and before a write to its disk."""
         self._may_crash(i)
         self._take(i, CUT_MESSAGE, message, sender, way)
         self._go_down(i)
 
-    @fault(i=Member, timer=Alarm, way=_outcome_domain(CUT_TIMEOUT))
+    @fault(i=Member, timer=Alarm, way=Numbered("CUT_TIMEOUT"))
     def crash_in_timeout(self, i: int, timer: int, way: int = 0) -> None:
         """An actor crashes while it handles a timeout: after it has sent a message, and before a write to its disk."""
         self._may_crash(i)

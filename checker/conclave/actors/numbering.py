@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+import operator
 from collections.abc import Hashable, Iterable
 from dataclasses import dataclass, replace
 from enum import IntEnum
@@ -10,9 +12,10 @@ from random import Random
 from typing import NamedTuple
 
 from conclave.actors.actor import overrides
-from conclave.actors.local import Behavior, EventOutcomes, LocalState, MoveOutcome
+from conclave.actors.local import MAX_OUTCOMES, Behavior, EventOutcomes, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, EventKind, InternedMessage
 from conclave.actors.walks import ActorWalk
+from conclave.base.errors import ModelMistake
 
 _WARM_UP_RUNS, _STABLE_RUNS, _WARM_UP_WORK = 200, 15, 300_000
 """Limits of the random warm-up: total runs, consecutive runs that find nothing new, and work."""
@@ -56,7 +59,8 @@ class TableShape:
     """The capacities of a compiled model.
 
     timed: the timers that may be set with ticks; ``untimed`` those that may be set without.
-    max_outcomes: for each ``LookupKind``, the maximum number of outcomes of a step.
+    max_outcomes: for each ``LookupKind``, the maximum number of outcomes of a step that the scheduler chooses among.
+    draws: for each ``LookupKind``, a common denominator of the probabilities of its outcomes.
     bursts: for each source and target, the maximum number of messages in one step.
     watched: triples of an actor, its timer, and another actor that may hold that timer back.
     """
@@ -69,6 +73,7 @@ class TableShape:
     max_outcomes: tuple[int, ...]
     bursts: tuple[tuple[int, ...], ...]
     reads_detector: bool
+    draws: tuple[int, ...] = (1,) * len(LookupKind)
     awaited: frozenset[AwaitedMessage] = frozenset()
     watched: frozenset[tuple[int, int, int]] = frozenset()
 
@@ -86,8 +91,8 @@ class Numbering:
         self.messages: list[InternedMessage] = [InternedMessage(None)]  # 0 stands for no message
         self.timers: list[Hashable] = []
         self.numbers: dict[LocalState | InternedMessage, int] = {}
-        self.unbounded_reason = ""
-        """The error text if an actor's state space counts as infinite."""
+        self.runaway: LocalState | None = None
+        """The first reachable state beyond the limits."""
         no_bursts = ((0,) * size,) * size
         self._needs = TableShape(1, 1, frozenset(), frozenset(), 1, (0,) * len(LookupKind), no_bursts, False)
         self._sends: dict[tuple[int, int, InternedMessage], None] = {}
@@ -141,7 +146,15 @@ class Numbering:
         return step.cuts if lookup.name.startswith("CUT") else step.outcomes
 
     def _note_step(self, local: LocalState, lookup: LookupKind, step: EventOutcomes) -> None:
-        self._need_outcomes(lookup, len(step.outcomes))
+        self._need_outcomes(lookup, len(alternatives(step.outcomes)))
+        draws = self._needs.draws
+        denominator = math.lcm(draws[lookup], *(math.prod(outcome.draws) for outcome in step.outcomes))
+        if denominator > MAX_OUTCOMES:
+            problem = f"the random choices of a handler have the common denominator {denominator}"
+            remedy = f"at most {MAX_OUTCOMES} is possible: choose among fewer options, or always among equally many"
+            raise ModelMistake(problem, remedy, self.behavior.shared.position_of_name("at_random"))
+        if denominator != draws[lookup]:
+            self._needs = replace(self._needs, draws=(*draws[:lookup], denominator, *draws[lookup + 1 :]))
         if step.cuts:
             self._need_outcomes(LookupKind(lookup + LookupKind.CUT_START), len(step.cuts))
         for outcome in (*step.outcomes, *step.cuts):
@@ -172,7 +185,6 @@ class Numbering:
                 self._need_timer(timer, "timed" if counts_ticks else "untimed")
             self._need_awaited([local], self._sends)
             self._need_watched(local)
-            self._check_limits(local)
         return local
 
     def _need_timer(self, timer: Hashable, field: str) -> None:
@@ -221,17 +233,6 @@ class Numbering:
         factor = _BOUNDED_FACTOR if local and overrides(self.behavior.config.classes[local.me], "is_within") else 1
         return local is not None and (local.depth > MAX_DEPTH * factor or self.numbers[local] > MAX_STATES * factor)
 
-    def _check_limits(self, local: LocalState) -> None:
-        config = self.behavior.config
-        if not self.unbounded_reason and self.exceeds_limits(local):
-            has_bound = overrides(config.classes[local.me], "is_within")
-            varied = self.behavior.most_varied(local.me)
-            expr = f"self.{varied}" if "." not in varied and varied != "its state" else "..."
-            remedy = "Make is_within stricter" if has_bound else f"Bound it: def is_within(self): return {expr} <= 3"
-            self.unbounded_reason = (
-                f"{config.names[local.me]} gets into ever new states, in which {varied} takes the most values. {remedy}"
-            )
-
     # Sizes
 
     def fits(self, shape: TableShape) -> bool:
@@ -245,7 +246,8 @@ class Numbering:
             and needs.reads_detector <= shape.reads_detector
             and needs.awaited <= shape.awaited
             and needs.watched <= shape.watched
-            and all(need <= capacity for need, capacity in zip(needs.max_outcomes, shape.max_outcomes, strict=True))
+            and all(map(operator.le, needs.max_outcomes, shape.max_outcomes))
+            and not any(map(operator.mod, shape.draws, needs.draws))
             and _covers(shape.bursts, needs.bursts)
         )
 
@@ -264,6 +266,15 @@ class Numbering:
             ticks = _next_power_of_two(needs.ticks + 1) - 1
             self._shapes[generation] = replace(needs, bursts=bursts, states=states, messages=messages, ticks=ticks)
         return self._shapes[generation]
+
+
+def alternatives(outcomes: Iterable[MoveOutcome]) -> list[list[MoveOutcome]]:
+    """Group the outcomes of a step that differ only in random choices. The scheduler picks a group."""
+    groups: dict[tuple[int, ...], list[MoveOutcome]] = {}
+    for outcome in outcomes:
+        choices = outcome.move.choices if outcome.move else ()
+        groups.setdefault(choices[: len(choices) - len(outcome.draws)], []).append(outcome)
+    return list(groups.values())
 
 
 def _next_power_of_two(number: int) -> int:

@@ -82,9 +82,10 @@ class CheckedProcess(Runtime):
         self.ticks: dict[Hashable, int] = {}
         """The timers set in this move, with their ticks."""
         self.chosen: list[tuple[int, Sequence[Any]]] = []
+        self.draws: tuple[int, ...] = ()
         self.disks: list[Hashable] = []
         """A snapshot of the disk at each sent message, if requested."""
-        self.reads_detector = self.reads_clock = False
+        self.reads_detector = self.reads_clock = self.chooses_after_draw = False
 
     def take(self, move: ActorMove, records_disk: bool = False) -> None:
         """Execute a move. Exceptions of the actor propagate."""
@@ -154,13 +155,15 @@ class CheckedProcess(Runtime):
         if self.timers.pop(name, False):
             self.ticks[name] = 0
 
-    def choose(self, options: Sequence[Any]) -> int:
+    def choose(self, options: Sequence[Any], at_random: bool) -> int:
         if len(options) == 1:
             return 0
         dictated, index = self._move.choices, len(self.chosen)
         if index == MAX_EFFECTS:
             raise RuntimeError(f"one step calls choose more than {MAX_EFFECTS} times")
         self.chosen.append((min(dictated[index], len(options) - 1) if index < len(dictated) else 0, options))
+        self.chooses_after_draw |= bool(self.draws) and not at_random
+        self.draws += (len(options),) * at_random
         return self.chosen[-1][0]
 
     def suspects(self, j: int) -> bool:

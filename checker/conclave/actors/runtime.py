@@ -81,7 +81,7 @@ class Runtime(ABC):
         """Cancel a timer if it is running."""
 
     @abstractmethod
-    def choose(self, options: Sequence[Any]) -> int:
+    def choose(self, options: Sequence[Any], at_random: bool) -> int:
         """Return the index of an option."""
 
     @abstractmethod

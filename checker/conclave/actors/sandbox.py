@@ -210,7 +210,7 @@ def _abort(thread: int, monitor: CallMonitor, is_overdue: bool) -> bool:
     frame, snapshot = sys._current_frames()[thread], Snapshot({}, id)
     with suppress(RuntimeError):  # a step that runs may change its data meanwhile
         snapshot.freeze(dict(frame.f_locals))
-    reachable = [*(obj for _, obj in snapshot.seen.values()), *monitor.shared.objects()]
+    reachable = [*(obj for _, obj in snapshot.seen.values()), *monitor.shared.objects]
     locks = {obj for obj in reachable if type(obj) is LOCK and obj.locked()}
     if is_overdue:
         problem = f"a step has not ended after {STEP_TIMEOUT_SECONDS:g} seconds"

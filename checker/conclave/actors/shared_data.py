@@ -18,7 +18,7 @@ from types import CodeType, FrameType, ModuleType
 from typing import Any
 
 from conclave.actors.actor import Actor, DeclaredAttribute
-from conclave.actors.import_draws import ImportDraws, is_stdlib
+from conclave.actors.import_draws import find_draw, is_stdlib
 from conclave.actors.snapshot import CACHE, Snapshot
 from conclave.base.errors import ModelMistake, Position, raise_all
 from conclave.language.source_positions import is_checker_file
@@ -37,11 +37,6 @@ def _opaque(value: Any) -> Hashable:
     if type(value).__module__ == "itertools":
         return object()  # from Python 3.14 on, their position is hidden, so any use counts as a change
     return id(value), repr(vars(value)) if isinstance(value, threading.local) else None
-
-
-def _is_lru_table(table: dict[Any, Any]) -> bool:
-    """Return whether a dict is the index of a bounded cache, rather than one of its results."""
-    return bool(table) and all(type(link).__name__ == "_lru_list_elem" for link in table.values())
 
 
 @dataclass
@@ -77,14 +72,14 @@ class SharedData:
         self.constants: dict[int, Hashable] = {}
         """The mutable shared objects, by ``id``. A reference to one is not part of an actor's state."""
         self.size = 0
-        self._held: list[Any] = []
+        self.objects: list[Any] = []
         self._roots: dict[tuple[int, str], _Root] = {}
         self._classes: dict[type, set[str]] = {}
         self._modules: dict[ModuleType, set[str]] = {}
         """The modules that actors can reach, each with the names that it had then."""
         self._names: set[str] = set()
         self._codes: list[CodeType] = []
-        self._draws, self._drawn = ImportDraws(), list[ModelMistake]()
+        self._drawn: list[ModelMistake] = []
         self.caches: dict[int, _Root] = {}
         """For each function behind a ``functools.cache``, by the ``id`` of its code, the root that holds the cache."""
         self._harmless = {name for cls in classes for name in cls.harmless}
@@ -128,9 +123,6 @@ class SharedData:
     def check(self) -> None:
         raise_all(self.obstacles())
 
-    def objects(self) -> list[Any]:
-        return [obj for seen in self._held for _, obj in seen.values()]
-
     def position_of_name(self, name: str) -> Position | None:
         """Return an executed line that mentions ``name``, preferably one that modifies it."""
         lines = [
@@ -148,11 +140,8 @@ class SharedData:
         position = self.position_of_name(root.name)
         if is_code and (code := getattr(inspect.unwrap(root.value), "__code__", None)) is not None:
             position = Position(code.co_filename, code.co_firstlineno, 1)
-        return ModelMistake(
-            f"{subject} changes, and all actors would share it",
-            f"keep it in an attribute that on_start sets; {_HARMLESS.format(root.name)}",
-            position,
-        )
+        remedy = f"keep it in an attribute that on_start sets; {_HARMLESS.format(root.name)}"
+        return ModelMistake(f"{subject} changes, and all actors would share it", remedy, position)
 
     def _add_names(self, namespace: dict[str, Any], names: Iterable[str]) -> None:
         """Snapshot some globals of a module."""
@@ -187,7 +176,7 @@ class SharedData:
         root.snapshot = snapshot.freeze(root.value) if key not in _changed else _MISSING
         self._roots[key] = root
         self.size += snapshot.size
-        self._held.append(snapshot.seen)
+        self.objects += [obj for _, obj in snapshot.seen.values()]
         self.constants |= {number: number for number in snapshot.seen}
         for cache in (obj for _, obj in snapshot.seen.values() if type(obj) is CACHE):
             self._add_cache(root, cache)
@@ -199,17 +188,16 @@ class SharedData:
         function = cache.__wrapped__
         self.caches[id(getattr(function.__init__ if isinstance(function, type) else function, "__code__", None))] = root
         for entry in gc.get_referents(cache) if cache.cache_info().currsize else ():  # its results are among them
-            is_table = type(entry) is dict and (cache.cache_info().maxsize is None or _is_lru_table(entry))
+            has_links = type(entry) is dict and any(type(v).__name__ == "_lru_list_elem" for v in entry.values())
+            is_table = has_links or (type(entry) is dict and cache.cache_info().maxsize is None)
             for result in entry.values() if is_table else [entry]:
                 self.add_result(root, result)
 
     def _check_draws(self, root: _Root) -> None:
-        if isinstance(root.owner, dict):
-            draw = self._draws.find(root.owner, root.name)
-        else:
-            module = sys.modules.get(root.owner.__module__)
-            draw = self._draws.find(vars(module), f"{root.owner.__qualname__}.{root.name}") if module else None
-        if draw is not None and root.value is not _MISSING:
+        module, name = root.owner, root.name
+        if isinstance(module, type):
+            module, name = getattr(sys.modules.get(module.__module__), "__dict__", {}), f"{module.__qualname__}.{name}"
+        if root.value is not _MISSING and (draw := find_draw(module, name)):
             problem = f"{root.title} depends on {draw[0]} at import: all actors would share one value"
             remedy = "use self.me as an id, or self.choose(options) in on_start"
             self._drawn.append(ModelMistake(problem, f"{remedy}; {_HARMLESS.format(root.name)}", draw[1]))

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from conclave.actors.actor import Actors
 from conclave.actors.local import LocalState, MoveOutcome
-from conclave.actors.numbering import LookupKind, Numbering
+from conclave.actors.numbering import LookupKind, Numbering, alternatives
 from conclave.actors.predicates import truth_of
 from conclave.actors.process import ActorEvent, CheckedProcess, Clock, EventKind
 from conclave.base.errors import ModelFault, UsageError
@@ -57,7 +57,8 @@ class Tables:
         self.clock = clocks[0] if clocks else -1
         """The number of the timer that models the clock; -1 if none."""
         self._ticks = self.behavior.config.values["last_tick"] + 1
-        payloads, outcomes = max(shape.messages, shape.timers), max(*shape.max_outcomes, 1)
+        self.ways = max(*shape.max_outcomes, 1)
+        payloads, outcomes = max(shape.messages, shape.timers), self.ways * max(shape.draws)
         self.radices = Radices(self._ticks + 1 if clocks else 1, masks, payloads, size, outcomes, len(LookupKind))
         if shape.states * math.prod(self.radices) > 1 << WORD_BITS or 2 * state_bits > WORD_BITS:
             raise UsageError("these actors have too many states and messages to number their steps: use fewer nodes")
@@ -102,7 +103,13 @@ class Tables:
         now = self._ticks - left if Clock.clock in local.timers and lookup is not LookupKind.CRASH else 0
         event = ActorEvent(lookup.kind, payloads.get(lookup.kind, [None])[payload], sender, suspected, now)
         outcomes = numbering.outcomes(local, lookup, event)
-        return local, outcomes[choice] if choice < len(outcomes) else None
+        draw, way = divmod(choice, self.ways)
+        groups = [[outcome] for outcome in outcomes] if lookup >= LookupKind.CUT_START else alternatives(outcomes)
+        for outcome in groups[way] if way < len(groups) else ():  # each gets draws in proportion to its probability
+            draw -= max(self.shape.draws[lookup] // math.prod(outcome.draws), 1)
+            if draw < 0:
+                return local, outcome
+        return local, None
 
     def _step(self, key: int) -> list[int]:
         numbering, row = self.numbering, [0] * len(self.steps.widths)
@@ -113,8 +120,9 @@ class Tables:
                 raise outcome.failure
         if not numbering.fits(self.shape):
             raise Overflow("the tables are too small", TABLES, self._generation + 1)
-        if outcome is not None and numbering.unbounded_reason and numbering.exceeds_limits(outcome.after):
-            raise Overflow(numbering.unbounded_reason, TABLES, 1 << 62)
+        if outcome is not None and numbering.exceeds_limits(outcome.after):
+            numbering.runaway = numbering.runaway or outcome.after
+            raise Overflow("an actor keeps getting into new states", TABLES, 1 << 62)
         if outcome is None or outcome.is_idle(local):
             return row
         row[ENABLED], row[WITHIN], row[AFTER] = 1, outcome.after is not None, numbering.numbers[outcome.after or local]

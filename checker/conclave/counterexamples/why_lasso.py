@@ -131,7 +131,7 @@ def describe_random_choices(trace: Trace, loop: Sequence[TraceStep]) -> str:
     for step in loop:
         names = {parameter.name for parameter in step.rule.parameters if parameter.is_random}
         for argument in step.step.arguments:
-            if argument.name in names:
+            if argument.name in names and argument.is_shown:
                 picks.append((step, argument.name, argument.type.show(argument.value)))
     if not picks:
         return ""

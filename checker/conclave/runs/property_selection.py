@@ -20,6 +20,7 @@ from conclave.language.properties import (
     lemmas_of,
     temporal_of,
 )
+from conclave.language.tables import has_tables
 from conclave.language.witnesses import witnesses_of
 from conclave.runs.election_properties import (
     election_properties,
@@ -61,6 +62,8 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
     valid = [NO_MODEL_ERROR.name, *(prop.name for prop in states), *(prop.name for prop in temporal)]
     unclaimed = unclaimed_properties(type(model))
     left_out = {} if names else dict.fromkeys(unclaimed, "not claimed by the model")
+    if not names and has_tables(model) and model.parameters["crashes"] == 0 and "recovery" in valid:
+        left_out.setdefault("recovery", "no node can crash")
     selected = [_resolve_name(model, valid, name) for name in names] or [name for name in valid if name not in left_out]
     skipped = {
         name: reason for name, reason in inapplicable_properties(type(model)).items() if name in (*selected, *left_out)

@@ -14,6 +14,7 @@ from conclave.actors.actor import overrides
 from conclave.actors.audit import HiddenStateAudit
 from conclave.actors.build import rebind
 from conclave.actors.dead_handlers import handler_warnings
+from conclave.actors.growth import describe_growth
 from conclave.actors.model import ActorSystem
 from conclave.actors.predicates import always_none_error
 from conclave.actors.process import REQUEST_NUMBERS
@@ -29,6 +30,7 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.warnings import warn
 from conclave.native.tables import HashedColumn
+from conclave.runs.election_properties import unclaimed_properties
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.scope_text import NO_FAULTS, describe_faults
@@ -39,6 +41,7 @@ _MODEL_ONLY_FEATURES = {
     "cluster": "can be searched on many machines",
     "checkpoint": "can be searched with checkpoints",
 }
+_NEVER_QUIESCENT = "the actors are never quiescent, as with heartbeats, so it is recovery that checks their agreement"
 _MIN_PARALLEL_STATES = 5_000
 """Smaller searches always run in one thread."""
 _MAX_PAGE_STATES = 3_000_000
@@ -58,6 +61,7 @@ def check_actors(request: Request, engine: str) -> Run:
         # Threads number new states in any order, which affects the counterexample. One thread makes it reproducible.
         rerun = _search(replace(request, model=rebind(model), threads=1, on_verdict=None), engine)
         result = rerun if [v.outcome for v in rerun.verdicts] == [v.outcome for v in result.verdicts] else result
+    result = _check_eventual_agreement(request, result)
     for verdict in result.verdicts:
         if verdict.trace is not None:
             confirm(verdict.trace)
@@ -71,6 +75,19 @@ def check_actors(request: Request, engine: str) -> Run:
         has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0
         result = replace(result, unreached=unreached_lines(behavior, has_faults))
     return _reword_reasons(_audit(request, result))
+
+
+def _check_eventual_agreement(request: Request, result: Run) -> Run:
+    """If no state is quiescent, say so, and check ``recovery`` even without crashes."""
+    if not any(verdict.property == "agreement" and verdict.vacuous for verdict in result.verdicts):
+        return result
+    is_claimed = "recovery" not in unclaimed_properties(type(result.model))
+    if "recovery" in result.left_out and is_claimed and not result.interrupted:
+        extra = _search(replace(request, model=result.model, properties=("recovery",)), EXPLORER)
+        verdicts = (*result.verdicts, *(v for v in extra.verdicts if v.property == "recovery"))
+        left_out = {name: why for name, why in result.left_out.items() if name != "recovery"} | dict(extra.left_out)
+        result = replace(result, verdicts=verdicts, left_out=left_out, interrupted=extra.interrupted)
+    return replace(result, notes=(*result.notes, _NEVER_QUIESCENT))
 
 
 def tabulate_all_steps(model: Model, properties: Sequence[str]) -> Model:
@@ -207,7 +224,8 @@ def _describe_assumptions(model: ActorSystem) -> str:
 def _reword_reasons(result: Run) -> Run:
     """Rephrase the reasons for actors, which have no rules to add a guard to."""
     assert isinstance(result.model, ActorSystem)
-    growth = result.model._tables.numbering.unbounded_reason
+    numbering = result.model._tables.numbering
+    growth = describe_growth(numbering.behavior, numbering.runaway, True) if numbering.runaway else ""
 
     def reason(verdict: Verdict) -> str:
         if verdict.exceeded == TABLES.name:

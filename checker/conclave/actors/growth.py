@@ -1,0 +1,68 @@
+"""Names the number or collection that keeps growing in an actor, and writes the ``is_within`` that bounds it."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict, deque
+from collections.abc import Iterator
+from contextlib import closing
+from itertools import accumulate
+from typing import Any
+
+from conclave.actors.actor import Actor, overrides
+from conclave.actors.formatting import format_value, user_attributes
+from conclave.actors.local import Behavior, LocalState
+from conclave.actors.sandbox import capture_output
+from conclave.language.tables import ROW_LOCK
+
+_MIN_RECORDS = 5
+"""A number counts as growing once it has reached this many new maxima in one history."""
+
+
+def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool) -> str:
+    """Say what grows in the history of a state. Unless growth ``is_certain``, return "" if no number grows."""
+    series, steps = defaultdict[tuple[str, str], list[int]](list), 0
+    with ROW_LOCK, capture_output(), closing(behavior.replay(local, [])) as process:
+        for move in local.history():
+            process.take(move)
+            steps += process.actor is not None
+            for name, bound, number in _numbers(process.actor, "self", "self", "@", 5):
+                series[name, bound].append(number)
+    records = {key: sorted(set(accumulate(numbers, max))) for key, numbers in series.items()}
+    states = [state for state in behavior.states.values() if state.is_running and state.me == local.me]
+    values = {pair for state in states[-60:] for pair in behavior.parts(state).items()}
+    varied = next((name for name, _ in Counter(name for name, _ in sorted(values)).most_common(1)), "its state")
+    problem, bound = f"an actor gets into ever new states, in which {varied} takes the most values", "..."
+    if growing := [key for key, maxima in records.items() if len(maxima) > _MIN_RECORDS]:
+        name, bound = key = max(growing, key=lambda key: (varied in key[0], len(records[key])))
+        problem, bound = f"{name} keeps growing, to {records[key][-1]} so far", bound.replace("#", str(records[key][3]))
+        if len(series[key]) < steps:  # the attribute may be None or unset at first
+            attribute = re.findall(r"self\.(\w+)", name)[0]
+            bound = f"(getattr(self, {attribute!r}, None) is None or {bound})"
+    has_bound = overrides(behavior.config.classes[local.me], "is_within")
+    remedy = "Add to is_within:" if has_bound else "Bound it: def is_within(self): return"
+    return f"{problem}. {remedy} {bound}" if growing or is_certain else ""
+
+
+def _numbers(value: Any, name: str, expr: str, bound: str, depth: int) -> Iterator[tuple[str, str, int]]:
+    """Yield the name, the bound and the value of each integer and length in a value.
+
+    expr: the value as ``bound`` refers to it. A bound covers all elements of a collection, since keys differ by node.
+    bound: the code around the comparison, which replaces ``@``. In the results, ``#`` stands for the limit.
+    """
+    if type(value) is int:
+        sign = "-" * (value < 0)
+        yield sign + name, bound.replace("@", f"{sign}{expr} <= #"), abs(value)
+    elif isinstance(value, str | tuple | list | deque | set | frozenset | dict):
+        yield f"len({name})", bound.replace("@", f"len({expr}) <= #"), len(value)
+    if depth and isinstance(value, tuple | list | dict):
+        is_dict, x = isinstance(value, dict), "wzyxv"[depth - 1]
+        each = bound.replace("@", f"all(@ for {x} in {expr}{'.values()' * is_dict})")
+        for key, item in value.items() if isinstance(value, dict) else enumerate(value):
+            field = f"{expr}.get({key!r}, 0)" if is_dict and type(item) is int else f"{expr}[{key!r}]"
+            inner = (field, bound) if isinstance(key, str) or isinstance(value, tuple) else (x, each)
+            yield from _numbers(item, f"{name}[{format_value(key)}]", *inner, depth - 1)
+    elif depth and not isinstance(value, type):
+        disk = {"disk": value.disk} if isinstance(value, Actor) else {}
+        for attribute, item in (user_attributes(value) | disk).items():
+            yield from _numbers(item, f"{name}.{attribute}", f"{expr}.{attribute}", bound, depth - 1)

@@ -1,0 +1,118 @@
+"""Random choices, heartbeats and growing state. Advice is tested by following it."""
+
+import json
+import subprocess
+import sys
+from fractions import Fraction
+from random import Random
+
+import pytest
+
+from conclave import check
+from conclave.errors import UsageError
+
+from .test_hidden_state import refusal, written
+
+
+def actor_file(tmp_path, body):
+    (tmp_path / "node.py").write_text(f"from conclave import Actor\nclass Node(Actor):\n{body}")
+    return tmp_path / "node.py"
+
+
+def decision_tree(random, depth, is_plain):
+    """Return an expression of choices, and the least and the greatest probability that it is true."""
+    if depth == 0 or (depth == 1 and random.random() < 0.3):
+        wins = random.random() < 0.5
+        return str(wins), Fraction(wins), Fraction(wins)
+    codes, lows, highs = zip(*(decision_tree(random, depth - 1, False) for _ in range(random.randint(2, 3))))
+    branches = ", ".join(f"lambda: {code}" for code in codes)
+    code = f"[{branches}][self.choose(range({len(codes)}), at_random={not is_plain})]()"
+    return (code, min(lows), max(highs)) if is_plain else (code, sum(lows) / len(lows), sum(highs) / len(highs))
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_probabilities_are_those_of_the_decision_tree(tmp_path, seed):
+    code, low, high = decision_tree(Random(seed), 2 + seed % 2, is_plain=seed % 2)
+    start, header = [
+        ("pass", "on_start(self)"),
+        ("self.set_timer('t')", "on_timeout(self, timer)"),
+        ("self.send(0, 1)", "on_message(self, sender, message)"),
+    ][seed % 3]
+    body = f"    def on_start(self): {start}\n    def {header}: self.leader = 0 if {code} else None\n"
+    command = [sys.executable, "-m", "conclave", "chance", str(actor_file(tmp_path, body)), "n=1", "--json"]
+    result = json.loads(subprocess.run(command, capture_output=True, text=True, check=False).stdout)
+    assert [low, high] == list(map(Fraction, result["chances"]["probability"]))
+
+
+COIN = """\
+    def on_start(self): self.set_timer("toss", 1)
+    def on_timeout(self, timer):
+        if {}: self.leader = 0
+        else: self.set_timer("toss", 1)
+"""
+
+
+def test_a_loop_of_probability_zero_gets_a_note(tmp_path):
+    remedy = refusal(actor_file(tmp_path, COIN.format("__import__('random').choice([0, 1])"))).remedy
+    advice = remedy.removeprefix("write ").partition(";")[0].replace("options", "[0, 1]")
+    (folder := tmp_path / "advised").mkdir()
+    run = check(actor_file(folder, COIN.format(advice)), properties="termination", n=2)
+    assert "termination" in run.violated and any("probability 1" in note for note in run.notes)
+
+
+@pytest.mark.parametrize(
+    ("step", "remedy"),
+    [
+        ("self.choose([1, 2], at_random=True), self.choose([1, 2])", "make that choice first"),
+        ("self.choose(range(17 + 2 * self.me), at_random=True)", "fewer options"),
+    ],
+)
+def test_random_choices_that_cannot_be_tabulated_are_refused(tmp_path, step, remedy):
+    assert remedy in refusal(written(tmp_path, step)).remedy
+
+
+@pytest.mark.parametrize(("leader", "agrees"), [("0", True), ("self.me", False), ("self.beat", False)])
+def test_agreement_is_checked_despite_heartbeats(tmp_path, leader, agrees):
+    body = f"""\
+    beat = 0
+    def on_start(self): self.set_timer("beat", 1)
+    def on_timeout(self, timer):
+        self.beat = 1 - self.beat
+        self.leader = {leader}
+        self.set_timer("beat", 1)
+"""
+    run = check(actor_file(tmp_path, body), n=2)
+    verdict = run.verdict("recovery")
+    assert verdict.outcome.value == ("holds" if agrees else "violated") and not verdict.vacuous
+    assert sum("heartbeats" in note for note in run.notes) == 1 and "recovery" not in run.left_out
+
+
+def test_actors_that_become_quiescent_check_recovery_only_on_request(tmp_path):
+    file = actor_file(tmp_path, "    def on_start(self): self.leader = self.choose([0, 0])\n")
+    assert "recovery" in check(file, n=2).left_out and check(file, n=2, properties="recovery").holds
+
+
+@pytest.mark.parametrize(
+    ("start", "step", "name"),
+    [
+        ("self.k = 100", "self.k += 1", "self.k"),
+        ("self.k = 0", "self.k -= 1", "-self.k"),
+        ("self.k = None", "self.k = (self.k or 0) + 1", "self.k"),
+        ("self.k = {1 - self.me: 0}", "self.k[1 - self.me] += 1", "self.k["),
+        ("self.k = []", "self.k.append(0)", "len(self.k)"),
+        ("self.k = [C()]", "self.k[0].seen += 1", "self.k[0].seen"),
+        ("pass", "self.disk['k'] = self.disk.get('k', 0) + 1", "self.disk['k']"),
+    ],
+)
+def test_the_suggested_bound_ends_the_search(tmp_path, start, step, name):
+    top = "@dataclasses.dataclass\nclass C:\n    seen: int = 0"
+    reason = check(written(tmp_path, step, start, top=top), properties="uniqueness", n=2).verdict("uniqueness").reason
+    assert reason.startswith(name)
+    (folder := tmp_path / "advised").mkdir()
+    file = written(folder, step, start, reason.partition("Bound it: ")[2], top)
+    assert check(file, properties="uniqueness", n=2).holds
+
+
+def test_thousands_of_nodes_are_refused(tmp_path):
+    with pytest.raises(UsageError, match="n=5000 is too large"):
+        check(written(tmp_path, "pass"), n=5000)
