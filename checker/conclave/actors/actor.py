@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from conclave.actors.runtime import Runtime
 
 T = TypeVar("T")
+HANDLERS = ("on_start", "on_restart", "on_message", "on_timeout", "on_request", "run")
 
 
 class Actor:

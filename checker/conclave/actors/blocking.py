@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
 from greenlet import getcurrent, greenlet
 
@@ -25,8 +25,7 @@ async def call_blocking(function: Callable[..., T], *arguments: Any) -> T:
     finally:
         if not call.dead:
             call.throw()
-    result: T = value
-    return result
+    return cast(T, value)
 
 
 def block_on(awaitable: Awaitable[T]) -> T:
@@ -34,5 +33,4 @@ def block_on(awaitable: Awaitable[T]) -> T:
     parent = getcurrent().parent
     if parent is None:
         raise RuntimeError("block_on works only inside of a function that run awaits with call_blocking")
-    result: T = parent.switch(awaitable)
-    return result
+    return cast(T, parent.switch(awaitable))

@@ -8,22 +8,13 @@ from dataclasses import dataclass
 from types import SimpleNamespace
 from typing import Any
 
-from conclave.actors.actor import Actor, DeclaredAttribute
+from conclave.actors.actor import HANDLERS, Actor, DeclaredAttribute
 from conclave.base.errors import ModelMistake, raise_all
 from conclave.language.params import Parameter, PerNodeParameter
 from conclave.language.party import OneParty, Parties, party_argument
 from conclave.language.source_positions import class_position, position_of
 
 _Check = Callable[[type[Actor]], Iterator[ModelMistake]]
-_HANDLERS = {
-    "__init__": (),
-    "on_start": (),
-    "on_restart": (),
-    "on_message": ("sender", "message"),
-    "on_timeout": ("timer",),
-    "on_request": ("sender", "request"),
-    "run": (),
-}
 
 
 @dataclass(frozen=True)
@@ -88,7 +79,8 @@ def config_of(cls: type[Actor], parameters: Mapping[str, Any], *checks: _Check) 
 
 
 def _handler_mistakes(cls: type[Actor]) -> Iterator[ModelMistake]:
-    for name, arguments in _HANDLERS.items():
+    for name in ("__init__", *HANDLERS):
+        arguments = list(inspect.signature(getattr(Actor, name)).parameters)[1:] if name in HANDLERS else []
         method = getattr(cls, name)
         if not inspect.isfunction(method):
             continue

@@ -51,11 +51,8 @@ def handler_warnings(behavior: Behavior) -> Iterator[ModelWarning]:
         problem = f"the coroutine {name} is never awaited, so it does not run"
         yield ModelWarning("never awaited", problem, remedy, position or behavior.shared.position_of_name(name))
     classes = behavior.config.classes
-    timed = {
-        classes[local.me]
-        for local in behavior.states.values()
-        if any(not isinstance(timer, WaitKind | Clock) for timer in local.timers)
-    }
+    timers = ((local.me, timer) for local in behavior.states.values() for timer in local.timers)
+    timed = {classes[me] for me, timer in timers if not isinstance(timer, WaitKind | Clock)}
     for cls in dict.fromkeys(classes):
         for hook in (hook for hook in _HOOKS if getattr(cls, hook) is getattr(Actor, hook)):
             is_needed = hook == "on_timeout" and cls in timed

@@ -96,9 +96,8 @@ class Host(Runtime):
         assert self.actor is not None
         if (now := (self.actor.leader, self.actor.term)) != self._logged_view:
             leader, term = self._logged_view = now
-            status = (
-                "leads" if leader == self.me else "knows of no leader" if leader is None else f"follows node {leader}"
-            )
+            following = f"follows node {leader}"
+            status = "leads" if leader == self.me else "knows of no leader" if leader is None else following
             log.info("%s %s%s", self.config.names[self.me], status, f" in term {term}" if term else "")
 
     # Disk
@@ -135,14 +134,12 @@ class Host(Runtime):
     # Network. Each line is [sender, message], or [sender] as a heartbeat.
 
     def send(self, target: int, message: Any) -> None:
-        line = self._codec.encode([self.me, message])
+        line, name = self._codec.encode([self.me, message]), self.config.names[target]
         self._save()
         if len(line) > MAX_MESSAGE_BYTES:
-            log.warning(
-                "dropped a message to %s: it has more than %d bytes", self.config.names[target], MAX_MESSAGE_BYTES
-            )
+            log.warning("dropped a message to %s: it has more than %d bytes", name, MAX_MESSAGE_BYTES)
         elif self._outboxes[target].full():
-            log.warning("dropped a message to %s: %d are waiting already", self.config.names[target], _BACKLOG)
+            log.warning("dropped a message to %s: %d are waiting already", name, _BACKLOG)
         else:
             self._outboxes[target].put_nowait(line)
 

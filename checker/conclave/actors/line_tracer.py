@@ -22,14 +22,10 @@ def user_functions(cls: type) -> list[Any]:
     """Return the functions in the body of a class, unless the class belongs to Conclave or to a library."""
     members = (getattr(member, "__func__", None) or getattr(member, "fget", member) for member in vars(cls).values())
     functions = [inspect.unwrap(member) for member in members if inspect.isfunction(member)]
-    return [
-        function
-        for function in functions
-        if inspect.isfunction(function)
-        and function.__code__.co_qualname.startswith(f"{cls.__qualname__}.")
-        and not is_checker_file(function.__code__.co_filename)
-        and not function.__code__.co_filename.startswith((*LIBRARY_DIRS, "<"))
-    ]
+    prefix = f"{cls.__qualname__}."
+    own = [f for f in functions if inspect.isfunction(f) and f.__code__.co_qualname.startswith(prefix)]
+    files = {function: function.__code__.co_filename for function in own}
+    return [f for f in own if not is_checker_file(files[f]) and not files[f].startswith((*LIBRARY_DIRS, "<"))]
 
 
 def lines_of(code: CodeType) -> set[int]:

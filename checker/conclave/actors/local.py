@@ -20,11 +20,10 @@ from conclave.actors.config import ActorConfig
 from conclave.actors.dead_handlers import record_dropped_coroutines
 from conclave.actors.formatting import format_state, format_value
 from conclave.actors.frames import UnreadableState
-from conclave.actors.import_draws import is_stdlib
 from conclave.actors.line_tracer import LineTracer, SourceLine
 from conclave.actors.predicates import truth_of
 from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage, disk_snapshot
-from conclave.actors.sandbox import CallMonitor, call_sandboxed, capture_output
+from conclave.actors.sandbox import CallMonitor, call_sandboxed, capture_output, user_position
 from conclave.actors.shared_data import SharedData
 from conclave.actors.snapshot import Snapshot, attributes_of
 from conclave.base.errors import ModelFault, ModelMistake, Position
@@ -274,7 +273,9 @@ class Behavior:
         self.shared.check()
         for local, process in self._live.items():
             if self.key(process) != local.key:
-                problem = f"an invariant or another question changes {self._changed_attributes(local, process)}"
+                before, after = self.parts(local), format_state(process)
+                names = ", ".join(name for name in before | after if before.get(name) != after.get(name))
+                problem = f"an invariant or another question changes {names or 'an actor'}"
                 raise ModelMistake(problem, "let it only read", class_position(self.config.classes[local.me]))
 
     # Interning of states and messages
@@ -293,10 +294,9 @@ class Behavior:
         local = self.states.get(key)
         if local is None:
             view = (None, 0, True) if actor is None else election_view(actor)
-            depth, timers = 0 if parent is None else parent.depth + 1, dict(process.timers)
-            local = self.states[key] = LocalState(
-                process.me, key, parent, move, depth, self.work - work, actor is not None, timers, *view
-            )
+            depth, size = 0 if parent is None else parent.depth + 1, self.work - work
+            local = LocalState(process.me, key, parent, move, depth, size, actor is not None, {**process.timers}, *view)
+            self.states[key] = local
         return local
 
     def _intern_message(self, value: Any, sender: int) -> InternedMessage:
@@ -312,15 +312,10 @@ class Behavior:
     def hidden_state_error(self, local: LocalState, symptom: str) -> ModelMistake:
         """Return the error for a nondeterministic actor. Changed shared data is reported first."""
         self.shared.check()
-        return ModelMistake(
-            f"{self.config.names[local.me]} {symptom}: it depends on something besides its attributes and its disk",
-            "look for id(), a cache, a set of objects that is looped over, or state inside of a C extension",
-            class_position(self.config.classes[local.me]),
-        )
-
-    def _changed_attributes(self, local: LocalState, process: CheckedProcess) -> str:
-        before, now = self.parts(local), format_state(process)
-        return ", ".join(name for name in before | now if before.get(name) != now.get(name)) or "an actor"
+        name, position = self.config.names[local.me], class_position(self.config.classes[local.me])
+        problem = f"{name} {symptom}: it depends on something besides its attributes and its disk"
+        remedy = "look for id(), a cache, a set of objects that is looped over, or state inside of a C extension"
+        return ModelMistake(problem, remedy, position)
 
     def _unreadable_error(self, process: CheckedProcess, error: UnreadableState | RecursionError) -> ModelMistake:
         culprit = error.description if isinstance(error, UnreadableState) else "objects that are nested too deeply"
@@ -345,16 +340,8 @@ class Behavior:
         frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not is_checker_file(frame.filename)]
         problem = traceback.format_exception_only(error)[0].strip().partition("\n")[0]
         lines = "".join(["Traceback (most recent call last):\n", *traceback.format_list(frames[-12:]), problem])
-        return ModelFault(problem, _innermost_position(error) or self._position("", me)), lines.splitlines()
-
-
-def _innermost_position(error: BaseException) -> Position | None:
-    positions = [
-        Position(frame.f_code.co_filename, line, 1)
-        for frame, line in traceback.walk_tb(error.__traceback__)
-        if not is_checker_file(frame.f_code.co_filename) and not is_stdlib(frame.f_globals.get("__name__"))
-    ]
-    return positions[-1] if positions else None
+        position = user_position(reversed(list(traceback.walk_tb(error.__traceback__))))
+        return ModelFault(problem, position or self._position("", me)), lines.splitlines()
 
 
 def _other_choices(move: ActorMove, process: CheckedProcess) -> Iterator[ActorMove]:

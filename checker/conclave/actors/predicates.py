@@ -88,11 +88,8 @@ def _test_mistakes(predicate: Any, methods: Mapping[str, Any]) -> Iterator[Model
 
 def _is_method(name: str, methods: Mapping[str, Any]) -> bool:
     """Return whether ``name`` is a method that no attribute shadows."""
-    return name in methods and not any(
-        instruction.opname == "STORE_ATTR" and instruction.argval == name
-        for method in methods.values()
-        for instruction in dis.get_instructions(method)
-    )
+    instructions = (op for method in methods.values() for op in dis.get_instructions(method))
+    return name in methods and not any(op.opname == "STORE_ATTR" and op.argval == name for op in instructions)
 
 
 def _is_actor(node: ast.expr, tree: ast.Module) -> bool:
@@ -127,15 +124,9 @@ def _tests_in(tree: ast.AST) -> Iterator[ast.expr]:
 
 def _contains_false(collection: Any, depth: int = 0) -> bool:
     """Return whether a collection contains False. Records such as ``(node, False)`` do not count."""
-    return any(
-        item is False
-        or (depth < 3 and type(item) in (list, tuple) and _is_all_truths(item) and _contains_false(item, depth + 1))
-        for item in collection
-    )
-
-
-def _is_all_truths(collection: Any) -> bool:
-    return all(isinstance(item, bool | list | tuple) for item in collection)
+    nested = (item for item in collection if depth < 3 and type(item) in (list, tuple))
+    truths = (item for item in nested if all(isinstance(part, bool | list | tuple) for part in item))
+    return any(item is False for item in collection) or any(_contains_false(item, depth + 1) for item in truths)
 
 
 @lru_cache(maxsize=256)

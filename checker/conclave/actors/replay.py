@@ -6,9 +6,8 @@ import inspect
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from functools import partial
-from types import CodeType
 
-from conclave.actors.actor import Actor, Actors
+from conclave.actors.actor import HANDLERS, Actor, Actors
 from conclave.actors.audit import HiddenStateAudit
 from conclave.actors.build import outcome_of
 from conclave.actors.local import LocalState, MoveOutcome
@@ -85,7 +84,9 @@ def debug(trace: Trace) -> None:
 
     from conclave.runs.trace_text import format_step
 
-    debugger, entries = pdb.Pdb(nosigint=True), _handler_codes(classes_of(trace.model))
+    debugger = pdb.Pdb(nosigint=True)
+    methods = [inspect.unwrap(getattr(cls, name)) for cls in classes_of(trace.model) for name in HANDLERS]
+    entries = {f.__code__ for f in methods if inspect.isfunction(f) and f.__module__ != Actor.__module__}
 
     def enter(frame: object, event: str, argument: object) -> object:
         caller = sys._getframe(1)
@@ -114,9 +115,3 @@ def debug(trace: Trace) -> None:
         pdb.post_mortem(error.__traceback__)
     finally:
         sys.settrace(before)
-
-
-def _handler_codes(classes: list[type[Actor]]) -> set[CodeType]:
-    names = ("on_start", "on_restart", "on_message", "on_timeout", "on_request", "run")
-    methods = [inspect.unwrap(getattr(cls, name)) for cls in classes for name in names]
-    return {f.__code__ for f in methods if inspect.isfunction(f) and f.__module__ != Actor.__module__}

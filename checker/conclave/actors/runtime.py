@@ -7,7 +7,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Coroutine, Generator, Hashable, Sequence
 from dataclasses import dataclass
 from enum import Enum
-from typing import Any
+from typing import Any, cast
 
 from conclave.actors.actor import Actor, overrides
 from conclave.actors.config import ActorConfig
@@ -151,7 +151,7 @@ class Runtime(ABC):
             raise problem
         self.waiting = waiting
 
-    # Called by actors
+    # Called by the methods of the same names in ``Actor``
 
     def set_timer(self, name: Hashable, ticks: int | None) -> None:
         """Start a timer. Raise ``ValueError`` for invalid ``ticks``."""
@@ -160,21 +160,17 @@ class Runtime(ABC):
         self.start_timer(name, ticks)
 
     async def sleep(self, ticks: int | None) -> None:
-        """See ``Actor.sleep``."""
         self.set_timer(WaitKind.sleep, ticks)
         await Wait(WaitKind.sleep)
 
     async def receive(self, timeout: int | None) -> tuple[int, Any]:
-        """See ``Actor.receive``."""
         if self.mailbox:
             return self.mailbox.pop(0)
         if timeout is not None:
             self.set_timer(WaitKind.receive, timeout)
-        received: tuple[int, Any] = await Wait(WaitKind.receive)
-        return received
+        return cast(tuple[int, Any], await Wait(WaitKind.receive))
 
     async def request(self, target: int, request: Any, timeout: int | None) -> Any:
-        """See ``Actor.request``."""
         if timeout is not None:
             self.set_timer(WaitKind.request, timeout)
         self.send(target, Request(self.request_number, request))

@@ -17,6 +17,8 @@ import threading
 import time
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
+from itertools import takewhile
+from traceback import walk_stack
 from types import CodeType, FrameType, ModuleType
 from typing import Any
 
@@ -64,11 +66,12 @@ class StepAborted(BaseException):
     """Aborts a step that cannot be checked. An actor's ``except Exception`` does not catch it."""
 
 
-def user_position(frame: FrameType | None) -> Position | None:
-    """Return the innermost line outside of the standard library and Conclave."""
-    while frame and (is_stdlib(frame.f_globals.get("__name__")) or is_checker_file(frame.f_code.co_filename)):
-        frame = frame.f_back
-    return None if frame is None else Position(frame.f_code.co_filename, frame.f_lineno, 1)
+def user_position(stack: Iterable[tuple[FrameType, int]]) -> Position | None:
+    """Return the first line of a stack outside of the standard library and Conclave."""
+    for frame, line in stack:
+        if not is_stdlib(frame.f_globals.get("__name__")) and not is_checker_file(frame.f_code.co_filename):
+            return Position(frame.f_code.co_filename, line, 1)
+    return None
 
 
 class CallMonitor:
@@ -107,7 +110,7 @@ class CallMonitor:
 
     def _refuse(self, frame: FrameType, name: str, effect: tuple[str, str]) -> None:
         if not _is_exempt(frame) and not is_checker_file(frame.f_code.co_filename):  # such as a handler of signals
-            self.refusal = _call_error(name, effect, user_position(frame))
+            self.refusal = _call_error(name, effect, user_position(walk_stack(frame)))
             raise StepAborted
 
     def further_obstacles(self, refused: Position | None) -> Iterator[ModelMistake]:
@@ -148,13 +151,10 @@ def _static_effect(callee: Any) -> tuple[str, str] | None:
     return indirect.get(f"{module}.{getattr(callee, '__name__', '')}", _FORBIDDEN_MODULES.get(module.partition(".")[0]))
 
 
-def _is_exempt(frame: FrameType | None) -> bool:
+def _is_exempt(frame: FrameType) -> bool:
     """Return whether the call comes from an import, a warning or logging within the step."""
-    while frame is not None and frame.f_code is not call_sandboxed.__code__:
-        if (frame.f_globals.get("__name__") or "").startswith(_EXEMPT_MODULES):
-            return True
-        frame = frame.f_back
-    return False
+    stack = takewhile(lambda entry: entry[0].f_code is not call_sandboxed.__code__, walk_stack(frame))
+    return any((caller.f_globals.get("__name__") or "").startswith(_EXEMPT_MODULES) for caller, _ in stack)
 
 
 def call_sandboxed(monitor: CallMonitor, function: Any, *arguments: Any) -> Any:
@@ -220,7 +220,7 @@ def _abort(thread: int, monitor: CallMonitor, is_overdue: bool) -> bool:
         remedy = "use threading.RLock(), or remove the lock: the steps of an actor never overlap"
     else:
         return False
-    monitor.refusal = ModelMistake(problem, remedy, user_position(frame))
+    monitor.refusal = ModelMistake(problem, remedy, user_position(walk_stack(frame)))
     ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(StepAborted))
     for lock in locks:  # a thread receives the exception only after its wait has ended
         with suppress(RuntimeError):
@@ -244,7 +244,7 @@ def capture_output() -> Iterator[io.StringIO]:
         text.write(f"{logging.getLevelName(level)} {line}\n")
 
     originals = sys.stdout, sys.stderr, sys.breakpointhook, logger._log, logger.isEnabledFor, module["basicConfig"]
-    replacements = text, text, _no_op, log, lambda self, level: True, _no_op
+    replacements = text, text, lambda *_, **__: None, log, lambda self, level: True, lambda **_: None
     try:
         _install(*replacements)
         yield text
@@ -255,7 +255,3 @@ def capture_output() -> Iterator[io.StringIO]:
 def _install(out: Any, error: Any, breakpoint: Any, log: Any, is_enabled: Any, configure: Any) -> None:
     sys.stdout, sys.stderr, sys.breakpointhook, logging.basicConfig = out, error, breakpoint, configure
     logging.Logger._log, logging.Logger.isEnabledFor = log, is_enabled  # type: ignore[method-assign]
-
-
-def _no_op(*arguments: Any, **keywords: Any) -> None:
-    """Stands in for ``breakpoint`` and ``logging.basicConfig``."""

@@ -171,13 +171,8 @@ class Snapshot:
 def layout(cls: type) -> tuple[type, bool, tuple[Any, ...]]:
     """Return a class's C base class, whether its instances are immutable, and its slots."""
     base = next(ancestor for ancestor in cls.__mro__ if not ancestor.__flags__ & _HEAP_TYPE or _is_in_c(ancestor))
-    slots = tuple(
-        member
-        for owner in cls.__mro__
-        if "__slots__" in vars(owner)
-        for member in vars(owner).values()
-        if isinstance(member, types.MemberDescriptorType)
-    )
+    members = (member for owner in cls.__mro__ if "__slots__" in vars(owner) for member in vars(owner).values())
+    slots = tuple(member for member in members if isinstance(member, types.MemberDescriptorType))
     options = getattr(cls, "__dataclass_params__", None)
     is_frozen = options is not None and options.frozen and options.eq
     is_library_value = base.__module__ in ("datetime", "decimal")

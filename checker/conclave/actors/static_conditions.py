@@ -24,12 +24,8 @@ class ConstantEvaluator:
         self._globals = vars(sys.modules[cls.__module__]) if cls.__module__ in sys.modules else {}
         self._assigned: defaultdict[str, list[ast.expr | None]] = defaultdict(list)
         """The values that the file assigns to each name and attribute; None for one that is not explicit."""
-        values = {
-            target: node.value
-            for node in ast.walk(module)
-            if isinstance(node, ast.Assign | ast.AnnAssign)
-            for target in (node.targets if isinstance(node, ast.Assign) else [node.target])
-        }
+        assignments = [node for node in ast.walk(module) if isinstance(node, ast.Assign | ast.AnnAssign)]
+        values = {t: a.value for a in assignments for t in (a.targets if isinstance(a, ast.Assign) else [a.target])}
         for function in (node for node in ast.walk(module) if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)):
             for node in ast.walk(function):
                 if isinstance(node, ast.arg):

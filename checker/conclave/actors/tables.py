@@ -85,10 +85,8 @@ class Tables:
         self._prefixes: list[int] = []
         self.prefixes = Table(self._prefix, [WORD_BITS // 2], "there are too many combinations of states")
         self.predicates = [predicate for predicate, _ in predicates]
-        self.predicate_tables = tuple(
-            Table(partial(self._predicate_row, predicate), [1] * count, "it raises an exception")
-            for predicate, count in predicates
-        )
+        rows = [(partial(self._predicate_row, predicate), [1] * count) for predicate, count in predicates]
+        self.predicate_tables = tuple(Table(function, widths, "it raises an exception") for function, widths in rows)
 
     def outcome(self, key: int) -> tuple[LocalState, MoveOutcome | None]:
         """Decode a key of ``steps`` into its source state and its outcome, which is None if there is none."""
@@ -199,7 +197,5 @@ def predicate_of(function: Any, owner: type, is_party: bool, combine: Callable[[
 
 def rightful(n: int, actors: Actors) -> list[bool]:
     """Return for each node whether it may lead. Only leaders are checked."""
-    return [
-        (actor := actors[i]) is None or actor.leader != i or truth_of(actor.is_rightful(actors), actor.is_rightful)
-        for i in range(n)
-    ]
+    nodes = [actors[i] for i in range(n)]
+    return [a is None or a.leader != a.me or truth_of(a.is_rightful(actors), a.is_rightful) for a in nodes]

@@ -101,12 +101,8 @@ class ActorWalk:
         behavior, cls = self._behavior, self._behavior.config.classes[local.me]
         if overrides(cls, "awaits_actor") and any(behavior.awaits(local, timer, peer) for peer in self._states):
             return True
-        return overrides(cls, "awaits_message") and any(
-            behavior.awaits(local, timer, (*ends, message))
-            for ends, link in self._links.items()
-            if local.me in ends
-            for message in link
-        )
+        messages = ((*ends, message) for ends, link in self._links.items() if local.me in ends for message in link)
+        return overrides(cls, "awaits_message") and any(behavior.awaits(local, timer, cause) for cause in messages)
 
     def _apply(self, after: LocalState, outcome: MoveOutcome) -> bool:
         """Apply a move, and return whether the run can continue."""

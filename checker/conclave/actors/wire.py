@@ -32,11 +32,8 @@ class Codec:
         modules = [sys.modules[base.__module__] for base in bases if base.__module__ in sys.modules]
         namespaces = [*map(vars, bases), *map(vars, modules)]
         candidates = [item for space in reversed(namespaces) for item in space.values() if isinstance(item, type)]
-        self._classes: dict[str, type] = {
-            cls.__qualname__: cls
-            for cls in candidates
-            if issubclass(cls, Enum) or dataclasses.is_dataclass(cls) or hasattr(cls, "_fields")
-        } | {"conclave.Request": Request, "conclave.Reply": Reply}
+        known = [c for c in candidates if issubclass(c, Enum) or dataclasses.is_dataclass(c) or hasattr(c, "_fields")]
+        self._classes = {c.__qualname__: c for c in known} | {"conclave.Request": Request, "conclave.Reply": Reply}
         self._names = {cls: name for name, cls in self._classes.items()}
 
     def encode(self, value: Any) -> bytes:

@@ -92,17 +92,12 @@ def _check_eventual_agreement(request: Request, result: Run) -> Run:
 
 def tabulate_all_steps(model: Model, properties: Sequence[str]) -> Model:
     """Return the model with every reachable step, and the inputs of ``properties``, tabulated for an HTML page."""
-    request = Request(
-        model, properties=(NO_MODEL_ERROR.name, *properties), max_states=_MAX_PAGE_STATES, has_company=True
-    )
-    result = check_actors(request, EXPLORER)
+    names = (NO_MODEL_ERROR.name, *properties)
+    result = check_actors(Request(model, properties=names, max_states=_MAX_PAGE_STATES, has_company=True), EXPLORER)
     if result.figures is None or not result.figures.complete:
         error = result.verdict(NO_MODEL_ERROR.name)
-        cause = (
-            f"more than {format_count(_MAX_PAGE_STATES)} states"
-            if error.outcome is Outcome.UNKNOWN
-            else f"an error: {error.reason}"
-        )
+        limit = f"more than {format_count(_MAX_PAGE_STATES)} states"
+        cause = limit if error.outcome is Outcome.UNKNOWN else f"an error: {error.reason}"
         raise UsageError(f"a page of actors needs all their steps, but the search ends at {cause}; leave --output out")
     assert isinstance(result.model, ActorSystem)
     tables = result.model._tables
@@ -137,10 +132,9 @@ def _search(request: Request, engine: str) -> Run:
         if request.on_progress is not None:
             request.on_progress(progress)
 
+    wrapped = replace(request, on_progress=on_progress, on_verdict=request.on_verdict and on_verdict)
     with _deferring_interrupts() as deferred:
-        return check_with_sizing(
-            replace(request, on_progress=on_progress, on_verdict=request.on_verdict and on_verdict), engine
-        )
+        return check_with_sizing(wrapped, engine)
 
 
 @contextmanager
@@ -173,9 +167,8 @@ def _deferring_interrupts() -> Iterator[list[float]]:
 def _should_rerun(request: Request, result: Run) -> bool:
     """Return whether the counterexample may depend on the thread count and there is time to search again."""
     has_threads = request.threads != 1 and result.figures is not None and result.figures.states >= _MIN_PARALLEL_STATES
-    has_time = not result.interrupted and (
-        request.deadline.remaining is None or request.deadline.remaining > 2 * request.deadline.elapsed
-    )
+    remaining = request.deadline.remaining
+    has_time = not result.interrupted and (remaining is None or remaining > 2 * request.deadline.elapsed)
     return has_threads and has_time and not request.has_company and any(v.trace is not None for v in result.verdicts)
 
 
@@ -211,11 +204,9 @@ def _describe_assumptions(model: ActorSystem) -> str:
         parts.append(f"changes of {', '.join(names)} affect no actor")
     if shape.timed and not model.delays and not model.networks["net"].is_monotonic:
         parts.append("messages take less than a tick (see delays=)")
-    parts += [
-        f"timers wait as {name} says"
-        for name in ("awaits_message", "awaits_actor")
-        if any(overrides(kind, name) for kind in kinds)
-    ]
+    for name in ("awaits_message", "awaits_actor"):
+        if any(overrides(kind, name) for kind in kinds):
+            parts.append(f"timers wait as {name} says")
     if behavior.makes_requests:
         parts.append(f"no reply is {REQUEST_NUMBERS} requests late")
     return f"assumed: {'; '.join(parts)}"
