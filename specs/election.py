@@ -118,7 +118,7 @@ def termination(m: Election) -> Formula | LeftOut:
 @temporal(
     otherwise="the live nodes do not agree on one live leader permanently",
     told_by=lambda m: who_follows_whom(m),
-    witness=lambda m: leader_crashes(m) if m.crashes else None,
+    witness=lambda m: leader_crashes(m) if m.crashes else CAN_ELECT,
     lacking="no leader ever crashes",
 )
 def recovery(m: Election) -> Formula | LeftOut:

@@ -24,7 +24,8 @@ def decision_tree(random, depth, is_plain):
     if depth == 0 or (depth == 1 and random.random() < 0.3):
         wins = random.random() < 0.5
         return str(wins), Fraction(wins), Fraction(wins)
-    codes, lows, highs = zip(*(decision_tree(random, depth - 1, False) for _ in range(random.randint(2, 3))))
+    subtrees = [decision_tree(random, depth - 1, False) for _ in range(random.randint(2, 3))]
+    codes, lows, highs = zip(*subtrees, strict=True)
     branches = ", ".join(f"lambda: {code}" for code in codes)
     code = f"[{branches}][self.choose(range({len(codes)}), at_random={not is_plain})]()"
     return (code, min(lows), max(highs)) if is_plain else (code, sum(lows) / len(lows), sum(highs) / len(highs))

@@ -19,7 +19,7 @@ _MIN_RECORDS = 5
 """A number counts as growing once it has reached this many new maxima in one history."""
 
 
-def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool) -> str:
+def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = True) -> str:
     """Say what grows in the history of a state. Unless growth ``is_certain``, return "" if no number grows."""
     series, steps = defaultdict[tuple[str, str], list[int]](list), 0
     with ROW_LOCK, capture_output(), closing(behavior.replay(local, [])) as process:

@@ -91,8 +91,8 @@ class Numbering:
         self.messages: list[InternedMessage] = [InternedMessage(None)]  # 0 stands for no message
         self.timers: list[Hashable] = []
         self.numbers: dict[LocalState | InternedMessage, int] = {}
-        self.runaway: LocalState | None = None
-        """The first reachable state beyond the limits."""
+        self.unbounded_reason = ""
+        """The error text if an actor's state space counts as infinite."""
         no_bursts = ((0,) * size,) * size
         self._needs = TableShape(1, 1, frozenset(), frozenset(), 1, (0,) * len(LookupKind), no_bursts, False)
         self._sends: dict[tuple[int, int, InternedMessage], None] = {}
@@ -229,9 +229,9 @@ class Numbering:
             }
         self._needs = replace(self._needs, watched=self._needs.watched | watched)
 
-    def exceeds_limits(self, local: LocalState | None) -> bool:
-        factor = _BOUNDED_FACTOR if local and overrides(self.behavior.config.classes[local.me], "is_within") else 1
-        return local is not None and (local.depth > MAX_DEPTH * factor or self.numbers[local] > MAX_STATES * factor)
+    def exceeds_limits(self, local: LocalState) -> bool:
+        factor = _BOUNDED_FACTOR if overrides(self.behavior.config.classes[local.me], "is_within") else 1
+        return local.depth > MAX_DEPTH * factor or self.numbers[local] > MAX_STATES * factor
 
     # Sizes
 

@@ -11,12 +11,13 @@ from itertools import accumulate
 from typing import Any, NamedTuple
 
 from conclave.actors.actor import Actors
+from conclave.actors.growth import describe_growth
 from conclave.actors.local import LocalState, MoveOutcome
 from conclave.actors.numbering import LookupKind, Numbering, alternatives
 from conclave.actors.predicates import truth_of
 from conclave.actors.process import ActorEvent, CheckedProcess, Clock, EventKind
 from conclave.base.errors import ModelFault, UsageError
-from conclave.language.sizes import Overflow, Size
+from conclave.language.sizes import INFINITE_SIZE, Overflow, Size
 from conclave.language.source_positions import position_of
 from conclave.language.tables import WORD_BITS, Table
 
@@ -118,9 +119,9 @@ class Tables:
                 raise outcome.failure
         if not numbering.fits(self.shape):
             raise Overflow("the tables are too small", TABLES, self._generation + 1)
-        if outcome is not None and numbering.exceeds_limits(outcome.after):
-            numbering.runaway = numbering.runaway or outcome.after
-            raise Overflow("an actor keeps getting into new states", TABLES, 1 << 62)
+        if outcome is not None and outcome.after is not None and numbering.exceeds_limits(outcome.after):
+            numbering.unbounded_reason = numbering.unbounded_reason or describe_growth(self.behavior, outcome.after)
+            raise Overflow(numbering.unbounded_reason, TABLES, INFINITE_SIZE)
         if outcome is None or outcome.is_idle(local):
             return row
         row[ENABLED], row[WITHIN], row[AFTER] = 1, outcome.after is not None, numbering.numbers[outcome.after or local]

@@ -14,7 +14,6 @@ from conclave.actors.actor import overrides
 from conclave.actors.audit import HiddenStateAudit
 from conclave.actors.build import rebind
 from conclave.actors.dead_handlers import handler_warnings
-from conclave.actors.growth import describe_growth
 from conclave.actors.model import ActorSystem
 from conclave.actors.predicates import always_none_error
 from conclave.actors.process import REQUEST_NUMBERS
@@ -215,8 +214,7 @@ def _describe_assumptions(model: ActorSystem) -> str:
 def _reword_reasons(result: Run) -> Run:
     """Rephrase the reasons for actors, which have no rules to add a guard to."""
     assert isinstance(result.model, ActorSystem)
-    numbering = result.model._tables.numbering
-    growth = describe_growth(numbering.behavior, numbering.runaway, True) if numbering.runaway else ""
+    growth = result.model._tables.numbering.unbounded_reason
 
     def reason(verdict: Verdict) -> str:
         if verdict.exceeded == TABLES.name:
