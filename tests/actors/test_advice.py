@@ -13,6 +13,8 @@ from conclave.errors import UsageError
 
 from .test_hidden_state import refusal, written
 
+pytestmark = pytest.mark.filterwarnings("ignore:no node leads")
+
 
 def actor_file(tmp_path, body):
     (tmp_path / "node.py").write_text(f"from conclave import Actor\nclass Node(Actor):\n{body}")

@@ -13,7 +13,7 @@ from conclave.errors import ModelMistake
 
 from .test_hidden_state import line_of, refusal, written
 
-pytestmark = pytest.mark.filterwarnings("ignore:the model has only one state")
+pytestmark = pytest.mark.filterwarnings("ignore:the model has only one state", "ignore:no node leads")
 
 CACHES = ["functools.cache", "functools.lru_cache", "functools.lru_cache(maxsize=1)"]
 SINGLETONS = [

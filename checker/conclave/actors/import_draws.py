@@ -12,7 +12,7 @@ import inspect
 import random
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import lru_cache
 from importlib.util import resolve_name
@@ -33,7 +33,7 @@ _DRAWS = re.compile(
     r"|time\.(time|monotonic|perf_counter)(_ns)?|None\.date(time)?\.(now|utcnow|today)|_socket\.gethostname"
 )
 """Module and qualified name of the functions whose result differs between processes."""
-_parse = lru_cache(ast.parse)
+_parse: Callable[[bytes], ast.Module] = lru_cache(ast.parse)
 _module_writes = lru_cache(lambda tree: list(_writes(tree.body, "")))
 
 
