@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from typing import Any, TypeVar, cast
+from typing import Any, TypeVar
 
 from greenlet import getcurrent, greenlet
 
@@ -25,7 +25,8 @@ async def call_blocking(function: Callable[..., T], *arguments: Any) -> T:
     finally:
         if not call.dead:
             call.throw()
-    return cast(T, value)
+    result: T = value
+    return result
 
 
 def block_on(awaitable: Awaitable[T]) -> T:
@@ -33,4 +34,5 @@ def block_on(awaitable: Awaitable[T]) -> T:
     parent = getcurrent().parent
     if parent is None:
         raise RuntimeError("block_on works only inside of a function that run awaits with call_blocking")
-    return cast(T, parent.switch(awaitable))
+    result: T = parent.switch(awaitable)
+    return result
