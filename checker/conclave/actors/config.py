@@ -9,7 +9,8 @@ from types import SimpleNamespace
 from typing import Any
 
 from conclave.actors.actor import HANDLERS, Actor, DeclaredAttribute
-from conclave.base.errors import ModelMistake, raise_all
+from conclave.base.errors import ModelMistake
+from conclave.language.mistakes import raise_all
 from conclave.language.params import Parameter, PerNodeParameter
 from conclave.language.party import OneParty, Parties, party_argument
 from conclave.language.source_positions import class_position, position_of

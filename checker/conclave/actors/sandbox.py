@@ -26,7 +26,8 @@ from conclave.actors.import_draws import is_stdlib, resolve, syntax_tree
 from conclave.actors.line_tracer import lines_of, user_functions
 from conclave.actors.shared_data import SharedData
 from conclave.actors.snapshot import LOCK, Snapshot
-from conclave.base.errors import ModelMistake, Position, raise_all
+from conclave.base.errors import ModelMistake, Position
+from conclave.language.mistakes import raise_all
 from conclave.language.source_positions import is_checker_file
 
 _CLOCK = "a clock", "count ticks with self.set_timer(name, ticks) or await self.sleep(ticks)"

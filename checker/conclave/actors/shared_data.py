@@ -20,7 +20,8 @@ from typing import Any
 from conclave.actors.actor import Actor, DeclaredAttribute
 from conclave.actors.import_draws import find_draw, is_stdlib
 from conclave.actors.snapshot import CACHE, Snapshot
-from conclave.base.errors import ModelMistake, Position, raise_all
+from conclave.base.errors import ModelMistake, Position
+from conclave.language.mistakes import raise_all
 from conclave.language.source_positions import is_checker_file
 
 _MISSING = object()

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -57,14 +56,6 @@ class ModelMistake(ConclaveError):
         place = f"{self.position}: " if self.position else ""
         remedy = f"\n    {self.remedy}" if self.remedy else ""
         return f"{place}{self.problem}{remedy}"
-
-
-def raise_all(mistakes: Iterable[ModelMistake]) -> None:
-    """Raise the first mistake, if there is any, with the others listed below its remedy."""
-    unique = list({str(mistake): mistake for mistake in mistakes}.values())
-    if unique:
-        remedy = "\n".join([unique[0].remedy, *map(str, unique[1:])])
-        raise ModelMistake(unique[0].problem, remedy, unique[0].position) from None
 
 
 class ModelFault(ConclaveError):

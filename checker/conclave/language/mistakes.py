@@ -36,6 +36,11 @@ def combine_mistakes(mistakes: Iterable[ModelMistake]) -> ModelMistake:
     return combined
 
 
+def raise_all(mistakes: Iterable[ModelMistake]) -> None:
+    if listed := list(mistakes):
+        raise combine_mistakes(listed) from None
+
+
 def map_all(function: Callable[[T], R], items: Iterable[T]) -> list[R]:
     """Apply ``function`` to every item, even after a ``ModelMistake``. Then raise all such mistakes as one."""
     results, mistakes = [], []
@@ -44,6 +49,5 @@ def map_all(function: Callable[[T], R], items: Iterable[T]) -> list[R]:
             results.append(function(item))
         except ModelMistake as mistake:
             mistakes.append(mistake)
-    if mistakes:
-        raise combine_mistakes(mistakes)
+    raise_all(mistakes)
     return results

@@ -14,13 +14,14 @@ from conclave.actors.actor import overrides
 from conclave.actors.audit import HiddenStateAudit
 from conclave.actors.build import rebind
 from conclave.actors.dead_handlers import handler_warnings
+from conclave.actors.growth import describe_growth
 from conclave.actors.model import ActorSystem
 from conclave.actors.predicates import always_none_error
 from conclave.actors.process import REQUEST_NUMBERS
 from conclave.actors.replay import confirm
 from conclave.actors.tables import TABLES
 from conclave.actors.unreached import unreached_lines
-from conclave.base.deadline import GaveUp, cancel_alarm, interruptible
+from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
 from conclave.checking.engine import AUTO, EXPLORER
@@ -214,14 +215,20 @@ def _describe_assumptions(model: ActorSystem) -> str:
 def _reword_reasons(result: Run) -> Run:
     """Rephrase the reasons for actors, which have no rules to add a guard to."""
     assert isinstance(result.model, ActorSystem)
-    growth = result.model._tables.numbering.unbounded_reason
+    numbering, exhausted = result.model._tables.numbering, (Cause.TIME, Cause.MEMORY)
+    growth = numbering.unbounded_reason
+    is_finite = result.figures is not None and result.figures.complete
+    if not growth and not is_finite and any(verdict.cause in exhausted for verdict in result.verdicts):
+        cancel_alarm()
+        deepest = max(numbering.states, key=lambda local: local.depth)
+        growth = describe_growth(numbering.behavior, deepest, is_certain=False)
 
     def reason(verdict: Verdict) -> str:
         if verdict.exceeded == TABLES.name:
             return growth or "the actors keep sending new messages and setting new timers; bound them with is_within"
         if verdict.exceeded == "net":
             return "messages pile up on a link. Bound the links with room=2"
-        return verdict.reason
+        return f"out of {verdict.cause.value}: {growth}" if growth and verdict.cause in exhausted else verdict.reason
 
     verdicts = (replace(v, reason=reason(v)) if v.outcome is Outcome.UNKNOWN else v for v in result.verdicts)
     return replace(result, verdicts=tuple(verdicts), sizes=())
