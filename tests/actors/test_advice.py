@@ -9,6 +9,7 @@ from random import Random
 import pytest
 
 from conclave import check
+from conclave.base.deadline import OutOfTime
 from conclave.errors import UsageError
 
 from .test_hidden_state import refusal, written
@@ -119,3 +120,13 @@ def test_the_suggested_bound_ends_the_search(tmp_path, start, step, name):
 def test_thousands_of_nodes_are_refused(tmp_path):
     with pytest.raises(UsageError, match="n=5000 is too large"):
         check(written(tmp_path, "pass"), n=5000)
+
+
+@pytest.mark.parametrize(("limit", "grows"), [("10**9", True), ("4", False)])
+def test_a_search_that_runs_out_of_time_names_what_grows(tmp_path, monkeypatch, limit, grows):
+    def time_out(request, engine):
+        raise OutOfTime("out of time")
+
+    monkeypatch.setattr("conclave.checking.verdicts.actors.check_actors", time_out)
+    verdict = check(written(tmp_path, f"self.x = min(self.x + 1, {limit})"), n=2).verdict("uniqueness")
+    assert ("self.x keeps growing" in verdict.reason, "--seconds" in verdict.reason) == (grows, not grows)

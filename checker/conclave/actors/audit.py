@@ -100,7 +100,7 @@ class HiddenStateAudit:
         end = self._behavior.work + self._allowance
         for _ in range(40):
             check_deadlines()
-            self.follow(list(ActorWalk(self._behavior, self._tables.numbering.initial, self._random)))
+            self.follow(list(ActorWalk(self._behavior, self._tables.numbering.initial, self._random).steps()))
             if self._behavior.work > end:
                 return
 

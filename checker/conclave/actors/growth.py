@@ -4,19 +4,29 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict, deque
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import closing
-from itertools import accumulate
+from itertools import accumulate, takewhile
+from random import Random
 from typing import Any
 
 from conclave.actors.actor import Actor, overrides
 from conclave.actors.formatting import format_value, user_attributes
 from conclave.actors.local import Behavior, LocalState
 from conclave.actors.sandbox import capture_output
+from conclave.actors.walks import ActorWalk
 from conclave.language.tables import ROW_LOCK
 
+_PROBE_WORK = 300_000
 _MIN_RECORDS = 5
-"""A number counts as growing once it has reached this many new maxima in one history."""
+"""A number counts as growing once it has reached this many new maxima in one history, or n more if in doubt."""
+
+
+def probe_growth(behavior: Behavior, initial: Sequence[LocalState]) -> str:
+    """Say what keeps growing in a few long random runs, or return ""."""
+    end, walks = behavior.work + _PROBE_WORK, (ActorWalk(behavior, initial, Random(seed)) for seed in range(12))
+    states = takewhile(lambda _: behavior.work < end, (local for walk in walks for local, _ in walk.steps(3000)))
+    return describe_growth(behavior, max([*initial, *states], key=lambda local: local.depth), is_certain=False)
 
 
 def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = True) -> str:
@@ -33,7 +43,8 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
     values = {pair for state in states[-60:] for pair in behavior.parts(state).items()}
     varied = next((name for name, _ in Counter(name for name, _ in sorted(values)).most_common(1)), "its state")
     problem, bound = f"an actor gets into ever new states, in which {varied} takes the most values", "..."
-    if growing := [key for key, maxima in records.items() if len(maxima) > _MIN_RECORDS]:
+    threshold = _MIN_RECORDS + (0 if is_certain else behavior.config.n)
+    if growing := [key for key, maxima in records.items() if len(maxima) > threshold]:
         name, bound = key = max(growing, key=lambda key: (varied in key[0], len(records[key])))
         problem, bound = f"{name} keeps growing, to {records[key][-1]} so far", bound.replace("#", str(records[key][3]))
         if len(series[key]) < steps:  # the attribute may be None or unset at first

@@ -112,11 +112,10 @@ class Numbering:
 
     def _warm_up(self) -> tuple[int, bool]:
         random, longest, stable = Random(0), 1, 0
-        seen: set[tuple[LocalState, ActorEvent]] = set()
-        work = 0
+        seen, work = set[tuple[LocalState, ActorEvent]](), 0
         for _ in range(_WARM_UP_RUNS):
             walk, before = ActorWalk(self.behavior, self.initial, random), (len(self.numbers), self._needs, longest)
-            for local, outcome in walk:
+            for local, outcome in walk.steps():
                 assert outcome.move is not None
                 event = outcome.move.event
                 if (local, event) not in seen:

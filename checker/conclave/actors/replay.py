@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import inspect
+import sys
+import traceback
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from functools import partial
@@ -18,6 +20,7 @@ from conclave.base.errors import UsageError
 from conclave.language.model import Model
 from conclave.language.tables import ROW_LOCK
 from conclave.runs.trace import Trace, TraceStep
+from conclave.runs.trace_text import format_step
 
 _LOOP_ITERATIONS = 3
 """Number of times that the loop of a lasso is replayed."""
@@ -78,11 +81,7 @@ def replay(trace: Trace, before_step: Callable[[TraceStep], None] | None = None)
 def debug(trace: Trace) -> None:
     """Replay a run under ``pdb``, stopping when a step enters the user's code and at exceptions."""
     import pdb
-    import sys
-    import traceback
     from bdb import BdbQuit
-
-    from conclave.runs.trace_text import format_step
 
     debugger = pdb.Pdb(nosigint=True)
     methods = [inspect.unwrap(getattr(cls, name)) for cls in classes_of(trace.model) for name in HANDLERS]

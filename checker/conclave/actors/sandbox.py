@@ -160,8 +160,7 @@ def _is_exempt(frame: FrameType) -> bool:
 
 def call_sandboxed(monitor: CallMonitor, function: Any, *arguments: Any) -> Any:
     """Call actor code. Raise ``ModelMistake`` for a forbidden call, or if it does not return."""
-    before, monitor.refusal = sys.getprofile(), None
-    gc_was_enabled = gc.isenabled()
+    before, gc_was_enabled, monitor.refusal = sys.getprofile(), gc.isenabled(), None
     gc.disable()  # the finalizers and callbacks of a collection are not the actor's
     _WATCHDOG.begin(monitor)
     sys.setprofile(monitor)

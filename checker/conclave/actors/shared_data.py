@@ -187,7 +187,8 @@ class SharedData:
 
     def _add_cache(self, root: _Root, cache: Any) -> None:
         function = cache.__wrapped__
-        self.caches[id(getattr(function.__init__ if isinstance(function, type) else function, "__code__", None))] = root
+        function = inspect.getattr_static(function, "__init__") if isinstance(function, type) else function
+        self.caches[id(getattr(function, "__code__", None))] = root
         for entry in gc.get_referents(cache) if cache.cache_info().currsize else ():  # its results are among them
             has_links = type(entry) is dict and any(type(v).__name__ == "_lru_list_elem" for v in entry.values())
             is_table = has_links or (type(entry) is dict and cache.cache_info().maxsize is None)
@@ -196,8 +197,8 @@ class SharedData:
 
     def _check_draws(self, root: _Root) -> None:
         module, name = root.owner, root.name
-        if isinstance(module, type):
-            module, name = getattr(sys.modules.get(module.__module__), "__dict__", {}), f"{module.__qualname__}.{name}"
+        if isinstance(cls := root.owner, type):
+            module, name = getattr(sys.modules.get(cls.__module__), "__dict__", {}), f"{cls.__qualname__}.{name}"
         if root.value is not _MISSING and (draw := find_draw(module, name)):
             problem = f"{root.title} depends on {draw[0]} at import: all actors would share one value"
             remedy = "use self.me as an id, or self.choose(options) in on_start"

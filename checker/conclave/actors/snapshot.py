@@ -187,11 +187,9 @@ def _has_mutable_keys(cached: Any) -> bool:
 
 
 def _is_in_c(cls: type) -> bool:
-    return any(
-        (isinstance(member, _IN_C) and member.__objclass__ is cls)
-        or (isinstance(member, types.BuiltinFunctionType) and member.__self__ is cls)
-        for member in vars(cls).values()
-    )
+    owners: list[Any] = [member.__objclass__ for member in vars(cls).values() if isinstance(member, _IN_C)]
+    owners += [member.__self__ for member in vars(cls).values() if isinstance(member, types.BuiltinFunctionType)]
+    return any(owner is cls for owner in owners)
 
 
 def attributes_of(value: Any) -> dict[str, Any]:

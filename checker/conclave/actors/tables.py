@@ -70,14 +70,12 @@ class Tables:
         messages = [(shape.messages - 1).bit_length()] * (max(row[-1] for row in self.posts) - first)
         self.steps = Table(self._step, [1, 1, state_bits, *ticks, *messages], "the actor raises an exception")
         self._awaited = sorted(shape.awaited)
-        fields = defaultdict(list)
+        fields, actors, timers = defaultdict(list), range(size), range(shape.timers)
         for field, awaited in enumerate(self._awaited, TIMERS + shape.timers):
             fields[awaited.actor, awaited.timer].append((field, awaited.source, awaited.target, awaited.message))
-        self.awaited = tuple(tuple(tuple(fields[i, timer]) for timer in range(shape.timers)) for i in range(size))
-        self.watched = tuple(
-            tuple(tuple(j for j in range(size) if (i, timer, j) in shape.watched) for timer in range(shape.timers))
-            for i in range(size)
-        )
+        self.awaited = tuple(tuple(tuple(fields[i, timer]) for timer in timers) for i in actors)
+        watched = [[tuple(j for j in actors if (i, t, j) in shape.watched) for t in timers] for i in actors]
+        self.watched = tuple(map(tuple, watched))
         widths = [1, size.bit_length(), 31, 1, *[2] * shape.timers, *[1] * len(self._awaited)]
         self.views = Table(self._view, widths, is_total=True)
         self.pairs = Table(self._pair, [1] * shape.timers, "awaits_actor raises an exception")

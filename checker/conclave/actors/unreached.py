@@ -65,11 +65,10 @@ class _ClassCoverage:
             if function is None:
                 continue
             is_observer = method.name in _OBSERVERS or any(hasattr(function, mark) for mark in MARK_KINDS)
-            is_off = method.name == "on_restart" and not self._tracer.has_restarts
             self._is_start = method.name in ("on_start", "__init__", "run")
             if is_observer or (method.name.startswith("__") and method.name != "__init__"):
                 self.outside += method.body
-            elif is_off:
+            elif method.name == "on_restart" and not self._tracer.has_restarts:
                 self.excluded += method.body
             elif self._has_run(method.body):
                 self._visit(method.body, set())

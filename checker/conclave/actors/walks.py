@@ -14,13 +14,12 @@ from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, Clock, EventKind, InternedMessage
 from conclave.language.network import ANY
 
-RUN_LENGTH = 60
 _FAULT_PROBABILITY = 0.04
 """Per step and kind of fault, while its budget lasts."""
 
 
 class ActorWalk:
-    """One random run. Iteration yields each outcome with its source state."""
+    """One random run."""
 
     def __init__(self, behavior: Behavior, initial: Sequence[LocalState], random: Random) -> None:
         self._behavior, self._random, self._states = behavior, random, list(initial)
@@ -33,8 +32,9 @@ class ActorWalk:
         self.longest = 0
         """The most messages that any link has held."""
 
-    def __iter__(self) -> Iterator[tuple[LocalState, MoveOutcome]]:
-        for _ in range(RUN_LENGTH):
+    def steps(self, length: int = 60) -> Iterator[tuple[LocalState, MoveOutcome]]:
+        """Yield each outcome with its source state."""
+        for _ in range(length):
             scheduled = self._fault() or self._next_event()
             if scheduled is None:
                 continue

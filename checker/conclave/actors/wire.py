@@ -61,10 +61,8 @@ class Codec:
         if cls in _COLLECTIONS.values():
             return {f"${cls.__name__}": list(map(self._to_json, value))}
         if cls not in self._names:
-            raise TypeError(
-                f"a {cls.__name__} cannot be written as JSON: use plain data, or an enum, a dataclass or a named "
-                "tuple that the actor's module defines or imports"
-            )
+            known = "an enum, a dataclass or a named tuple that the actor's module defines or imports"
+            raise TypeError(f"a {cls.__name__} cannot be written as JSON: use plain data, or {known}")
         if isinstance(value, Enum):
             return {f"${self._names[cls]}": value.name}
         return {f"${self._names[cls]}": {name: self._to_json(getattr(value, name)) for name in _fields(cls)}}

@@ -40,6 +40,10 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
         result = all_unknown(
             request, name, Stop(problem.cause, f"{problem}; give more with --seconds"), partial_results
         )
+    if has_tables(result.model):
+        from conclave.checking.verdicts.actors import explain_growth
+
+        result = explain_growth(result)
     for trace in [v.trace for v in result.verdicts if v.outcome is Outcome.MODEL_ERROR and v.trace is not None]:
         from conclave.checking.hints.out_of_range import out_of_range_hint
 

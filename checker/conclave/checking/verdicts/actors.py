@@ -9,12 +9,13 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from types import FrameType
+from typing import Any
 
 from conclave.actors.actor import overrides
 from conclave.actors.audit import HiddenStateAudit
 from conclave.actors.build import rebind
 from conclave.actors.dead_handlers import handler_warnings
-from conclave.actors.growth import describe_growth
+from conclave.actors.growth import probe_growth
 from conclave.actors.model import ActorSystem
 from conclave.actors.predicates import always_none_error
 from conclave.actors.process import REQUEST_NUMBERS
@@ -112,10 +113,8 @@ def _reject_unsupported(request: Request, engine: str) -> None:
         unsupported.append(f"--engine {engine}")
     if unsupported:
         feature = _MODEL_ONLY_FEATURES.get(unsupported[0].split()[-1].removeprefix("--"), "can be given to a solver")
-        raise UsageError(
-            f"{unsupported[0]} does not work with an Actor, whose steps only Python can take; a model {feature} "
-            "(conclave help language)"
-        )
+        problem = f"{unsupported[0]} does not work with an Actor, whose steps only Python can take"
+        raise UsageError(f"{problem}; a model {feature} (conclave help language)")
 
 
 def _search(request: Request, engine: str) -> Run:
@@ -183,13 +182,8 @@ def _audit(request: Request, result: Run) -> Run:
     except GaveUp as problem:
         cancel_alarm()
         reason = f"{problem}, while live actors were being compared with the tables"
-        unknown = (
-            replace(v, outcome=Outcome.UNKNOWN, cause=problem.cause, reason=reason, vacuous=None)
-            for v in result.verdicts
-        )
-        verdicts = (
-            new if old.outcome is Outcome.HOLDS else old for old, new in zip(result.verdicts, unknown, strict=True)
-        )
+        changes: Any = {"outcome": Outcome.UNKNOWN, "cause": problem.cause, "reason": reason, "vacuous": None}
+        verdicts = (replace(v, **changes) if v.outcome is Outcome.HOLDS else v for v in result.verdicts)
         return replace(result, verdicts=tuple(verdicts))
     stats = result.figures and replace(result.figures, total=request.deadline.elapsed)
     return replace(result, figures=stats, notes=(*result.notes, _describe_assumptions(result.model)))
@@ -212,23 +206,29 @@ def _describe_assumptions(model: ActorSystem) -> str:
     return f"assumed: {'; '.join(parts)}"
 
 
+def explain_growth(result: Run) -> Run:
+    """If a search ran out of time or memory and some number keeps growing, name it: more time would not help."""
+    assert isinstance(result.model, ActorSystem)
+    numbering, causes = result.model._tables.numbering, {v.cause for v in result.verdicts} & {Cause.TIME, Cause.MEMORY}
+    is_finite = result.figures is not None and result.figures.complete
+    if not causes or is_finite or not (growth := probe_growth(numbering.behavior, numbering.initial)):
+        return result
+    reasons = {cause: f"out of {cause.value}: {growth}" for cause in causes if cause}
+    verdicts = (replace(v, reason=reasons[v.cause]) if v.cause in reasons else v for v in result.verdicts)
+    return replace(result, verdicts=tuple(verdicts))
+
+
 def _reword_reasons(result: Run) -> Run:
     """Rephrase the reasons for actors, which have no rules to add a guard to."""
     assert isinstance(result.model, ActorSystem)
-    numbering, exhausted = result.model._tables.numbering, (Cause.TIME, Cause.MEMORY)
-    growth = numbering.unbounded_reason
-    is_finite = result.figures is not None and result.figures.complete
-    if not growth and not is_finite and any(verdict.cause in exhausted for verdict in result.verdicts):
-        cancel_alarm()
-        deepest = max(numbering.states, key=lambda local: local.depth)
-        growth = describe_growth(numbering.behavior, deepest, is_certain=False)
+    growth = result.model._tables.numbering.unbounded_reason
 
     def reason(verdict: Verdict) -> str:
         if verdict.exceeded == TABLES.name:
             return growth or "the actors keep sending new messages and setting new timers; bound them with is_within"
         if verdict.exceeded == "net":
             return "messages pile up on a link. Bound the links with room=2"
-        return f"out of {verdict.cause.value}: {growth}" if growth and verdict.cause in exhausted else verdict.reason
+        return verdict.reason
 
     verdicts = (replace(v, reason=reason(v)) if v.outcome is Outcome.UNKNOWN else v for v in result.verdicts)
     return replace(result, verdicts=tuple(verdicts), sizes=())
