@@ -1,4 +1,4 @@
-"""The tables in docs/README.md of what holds under which fault, written from the suites.
+"""The tables in docs/algorithms.md of what holds under which fault, written from the suites.
 
 ``python -m tests.test_fault_table`` writes them anew.
 """
@@ -20,7 +20,7 @@ from conclave.runs.election_properties import election_property_names
 from conclave.runs.property_selection import select_properties
 from conclave.runs.verdict import Outcome
 
-PAGE = Path(__file__).parent.parent / "docs" / "README.md"
+PAGE = Path(__file__).parent.parent / "docs" / "algorithms.md"
 BEGIN, END = "<!-- tests/test_fault_table.py writes this part -->\n", "<!-- end of that part -->\n"
 
 COLUMNS = {

@@ -60,7 +60,7 @@ def pages() -> list[HelpSection]:
     for file in sorted(files("conclave").joinpath("docs").iterdir(), key=lambda file: file.name.lower()):
         if file.name.endswith(".md"):
             text = file.read_text("utf-8")
-            topic = "algorithms" if file.name == "README.md" else file.name.removesuffix(".md")
+            topic = "index" if file.name == "README.md" else file.name.removesuffix(".md")
             result.append(HelpSection(topic, text.partition("\n")[0].lstrip("# "), text))
     return result
 
