@@ -68,7 +68,7 @@ def explored(system: TransitionSystem, properties: Sequence[Property], way: str,
     memory = TINY if way == "from disk" else PLENTY
     persistence = {"from disk": Persistence(disk=Path(directory)), "in parts": InParts(Path(directory), sizes=(3,))}
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(module, "compile_model", lambda *_: system)
+        patch.setattr(module, "compile_model", lambda *_, **__: system)
         if way == "skipping":
             patch.setattr(module_of_searches, "SLEEP_SETS_AFTER", 0)
             patch.setattr(module_of_searches, "PARALLEL_FROM", 0)
