@@ -17,7 +17,7 @@ from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
 from conclave.every_n.invariants.goals import translate_predicate
 from conclave.every_n.translation.transitions import translate_rules
-from conclave.every_n.validation.compiled_instance import CompiledInstance, InstanceSize
+from conclave.every_n.validation.compiled_instance import CompiledInstance, InstanceSize, with_size
 from conclave.every_n.validation.errors import Inconclusive, TranslationMismatch
 from conclave.every_n.validation.formula_graph import FormulaGraph
 from conclave.every_n.validation.refinement import RefinementChecker
@@ -27,6 +27,7 @@ from conclave.runs.interpreter import Interpreter
 from tests.frontend import beside_python
 from tests.frontend.programs import program as everyday_program
 from tests.generation.node_programs import NodeProgram, as_state, in_python, node_program
+from tests.generation.typed_programs import typed_program
 from tests.random_cases import cases
 from tests.readings import differences
 
@@ -58,10 +59,11 @@ def compare_formulas(program: NodeProgram, n: int) -> str:
     rules = None
     try:
         rules = translate_rules(program.model_class(), counts_messages=len(program.source) % 2 == 0)
-        instance = CompiledInstance(program.model_class(n=n), rules, InstanceSize(n))
+        instance = CompiledInstance(with_size(program.model_class(), InstanceSize(n)), rules, InstanceSize(n))
         refinement = RefinementChecker(instance, FormulaGraph(rules.vocabulary))
         with suppress(ModelMistake):
             refinement.check_predicate(translate_predicate(rules.vocabulary, program.model_class.claim))
+        refinement.check_initial_states()
         refinement.check_rule(instance.model.rules[0])
     except ModelMistake as mistake:
         assert rules is None and "cannot be translated" in mistake.problem and mistake.position, program.source
@@ -89,6 +91,12 @@ def test_all_readings_agree() -> None:
     total = sum(map(compare, range(FIRST, FIRST + PROGRAMS)), Counter[str]())
     assert total["steps"] > 2 * PROGRAMS, total
     assert total["validated"] > PROGRAMS // 2, total
+
+
+@pytest.mark.parametrize("seed", range(FIRST, FIRST + PROGRAMS // 2))
+def test_formulas_agree_on_every_type(seed: int) -> None:
+    program = typed_program(seed)
+    assert compare_formulas(program, 2) == "validated", program.source
 
 
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + PROGRAMS // 4))

@@ -12,8 +12,9 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake
+from conclave.every_n.translation.formulas import has_quantifier
 from conclave.every_n.translation.records import RecordValue
-from conclave.every_n.translation.signature import NIL, Leaf, N, Term, as_term, has_quantifier
+from conclave.every_n.translation.signature import NIL, Leaf, N, Term, as_term
 from conclave.every_n.translation.transitions import GuardedTransition
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.language import types

@@ -230,13 +230,13 @@ def in_python(plain: Any, node: int) -> State | str:
     return as_state(plain)
 
 
-def node_program(seed: int) -> NodeProgram:
+def node_program(seed: int, header: str = HEADER, leaves: Any = LEAVES, forms: Any = FORMS) -> NodeProgram:
     """The program with this number. Its rule ends by putting its local names into the state."""
     chance, numbers = random.Random(seed), count()
 
     def written(kind: str, depth: int) -> str:
-        is_leaf = kind not in FORMS or (kind in LEAVES and (depth <= 0 or chance.random() < 0.35))
-        form = chance.choice(LEAVES[kind] if is_leaf else FORMS[kind]).replace("$", f"v{next(numbers)}")
+        is_leaf = kind not in forms or (kind in leaves and (depth <= 0 or chance.random() < 0.35))
+        form = chance.choice(leaves[kind] if is_leaf else forms[kind]).replace("$", f"v{next(numbers)}")
         return re.sub(r"<(\w+)>", lambda found: part(found[1], depth - 1), form)
 
     def part(kind: str, depth: int) -> str:
@@ -247,5 +247,5 @@ def node_program(seed: int) -> NodeProgram:
         return "\n".join(written(kind, max(depth, 1) + (kind == "block")) for kind in kinds)
 
     body = "\n".join(["k, b = 0, False", block(chance.randint(1, 3), 2), "self.out = 2 * k + int(b)"])
-    source = HEADER.replace("{body}", textwrap.indent(body, " " * 8)).replace("{claim}", written("bool", 2))
+    source = header.replace("{body}", textwrap.indent(body, " " * 8)).replace("{claim}", written("bool", 2))
     return NodeProgram(source)

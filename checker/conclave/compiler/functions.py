@@ -43,6 +43,7 @@ from conclave.compiler.tabulation import is_float, tabulate
 from conclave.frontend.core import Builtin
 from conclave.language import types
 from conclave.language.data_types import WideSetType
+from conclave.language.rules import IGNORES_BOUNDS
 
 
 def _when(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
@@ -57,7 +58,8 @@ def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
     model = evaluator.model
     shown = {name: parameter.show(model.parameters[name]) for name, parameter in model.declared_parameters.items()}
     evaluator.context.reach(node, condition.leaf)
-    evaluator.context.bound(condition.leaf, node.arguments[0].at.simplified_text(shown))
+    if IGNORES_BOUNDS not in vars(evaluator.model):
+        evaluator.context.bound(condition.leaf, node.arguments[0].at.simplified_text(shown))
     return NONE
 
 

@@ -20,7 +20,8 @@ from conclave.every_n.invariants.lemma_selection import find_unsat_core
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.proof import Proof
 from conclave.every_n.termination.conditions import VerificationCondition
-from conclave.every_n.translation.signature import Term, open_quantifier, subterms
+from conclave.every_n.translation.formulas import open_quantifier, subterms
+from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.validation.errors import NotValidated
 from conclave.smt.certificate import CertificateSubject, header
@@ -34,7 +35,7 @@ FORM_2_TITLE = "; Conclave certificate, form 2: lemmas for every number of nodes
 TERMINATION_TITLE = "; Conclave certificate, form 4: why runs end, for every number of nodes"
 """Title of termination certificates. The measures come from the model, and no formula stands for the property."""
 
-TRANSLATION = "(set-info :source |Conclave, translation 2|)"
+TRANSLATION = "(set-info :source |Conclave, translation 3|)"
 """Version of the translation; it changes whenever the formulas do. Without it, only the lemmas are read."""
 
 PROPERTY = "property"
@@ -49,6 +50,9 @@ OPERATORS = frozenset({
     z3.Z3_OP_SELECT, z3.Z3_OP_STORE, z3.Z3_OP_CONST_ARRAY, z3.Z3_OP_DT_CONSTRUCTOR,
 })  # fmt: skip
 """Operators that a lemma may use, besides ``forall``, ``exists``, ``let`` and the model's functions."""
+
+Discharged = Sequence[tuple[VerificationCondition, Sequence[Lemma]]]
+"""Conditions, each with the lemmas that prove it."""
 
 
 @dataclass(frozen=True)
@@ -65,32 +69,22 @@ class CertifiedFormula:
 
 def invariant_certificate(rules: TranslatedRules, proof: Proof, origin: CertificateSubject) -> str:
     """Return a certificate that the first formula of ``proof`` is an invariant."""
-    return _certificate_text(TITLE, origin, rules, next(iter(proof)), proof, ())
+    return _certificate_text(origin, rules, next(iter(proof)), proof, ())
 
 
 def termination_certificate(
-    rules: TranslatedRules,
-    results: Sequence[tuple[VerificationCondition, Sequence[Lemma]]],
-    proof: Proof,
-    origin: CertificateSubject,
+    rules: TranslatedRules, results: Discharged, proof: Proof, origin: CertificateSubject
 ) -> str:
-    """Return a termination certificate. ``results`` pairs each condition with the lemmas that prove it."""
-    return _certificate_text(TERMINATION_TITLE, origin, rules, None, proof, results)
+    return _certificate_text(origin, rules, None, proof, results)
 
 
 def _certificate_text(
-    title: str,
-    origin: CertificateSubject,
-    rules: TranslatedRules,
-    goal: Lemma | None,
-    proof: Proof,
-    results: Sequence[tuple[VerificationCondition, Sequence[Lemma]]],
+    origin: CertificateSubject, rules: TranslatedRules, goal: Lemma | None, proof: Proof, results: Discharged
 ) -> str:
+    title = TERMINATION_TITLE if goal is None else TITLE
     names = {lemma: f"lemma {k}" for k, lemma in enumerate((lemma for lemma in proof if lemma is not goal), 1)}
     try:
-        formulas = {
-            name: _parse_lemma(rules, lemma.closed.sexpr(), k) for k, (lemma, name) in enumerate(names.items(), 1)
-        }
+        formulas = {names[lemma]: _parse_lemma(rules, lemma.closed.sexpr(), k) for k, lemma in enumerate(names, 1)}
     except z3.Z3Exception:
         raise NotSmtLib("a lemma speaks of a number that formulas do not know exactly") from None
     if goal is not None:
@@ -115,9 +109,7 @@ def verify(
     ``validate``: runs translation validation, given the lemmas.
     """
     stored, stored_tokens = ProofScript.read(text), _tokenize(text)
-    lemmas = [
-        command.partition(" Bool\n")[2][:-1] for keyword, command in commands(text) if _is_lemma(keyword, command)
-    ]
+    lemmas = [line.partition(" Bool\n")[2][:-1] for keyword, line in commands(text) if _is_lemma(keyword, line)]
     formulas = {} if goal is None else {PROPERTY: rename_bound_variables(goal.closed, 0)}
     formulas |= {f"lemma {k + 1}": _parse_lemma(rules, source, k + 1) for k, source in enumerate(lemmas)}
     names = {symbol(name): name for name in formulas}
@@ -224,9 +216,8 @@ def _all_conditions(
     conditions = list(extra)
     for name, lemma in lemmas.items():
         for step in (rules.initially, *rules.steps):
-            conditions.append(
-                VerificationCondition(f"{step.name} keeps: {name}", "", [step.guard, *lemma.violation_after(step)])
-            )
+            violation = [step.guard, *lemma.violation_after(step)]
+            conditions.append(VerificationCondition(f"{step.name} keeps: {name}", "", violation))
     return conditions
 
 

@@ -8,21 +8,21 @@ from typing import Any
 
 import z3
 
-from conclave.base.errors import ModelMistake
+from conclave.base.errors import ModelMistake, Position
 from conclave.every_n.certificate import invariant_certificate, verify
 from conclave.every_n.invariants.goals import history_lemma, translate_goal, translate_lemmas
 from conclave.every_n.invariants.lemma_text import describe_lemma
 from conclave.every_n.invariants.lemmas import CandidateLemmas, Lemma
 from conclave.every_n.invariants.predicates import PredicateSet, predicate_sets
-from conclave.every_n.invariants.proof import Proof, ProofGap, infer_invariant, prove_first
+from conclave.every_n.invariants.proof import Proof, ProofGap, infer_invariant, prove_by_voting, prove_first
 from conclave.every_n.invariants.samples import sample_instances
 from conclave.every_n.invariants.small_instance import describe_example
 from conclave.every_n.invariants.structures import SampledStates
 from conclave.every_n.translation.evidence import PredicateFormula
+from conclave.every_n.translation.formulas import subterms
 from conclave.every_n.translation.ghost_updates import with_histories
 from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.signature import subterms
-from conclave.every_n.translation.transitions import translate_rules
+from conclave.every_n.translation.transitions import is_built_in, translate_rules
 from conclave.every_n.validation.formula_code import has_havoc_values
 from conclave.every_n.validation.validator import Validator
 from conclave.language.lemmas import lemmas_for
@@ -57,9 +57,8 @@ class InvariantProver:
                 break
         self._stated = stated
         self._rules = with_histories(rules)
-        self._history_lemmas = [
-            history_lemma(rules.vocabulary, history) for history in rules.vocabulary.histories.values()
-        ]
+        vocabulary = rules.vocabulary
+        self._history_lemmas = [history_lemma(vocabulary, history) for history in vocabulary.histories.values()]
 
     def prove(self, function: Callable[[Any], bool]) -> Proof | ProofGap:
         """Return a proof, or the step at which it fails. Lemmas are inferred if the model states none."""
@@ -74,6 +73,8 @@ class InvariantProver:
             raise ModelMistake(problem, "say why it does, in methods marked with @lemma", position_of(function))
         if any(kind.element for leaf in self._rules.leaves.values() for kind in (*leaf.keys, leaf.value)):
             return prove_first(self._rules, [goal])  # no lemmas are guessed about sets in records or messages
+        if proof := prove_by_voting(self._rules, goal, MIN_NODES_WITH_MAJORITIES):
+            return proof
         for candidates in self._candidate_sources(goal):
             result = infer_invariant(self._rules, goal, candidates, max(MIN_NODES, self._max_node_variables))
             if not isinstance(result, ProofGap):
@@ -91,6 +92,15 @@ class InvariantProver:
         lemmas = [] if step.is_first else [self._goal(function), *self._stated_lemmas(function)]
         return describe_example(self._rules, [step.guard, *gap.lemma.violation_after(step)], lemmas) or ""
 
+    def inexact_position(self, gap: ProofGap) -> Position | None:
+        """Return a place in the failing step that depends on a count whose exact value the formulas lack."""
+        for step in (step for step in self._rules.steps if step.name == gap.step):
+            writes = (write for writes in step.writes.values() for write in writes)
+            for condition, position in (*step.requirements, *((write.condition, write.position) for write in writes)):
+                if has_havoc_values(condition, ignore_determined=True) and not is_built_in(position):
+                    return position
+        return None
+
     def validate(self, function: Callable[[Any], bool], proof: Proof) -> str:
         """Run translation validation, and describe the checks that passed. Raises ``NotValidated``."""
         goal, *lemmas = proof
@@ -99,9 +109,8 @@ class InvariantProver:
         return summary
 
     def _validate(self, function: Callable[[Any], bool], goal: Lemma, lemmas: Sequence[Lemma]) -> str:
-        summary = self._validator.check(
-            [PredicateFormula(goal.closed, function, branches=goal.branches)], [goal, *lemmas]
-        )
+        predicate = PredicateFormula(goal.closed, function, branches=goal.branches)
+        summary = self._validator.check([predicate], [goal, *lemmas])
         self._validator.sampled.check_property(function, goal)
         return summary
 
@@ -129,10 +138,6 @@ class InvariantProver:
     def _predicate_sets(self) -> list[PredicateSet]:
         return predicate_sets(self._rules)
 
-    @property
-    def _min_nodes(self) -> int:
-        return MIN_NODES_WITH_MAJORITIES if self._rules.vocabulary.has_majorities else MIN_NODES
-
     @cached_property
     def _max_node_variables(self) -> int:
         node = self._rules.vocabulary.node_kind
@@ -153,6 +158,5 @@ class InvariantProver:
         return CandidateLemmas(self._predicate_sets, self._samples(with_faults=False), max_literals=5)
 
     def _samples(self, with_faults: bool) -> list[SampledStates]:
-        return list(
-            sample_instances(self._model, self._rules, max(self._min_nodes, self._max_node_variables + 1), with_faults)
-        )
+        min_nodes = MIN_NODES_WITH_MAJORITIES if self._rules.vocabulary.has_majorities else MIN_NODES
+        return [*sample_instances(self._model, self._rules, max(min_nodes, self._max_node_variables + 1), with_faults)]

@@ -13,7 +13,7 @@ from conclave.language.domains import Among, Bool, Map, Range, Var
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, rule, when
 
-_WEIGHTS = tuple(2**i for i in range(32))
+_WEIGHTS: tuple[int, ...] = tuple(2**i for i in range(32))
 MAX_TOPOLOGY_NODES = 6
 """Maximum number of nodes for ``links=any``, which then has 2 ** 15 topologies."""
 
@@ -33,6 +33,11 @@ def _initial_topologies(m: Any) -> Among | None:
         raise UsageError(f"links=any is for {MAX_TOPOLOGY_NODES} nodes at most, not for {m.n}")
     rows = [[(*row, *[False] * (m.n - i)) for row in product((False, True), repeat=i)] for i in range(m.n)]
     return Among(product(*rows))
+
+
+def side_of(model: Any, apart: int, i: int) -> int:
+    """Return the side of node ``i`` in the partition ``apart``: 0 or 1."""
+    return apart // _WEIGHTS[i] % 2
 
 
 class Partitions(Crashes):
@@ -92,7 +97,7 @@ class Partitions(Crashes):
             self.partitions_left -= 1
         for i in self.Node:
             for j in self.Node:
-                if apart // _WEIGHTS[i] % 2 != apart // _WEIGHTS[j] % 2:
+                if side_of(self, apart, i) != side_of(self, apart, j):
                     self.break_link(i, j)
 
     @fault(i=Crashes.Node, j=Crashes.Node)

@@ -203,6 +203,10 @@ def when(condition: bool) -> None:
         raise Disabled
 
 
+IGNORES_BOUNDS = "__ignores_bounds__"
+"""Attribute of a model that is compiled without the bounds of ``within``."""
+
+
 def within(condition: bool) -> None:
     """A bound of the model: it stops if ``condition`` is false, although the algorithm would continue.
 

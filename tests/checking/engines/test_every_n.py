@@ -12,6 +12,7 @@ from conclave.models.raft_members import RaftMembers
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.every_n.small_models import Heir, TwoFromFiveOn
+from tests.random_models import RandomModel
 
 
 def test_a_proof_reports_its_scope_and_lemmas() -> None:
@@ -40,3 +41,90 @@ def test_time_runs_out() -> None:
 def test_models_that_cannot_be_translated_are_refused_with_the_line() -> None:
     with pytest.raises(ModelMistake, match=r"raft_members.py:\d+:\d+: .*append.* cannot be translated for every n"):
         run_engine(Request(RaftMembers(), "raft-members"), "every-n")
+
+
+DRAFT = """\
+from dataclasses import dataclass
+from typing import NamedTuple
+from conclave import *
+class Ask(NamedTuple):
+    term: int
+class Grant(NamedTuple):
+    term: int
+class Loud(Ask):
+    def __eq__(self, other): return True
+class Odd(int):
+    def __gt__(self, other): return True
+ODD = Odd(0)
+class M(Election):
+    Node = Election.Node
+    term, votes, leads = Map(Node, int), Map(Node, Set(Node)), Map(Node, Bool)
+    voted = Map(Node, Optional(Node))
+    net = Network(Node, carries=Ask | Grant)
+    @rule(i=Node)
+    def stand(self, i):
+        within(self.term[i] < 1)
+        {statement}
+        self.term[i], self.voted[i], self.votes[i], self.leads[i] = self.term[i] + 1, i, {{i}}, False
+        for j in self.Node:
+            if j != i:
+                self.net.send(i, j, Ask(self.term[i]))
+    @receive(net)
+    def handle(self, i, sender, message):
+        match message:
+            case Ask(term) if term > self.term[i]:
+                self.term[i], self.voted[i], self.votes[i], self.leads[i] = term, sender, set(), False
+                self.net.send(i, sender, Grant(term))
+            case Grant(term) if term == self.term[i]:
+                self.votes[i].add(sender)
+                self.leads[i] = {has_won}
+    def is_leader(self, i):
+        return self.leads[i]
+    def term_of(self, i):
+        return self.term[i]
+"""
+
+
+def check_draft(statement: str = "pass", has_won: str = "2 * len(self.votes[i]) > self.n"):
+    model = RandomModel(DRAFT.format(statement=statement, has_won=has_won), ()).model()
+    return run_engine(Request(model, "draft", ["uniqueness"]), "every-n")
+
+
+@pytest.mark.full
+def test_a_draft_with_a_union_of_messages_is_proved() -> None:
+    run = check_draft()
+    assert run.verdict("uniqueness").outcome is Outcome.HOLDS
+    assert any("if Grant(term=t) is on its way from x to y" in note for note in run.notes)
+
+
+@pytest.mark.full
+def test_a_quorum_that_is_too_small_from_six_nodes_on_is_not_proved() -> None:
+    verdict = check_draft(has_won="len(self.votes[i]) >= 3").verdict("uniqueness")
+    assert verdict.outcome is Outcome.UNKNOWN
+    assert ":34:17 depends on a count" in verdict.reason
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        "when(Loud(0) == Ask(1))",
+        "self.net.send(i, i, Loud(0))",
+        "when(ODD > self.term[i])",
+        "later = (self.term[j] for j in self.Node); self.term[i] += 1; when(any(later))",
+    ],
+)
+def test_subclasses_and_stored_generators_are_refused(statement: str) -> None:
+    with pytest.raises(ModelMistake, match=r":21:.* cannot be translated"):
+        check_draft(statement)
+
+
+def test_a_refusal_lists_every_obstacle_once() -> None:
+    statement = "k = self.term[i] * self.term[0]; self.term[i] = k + 1; when(k in [1, 2][1:]); self.votes[i].pop()"
+    with pytest.raises(ModelMistake) as refusal:
+        check_draft(statement, has_won="self.term[i] ** 2 > 1")
+    problems = str(refusal.value).splitlines()[::2]
+    subjects = [
+        problem.split(": ", 1)[1].split(",")[0].removesuffix(" cannot be translated for every n")
+        for problem in problems
+    ]
+    assert subjects == ["self.term[i] * self.term[0]", "self.votes[i].pop()", "self.term[i] ** 2"]

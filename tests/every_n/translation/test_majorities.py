@@ -7,8 +7,9 @@ from itertools import product
 import pytest
 import z3
 
+from conclave.every_n.translation.formulas import open_quantifier
 from conclave.every_n.translation.majorities import axioms, finite_majorities, finite_majority_facts
-from conclave.every_n.translation.signature import N, open_quantifier
+from conclave.every_n.translation.signature import N
 
 
 @pytest.mark.parametrize("n", range(1, 6))

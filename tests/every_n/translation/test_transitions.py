@@ -111,6 +111,5 @@ def test_formulas_of_random_rules_allow_what_the_interpreter_does() -> None:
     assert compared > cases(100)
 
 
-def test_an_untranslatable_built_in_fault_is_named_without_a_line() -> None:
-    with pytest.raises(ModelMistake, match=r"^the step partition cannot be translated for every n"):
-        translate_rules(Raft(partitions=1))
+def test_partitions_are_translated() -> None:
+    assert "partition" in [step.name for step in translate_rules(Raft(partitions=1)).steps]

@@ -44,6 +44,7 @@ class EveryNEngine(Engine):
         return formula is None
 
     def check(self, request: Request) -> Run:
+        from conclave.every_n.obstacles import with_all_obstacles
         from conclave.every_n.prover import InvariantProver
         from conclave.smt.solvers import session
 
@@ -73,9 +74,10 @@ class EveryNEngine(Engine):
                     verdict, proof_notes = termination.decide(prop)
                     verdicts.append(verdict)
                     notes += proof_notes
-        except ModelMistake:
+        except ModelMistake as mistake:
             _check_predicates(request)
-            raise
+            with session():
+                raise with_all_obstacles(mistake, request.model, [prop.function for prop in invariants]) from None
         except GaveUp as problem:
             stop = stopped_by(problem, request.deadline)
             interrupted = stop.cause is Cause.INTERRUPT
@@ -169,6 +171,8 @@ def _prove_invariant(
         reason = f"no proof found: step {proof.step} may violate {subject}, and no lemma rules this out"
         if state := prover.describe_cti(prop.function, proof):
             reason += f". Before the step: {state}; all else as it begins. If no run gets there, say why in a @lemma"
+        if position := prover.inexact_position(proof):
+            reason += f". {position} depends on a count, of which a proof knows only if it is 0, 1 or a majority"
         return builder.build(prop, Outcome.UNKNOWN, reason, **evidence), []
     try:
         validated = prover.validate(prop.function, proof)

@@ -40,19 +40,15 @@ def lint_model(exploration: Exploration, rule_stats: Sequence[RuleStatistics]) -
             f"{' and '.join(idle)} can be taken forever without changing anything: write when(...) for what a step "
             "waits for, not if (see conclave help guards)"
         )
-    yield from (
-        f"{rule.name} reads {place}"
-        for rule in rules.values()
-        for place in _remote_alive_reads(rule, exploration.model)
-    )
+    for rule in rules.values():
+        yield from (f"{rule.name} reads {place}" for place in _remote_alive_reads(rule, exploration.model))
     disabled = [rules[s.name] for s in rule_stats if s.name in rules and s.enabled == 0 and exploration.is_complete]
     yield from (f"{rule.name} is never enabled: {why}" for rule in disabled for why in _late_guard(rule))
     yield from _faults_without_super(exploration.model)
     yield from vacuous_invariants(exploration)
     yield from _missing_followers(exploration)
-    yield from _steps_of_crashed_nodes(
-        [rule for rule in rules.values() if _lacks_actor(rule, type(exploration.model))], exploration
-    )
+    actorless = [rule for rule in rules.values() if _lacks_actor(rule, type(exploration.model))]
+    yield from _steps_of_crashed_nodes(actorless, exploration)
 
 
 def _stuttering_rules(rules: Sequence[Rule], exploration: Exploration) -> list[str]:
@@ -112,11 +108,8 @@ def _late_guard(rule: Rule) -> Iterator[str]:
 
 
 def _self_attributes(tree: ast.AST, self_name: str) -> set[str]:
-    return {
-        node.attr
-        for node in ast.walk(tree)
-        if isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name) and node.value.id == self_name
-    }
+    attributes = (node for node in ast.walk(tree) if isinstance(node, ast.Attribute))
+    return {node.attr for node in attributes if isinstance(node.value, ast.Name) and node.value.id == self_name}
 
 
 def _faults_without_super(model: Model) -> Iterator[str]:
@@ -152,11 +145,8 @@ def _steps_of_crashed_nodes(rules: Sequence[Rule], exploration: Exploration) -> 
     if not rules or not isinstance(model, Crashes) or model.crashes == 0 or not exploration.has_random_access:
         return
     interpreter, last = Interpreter(model), search.representatives or search.states
-    local = [
-        (k, name, value_type)
-        for k, (name, value_type) in enumerate(model.variables.items())
-        if isinstance(value_type, MapType) and value_type.keys == tuple(model.Node) and name not in model.networks
-    ]
+    maps = [(k, name, typ) for k, (name, typ) in enumerate(model.variables.items()) if isinstance(typ, MapType)]
+    local = [(k, name) for k, name, typ in maps if typ.keys == tuple(model.Node) and name not in model.networks]
     reported = set()
     for number in range(0, last, max(last // _SPREAD_SAMPLES, 1)):
         state = exploration.state(number)
@@ -166,9 +156,7 @@ def _steps_of_crashed_nodes(rules: Sequence[Rule], exploration: Exploration) -> 
             outcome = interpreter.perform(state, step)
             if outcome is None or outcome.state is None or step.rule in reported:
                 continue
-            changed = [
-                f"changes {name}[{i}]" for k, name, _ in local for i in down if outcome.state[k][i] != state[k][i]
-            ]
+            changed = [f"changes {name}[{i}]" for k, name in local for i in down if outcome.state[k][i] != state[k][i]]
             sent = [f"sends a message from {message.source}" for message in outcome.sent if message.source in down]
             if changed or sent:
                 reported.add(step.rule)

@@ -15,14 +15,14 @@ from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.patterns import with_patterns
 from conclave.every_n.invariants.rewriting import expand_small_quantifiers, split_equalities
 from conclave.every_n.translation.evidence import PredicateFormula
+from conclave.every_n.translation.formulas import has_quantifier, is_unsat, open_quantifier
 from conclave.every_n.translation.history import History
 from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.signature import ScalarKind, Term, as_term, has_quantifier, is_term, open_quantifier
+from conclave.every_n.translation.signature import ScalarKind, Term, as_term, is_term
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.language.source_positions import position_of
-from conclave.smt.solvers import check
 
 
 def translate_goal(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> Lemma:
@@ -32,9 +32,8 @@ def translate_goal(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> L
 
 def translate_lemmas(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> list[Lemma]:
     names, description = _variable_names(function), (inspect.getdoc(function) or function.__name__).partition("\n")[0]
-    formula = split_equalities(
-        expand_small_quantifiers(translate_predicate(vocabulary, function).formula, vocabulary.kinds)
-    )
+    formula = translate_predicate(vocabulary, function).formula
+    formula = split_equalities(expand_small_quantifiers(formula, vocabulary.kinds))
     lemmas = [_prenex_lemma(vocabulary, part, names) for part in _split_conjuncts(formula)]
     return [replace(lemma, description=description) for lemma in lemmas if not _is_trivial(vocabulary, lemma)]
 
@@ -43,20 +42,16 @@ def _is_trivial(vocabulary: Vocabulary, lemma: Lemma) -> bool:
     """Return whether a quantifier-free lemma follows from the declared types alone."""
     if has_quantifier(lemma.formula):
         return False
-    solver = z3.SimpleSolver()
-    solver.set("rlimit", 10_000)
-    solver.add(*vocabulary.typing(lemma.formula), *(kind.contains(variable) for variable, kind in lemma.variables))
-    solver.add(z3.Not(lemma.formula))
-    return bool(check(solver) == z3.unsat)
+    ranges = (kind.contains(variable) for variable, kind in lemma.variables)
+    return is_unsat(10_000, *vocabulary.typing(lemma.formula), *ranges, z3.Not(lemma.formula))
 
 
 def history_lemma(vocabulary: Vocabulary, history: History) -> Lemma:
     """Return the lemma that a node's current value is recorded in its history variable."""
     node = vocabulary.node_kind
     variable = vocabulary.variable(f"holder of {history.leaf.name}", node)
-    return Lemma(
-        [(variable, node)], history.holds_now(vocabulary, variable), description="What a node holds now, it has held."
-    )
+    formula = history.holds_now(vocabulary, variable)
+    return Lemma([(variable, node)], formula, description="What a node holds now, it has held.")
 
 
 def translate_predicate(

@@ -3,16 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from enum import Enum
+from types import NoneType
+from typing import Any
 
 import z3
 
 from conclave.every_n.invariants.lemmas import Lemma
+from conclave.every_n.translation.enumerations import cases_of
 from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.signature import BOOL, COPIES, NIL, Leaf, ScalarKind, Term
+from conclave.every_n.translation.records import alternatives, is_object
+from conclave.every_n.translation.signature import BOOL, COPIES, NIL, Leaf, ScalarKind, Term, as_bool, is_term
 
 NO_PARTY_NAMES: Mapping[int, str] = {}
 
-_OPERATOR_TEXT = {z3.Z3_OP_EQ: "is", z3.Z3_OP_LT: "<"}
+_OPERATOR_TEXT = {z3.Z3_OP_EQ: "is", z3.Z3_OP_LT: "<", z3.Z3_OP_GE: ">="}
 
 
 def describe_lemma(lemma: Lemma, leaves: Mapping[str, Leaf]) -> str:
@@ -60,9 +65,25 @@ def _format_term(formula: Term, leaves: Mapping[str, Leaf], parties: Mapping[int
         parts = [_format_value(*pair, leaves, parties) for pair in zip(formula.children(), leaf.keys, strict=True)]
     if leaf is not None and leaf.is_network:
         source, target, *message = parts
+        if getattr(leaf.message, "has_classes", False):
+            message = [_format_object(leaf.message.value(formula.children()[2:]), leaves)]
         return f"{' '.join(message)} is on its way from {source} to {target}"
     if leaf is not None:
         return leaf.title + "".join(f"[{part}]" for part in parts)
     if kind in _OPERATOR_TEXT:
         return f"{parts[0]} {_OPERATOR_TEXT[kind]} {parts[1]}"
+    if kind == z3.Z3_OP_DT_CONSTRUCTOR:
+        ((_, member),) = cases_of(formula)
+        return member.name if isinstance(member, Enum) else repr(member)
     return str(formula).rpartition(".")[2]
+
+
+def _format_object(value: Any, leaves: Mapping[str, Leaf]) -> str:
+    """Format a message as its author would write it, such as "Vote(term=t)"."""
+    if not is_object(value):
+        return _format_term(z3.simplify(value), leaves) if is_term(value) else "..."
+    case = next(case for case in alternatives(value) if as_bool(case.condition) is not False)
+    texts = {name: _format_object(field, leaves) for name, field in case.fields.items()}
+    if case.cls in (tuple, NoneType):
+        return f"({', '.join(texts.values())})" if texts else "None"
+    return f"{case.cls.__name__}({', '.join(f'{name}={text}' for name, text in texts.items())})"

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence, Set
 from dataclasses import dataclass
 from functools import cached_property
+from typing import NamedTuple
 
 import numpy as np
 import z3
@@ -15,7 +16,8 @@ from conclave.every_n.invariants.patterns import has_short_pattern, with_pattern
 from conclave.every_n.invariants.predicates import PredicateSet
 from conclave.every_n.invariants.structures import FiniteStructure
 from conclave.every_n.translation.evidence import Branch
-from conclave.every_n.translation.signature import ScalarKind, Term, subterms
+from conclave.every_n.translation.formulas import symbols_in
+from conclave.every_n.translation.signature import ScalarKind, Term
 from conclave.every_n.translation.transitions import GuardedTransition
 from conclave.every_n.translation.writes import mentions
 
@@ -70,6 +72,14 @@ class Lemma:
         return [*self._type_guards, *before, z3.Not(step.after(self.formula))]
 
 
+class _Clause(NamedTuple):
+    """The clause that some predicate in ``mask``, of the set with the index ``group``, differs from ``row``."""
+
+    group: int
+    mask: int
+    row: int
+
+
 class CandidateLemmas:
     """Generates clauses of at most ``max_literals`` literals that hold in all sampled states."""
 
@@ -81,12 +91,9 @@ class CandidateLemmas:
         self._max_literals = max_literals
         self._seen = [np.unique(np.concatenate([_distinct_rows(ps, s) for s in samples])) for ps in predicate_sets]
         # A negated majority predicate would need a Skolem node for each node, and Z3 would not terminate.
-        self._existential_masks = [
-            np.uint64(sum(1 << bit for bit, predicate in enumerate(group.predicates) if z3.is_quantifier(predicate)))
-            for group in predicate_sets
-        ]
-        self._rejected: set[tuple[int, int, int]] = set()
-        self._keys: dict[int, tuple[int, int, int]] = {}
+        self._existential_masks = [np.uint64(_mask(group, z3.is_quantifier)) for group in predicate_sets]
+        self._rejected: set[_Clause] = set()
+        self._keys: dict[int, _Clause] = {}
         self._keep_alive: list[Lemma] = []
         self.trusted: Sequence[Lemma] = ()
         """Lemmas that are inductive in smaller instances. They are proposed first."""
@@ -100,58 +107,54 @@ class CandidateLemmas:
         A clause that mentions state variables which no lemma mentions yet is ranked as if it had one more literal.
         """
         yield from (lemma for lemma in self.trusted if lemma not in lemmas and not _holds(lemma, cti))
+        groups = self._predicate_sets
         mentioned = {name for lemma in lemmas for name in _leaves_in(lemma.formula, cti)}
-        novel = [
-            sum(
-                1 << bit
-                for bit, predicate in enumerate(group.predicates)
-                if not _leaves_in(predicate, cti) <= mentioned
-            )
-            for group in self._predicate_sets
-        ]
-        deferred: list[tuple[int, int, int]] = []
-        unseen = [
-            np.setdiff1d(_distinct_rows(group, cti), seen)
-            for group, seen in zip(self._predicate_sets, self._seen, strict=True)
-        ]
+        novel = [_mask(group, lambda atom: not _leaves_in(atom, cti) <= mentioned) for group in groups]
+        deferred: list[_Clause] = []
+        unseen = [np.setdiff1d(_distinct_rows(group, cti), self._seen[k]) for k, group in enumerate(groups)]
         for size in range(1, self._max_literals + 1):
-            scores: dict[tuple[int, int, int], int] = {}
+            scores: dict[_Clause, int] = {}
             for k, rows in enumerate(unseen):
                 for row in rows:
                     check_deadlines()
-                    # A clause excludes the row and holds in all samples if its mask hits the difference to every seen
-                    # row.
+                    # A clause excludes the row and holds in all samples if its mask hits each difference to a seen row.
                     differences = (self._seen[k] ^ row) & ~(row & self._existential_masks[k])
                     for mask in _hitting_sets(differences, size):
-                        key = (k, mask, int(row) & mask)
+                        key = _Clause(k, mask, int(row) & mask)
                         if key not in self._rejected and key not in scores and _is_minimal(mask, differences):
-                            scores[key] = int(np.count_nonzero(rows & np.uint64(mask) == np.uint64(key[2])))
+                            scores[key] = int(np.count_nonzero(rows & np.uint64(mask) == np.uint64(key.row)))
             ranked = sorted(scores, key=lambda key: -scores[key])
-            yield from map(self._make_clause, [*deferred, *(key for key in ranked if not key[1] & novel[key[0]])])
-            deferred = [key for key in ranked if key[1] & novel[key[0]]]
+            yield from map(self._make_clause, [*deferred, *(key for key in ranked if not key.mask & novel[key.group])])
+            deferred = [key for key in ranked if key.mask & novel[key.group]]
         yield from map(self._make_clause, deferred)
 
     def reject(self, lemma: Lemma) -> None:
         self._rejected.add(self._keys[id(lemma)])
         self.trusted = [other for other in self.trusted if other is not lemma]
 
-    def _make_clause(self, key: tuple[int, int, int]) -> Lemma:
-        """Build the clause stating that some predicate in the mask differs from its value in the row."""
-        k, mask, row = key
-        group = self._predicate_sets[k]
-        parts = [(atom, not row >> bit & 1) for bit, atom in enumerate(group.predicates) if mask >> bit & 1]
-        lemma = Lemma(group.variables, z3.Or([atom if sign else z3.Not(atom) for atom, sign in parts]), parts)
+    def _make_clause(self, key: _Clause) -> Lemma:
+        group = self._predicate_sets[key.group]
+        atoms = enumerate(group.predicates)
+        lemma = clause(group, [(atom, not key.row >> bit & 1) for bit, atom in atoms if key.mask >> bit & 1])
         self._keys[id(lemma)] = key
         self._keep_alive.append(lemma)
         return lemma
+
+
+def clause(group: PredicateSet, literals: Sequence[tuple[Term, bool]]) -> Lemma:
+    return Lemma(group.variables, z3.Or([atom if sign else z3.Not(atom) for atom, sign in literals]), literals)
+
+
+def _mask(group: PredicateSet, is_chosen: Callable[[Term], bool]) -> int:
+    return sum(1 << bit for bit, predicate in enumerate(group.predicates) if is_chosen(predicate))
 
 
 def _holds(lemma: Lemma, states: FiniteStructure) -> bool:
     return bool(np.all(*states.evaluate([lemma.formula], lemma.variables)))
 
 
-def _leaves_in(formula: Term, states: FiniteStructure) -> set[str]:
-    return {term.decl().name() for term in subterms(formula) if z3.is_app(term)} & states.leaves.keys()
+def _leaves_in(formula: Term, states: FiniteStructure) -> Set[str]:
+    return symbols_in(formula) & states.leaves.keys()
 
 
 def _distinct_rows(group: PredicateSet, states: FiniteStructure) -> Rows:

@@ -6,7 +6,8 @@ from collections.abc import Iterator, Sequence
 
 import z3
 
-from conclave.every_n.translation.signature import Term, open_quantifier, subterms
+from conclave.every_n.translation.formulas import open_quantifier, subterms
+from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.writes import mentions
 
 

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import chain, combinations, count, permutations, product
 
 import z3
 
+from conclave.every_n.translation.enumerations import member_terms
 from conclave.every_n.translation.majorities import for_majority
-from conclave.every_n.translation.signature import NIL, Leaf, ScalarKind, Term, as_bool
+from conclave.every_n.translation.records import parts_of
+from conclave.every_n.translation.signature import COPIES, FALSE, NIL, TRUE, Leaf, ScalarKind, Term, as_bool
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.every_n.translation.writes import mentions
+from conclave.language.domains import Integer
 
 MAX_PREDICATES = 63
 """Maximum size of a predicate set. Its truth values must fit into a 64-bit word."""
@@ -39,12 +43,8 @@ def predicate_sets(rules: TranslatedRules) -> list[PredicateSet]:
     vocabulary, letters = rules.vocabulary, _letters("abcdefghijklm")
     node = vocabulary.node_kind
     x, y = vocabulary.variable("x", node), vocabulary.variable("y", node)
-    quorums = [
-        atom
-        for leaf in rules.leaves.values()
-        if leaf.is_set
-        for atom in _majority_atoms(vocabulary, leaf, [[x]] * 2, x)
-    ]
+    sets = [leaf for leaf in rules.leaves.values() if leaf.is_set]
+    quorums = [atom for leaf in sets for atom in _majority_atoms(vocabulary, leaf, [[x]] * 2, x)]
     groups = [_predicate_set(rules, [(x, node), (y, node)], (x, y), [*_binary_atoms(rules, x, y), *quorums])]
     if rules.histories:
         return [*groups, *_history_predicates(rules, x, y)]
@@ -69,32 +69,74 @@ def predicate_sets(rules: TranslatedRules) -> list[PredicateSet]:
 def _history_predicates(rules: TranslatedRules, x: Term, y: Term) -> Iterator[PredicateSet]:
     """Yield a set over two nodes and a value of each other type, and one per history to state uniqueness in a term."""
     vocabulary, node = rules.vocabulary, rules.vocabulary.node_kind
-    key_kinds = {
-        kind: None for leaf in rules.leaves.values() for kind in leaf.keys if kind.low is not None and kind is not node
-    }
+    key_kinds = {kind.bare: None for leaf in rules.leaves.values() for kind in leaf.keys if kind.low is not None}
+    key_kinds.pop(node, None)
     letters = _letters("tuvw")
     named = {kind: vocabulary.variable(next(letters), kind) for kind in key_kinds if _has_several_values(kind)}
     values = {kind: [named.get(kind, kind.low)] for kind in key_kinds} | {node: [x, y]}
     atoms: list[Term] = []
     for leaf in rules.leaves.values():
         if len(leaf.keys) > 1 and leaf.value.sort == z3.BoolSort():
-            keys = [_members(kind) if kind.low is None else values[kind] for kind in leaf.keys]
-            atoms += [leaf(*args) for args in product(*keys) if not leaf.is_network or (args[0] is x and args[1] is y)]
+            keys = [_key_values(kind, values) for kind in leaf.keys]
+            rows = _message_keys(vocabulary, leaf, values) if leaf.is_network else product(*keys)
+            atoms += [leaf(*args) for args in rows]
             atoms += _majority_atoms(vocabulary, leaf, keys, x)
         elif leaf.keys == (node,) and leaf.value in named:
-            atoms += [
-                relation
-                for owner in (x, y)
-                for relation in (leaf(owner) == named[leaf.value], leaf(owner) < named[leaf.value])
-            ]
+            term = named[leaf.value]
+            atoms += [leaf(x) == term, leaf(x) < term, leaf(y) == term, leaf(y) < term]
     variables = [(x, node), (y, node), *((term, kind) for kind, term in named.items())]
     yield _predicate_set(rules, variables, (x, y), atoms)
     z = vocabulary.variable("z", node)
     for history in rules.histories:
         if history.leaf.keys[-1] is node:
-            held = [x, *(named[kind] for kind in history.leaf.keys[1:-1])]
-            variables = [(x, node), (y, node), (z, node), *((named[kind], kind) for kind in history.leaf.keys[1:-1])]
+            terms = [(named[kind.bare], kind) for kind in history.leaf.keys[1:-1]]
+            held, variables = [x, *(term for term, _ in terms)], [(x, node), (y, node), (z, node), *terms]
             yield PredicateSet(variables, [history.leaf(*held, y), history.leaf(*held, z), y == z])
+
+
+def voting_clauses(rules: TranslatedRules) -> Iterator[PredicateSet]:
+    """Yield guesses at the usual argument for votes in terms of type ``int``: premises, followed by a conclusion.
+
+    A node votes once per term, a message or a set of voters witnesses a vote, and a role needs a majority.
+    """
+    vocabulary, node, leaves = rules.vocabulary, rules.vocabulary.node_kind, rules.leaves.values()
+    kind = vocabulary.declared.get(id(Integer))
+    histories = [history for history in rules.histories if history.leaf.keys == (node, kind, node)]
+    if kind is None or not vocabulary.has_majorities:
+        return
+    (x, y, z, w), t = (vocabulary.variable(name, node) for name in "xyzw"), vocabulary.variable("t", kind)
+    sets = [leaf for leaf in leaves if leaf.is_set and leaf.keys == (node, node)]
+    own = [leaf for leaf in leaves if leaf.keys == (node,) and not leaf.value.optional]
+    roles = [atom for leaf in own for atom in _value_atoms(vocabulary, leaf.value, leaf(x), [x])]
+    clauses = [[role, for_majority(w, voters(x, w))] for role in roles for voters in sets]
+    for history in histories:
+        (term, vote), voted = history.tracked, history.leaf
+        clauses += [[voted(x, t, y), voted(x, t, z), y == z], [voted(x, t, y), term(x) >= t]]
+        clauses += [[voted(x, t, y), term(x) == t, vote(x) == y], [term(x) == t, vote(x) == y, voted(x, t, y)]]
+        for premises in ([], *([role] for role in roles)):
+            clauses += [[*premises, voters(x, y), term(x) == t, voted(y, t, x)] for voters in sets]
+        for net in (leaf for leaf in leaves if leaf.is_network and leaf.value is not COPIES):
+            if all(key.low is None or key.bare in (node, kind) for key in net.keys):
+                keys = _message_keys(vocabulary, net, {node: [x, y], kind: [t]})
+                clauses += [[net(*message), voted(x, t, y)] for message in keys]
+    typed = ((x, node), (y, node), (z, node), (t, kind))
+    yield from (PredicateSet([pair for pair in typed if mentions(z3.And(atoms), pair[0])], atoms) for atoms in clauses)
+
+
+def _key_values(kind: ScalarKind, values: Mapping[ScalarKind, Sequence[Term]]) -> list[Term]:
+    return _members(kind) if kind.low is None else [*values[kind.bare], *([NIL] if kind.optional else [])]
+
+
+def _message_keys(
+    vocabulary: Vocabulary, leaf: Leaf, values: Mapping[ScalarKind, Sequence[Term]]
+) -> Iterator[tuple[Term, ...]]:
+    """Yield the keys of the messages from the first to the second node variable. A union has only well-formed ones."""
+    kind, (x, y) = vocabulary.attribute(leaf.variable).kind, values[vocabulary.node_kind]
+    for variant, _ in getattr(kind, "variants", ()) or [(kind, ())]:
+        for parts in product(*(_key_values(part, values) for part in variant.parts)):
+            message = parts if variant is kind else map(z3.simplify, parts_of(kind, variant.value(parts)))
+            if leaf.keys[0] is vocabulary.node_kind:
+                yield x, y, *message
 
 
 def _letters(first: str) -> Iterator[str]:
@@ -117,9 +159,7 @@ def _majority_atoms(vocabulary: Vocabulary, leaf: Leaf, keys: Sequence[Sequence[
 
 
 def _members(kind: ScalarKind) -> list[Term]:
-    if kind.sort == z3.BoolSort():
-        return [z3.BoolVal(True), z3.BoolVal(False)]
-    return [kind.sort.constructor(k)() for k in range(kind.sort.num_constructors())]
+    return [TRUE, FALSE] if kind.sort == z3.BoolSort() else member_terms(kind.sort)
 
 
 def _binary_atoms(rules: TranslatedRules, x: Term, y: Term) -> Iterator[Term]:
@@ -151,36 +191,20 @@ def _predicate_set(
         atoms += [has_passed(start, *pair) for pair in permutations(rest, 2)]  # the cyclic order, seen from start
     for leaf in rules.leaves.values():
         if tuple(leaf.keys) == (node,):
-            atoms += _per_node_atoms(vocabulary, leaf, owners, nodes)
+            if leaf.value.bare in vocabulary.ordered:
+                atoms += [leaf(a) < leaf(b) for a, b in combinations(owners, 2)]
+            atoms += [atom for a in owners for atom in _value_atoms(vocabulary, leaf.value, leaf(a), owners)]
         elif not leaf.keys:
-            atoms += _global_atoms(vocabulary, leaf, owners)
+            atoms += _value_atoms(vocabulary, leaf.value, leaf(), owners)
     return PredicateSet(variables, atoms[:MAX_PREDICATES])
 
 
-def _global_atoms(vocabulary: Vocabulary, leaf: Leaf, owners: Sequence[Term]) -> Iterator[Term]:
-    if leaf.value.sort == z3.BoolSort():
-        yield leaf()
-    elif leaf.value.low is None:
-        yield from (leaf() == member for member in _members(leaf.value))
-    if leaf.value.optional:
-        yield leaf() == NIL
-    if leaf.value.bare is vocabulary.node_kind:
-        yield from (leaf() == owner for owner in owners)
-
-
-def _per_node_atoms(
-    vocabulary: Vocabulary, leaf: Leaf, owners: Sequence[Term], nodes: Sequence[Term]
-) -> Iterator[Term]:
-    node = vocabulary.node_kind
-    if leaf.value.bare in vocabulary.ordered:
-        for a, b in combinations(owners, 2):
-            yield leaf(a) < leaf(b)
-    for a in owners:
-        if leaf.value.sort == z3.BoolSort():
-            yield leaf(a)
-        elif leaf.value.low is None:
-            yield from (leaf(a) == member for member in _members(leaf.value))
-        if leaf.value.optional:
-            yield leaf(a) == NIL
-        if leaf.value.bare is node:
-            yield from (leaf(a) == b for b in owners)
+def _value_atoms(vocabulary: Vocabulary, kind: ScalarKind, value: Term, owners: Sequence[Term]) -> Iterator[Term]:
+    if kind.sort == z3.BoolSort():
+        yield value
+    elif kind.low is None:
+        yield from (value == member for member in _members(kind))
+    if kind.optional:
+        yield value == NIL
+    if kind.bare is vocabulary.node_kind:
+        yield from (value == owner for owner in owners)

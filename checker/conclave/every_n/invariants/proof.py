@@ -11,7 +11,8 @@ from dataclasses import dataclass
 from itertools import islice
 
 from conclave.every_n.invariants.lemma_selection import LemmaSelector
-from conclave.every_n.invariants.lemmas import CandidateLemmas, Lemma
+from conclave.every_n.invariants.lemmas import CandidateLemmas, Lemma, clause
+from conclave.every_n.invariants.predicates import voting_clauses
 from conclave.every_n.invariants.small_instance import SmallInstance
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 
@@ -40,7 +41,7 @@ def infer_invariant(rules: TranslatedRules, goal: Lemma, candidates: CandidateLe
     result: Proof | ProofGap | None = None
     for n in (nodes, nodes + 2) if has_majorities else range(nodes, nodes + MAX_INSTANCES):
         instance = SmallInstance(rules, n)
-        gap = _strengthen(rules, lemmas, candidates, instance)
+        gap = _strengthen(lemmas, candidates, instance)
         if gap is not None:
             return gap
         candidates.trusted = lemmas[1:]
@@ -53,6 +54,24 @@ def infer_invariant(rules: TranslatedRules, goal: Lemma, candidates: CandidateLe
     return result
 
 
+def prove_by_voting(rules: TranslatedRules, goal: Lemma, nodes: int) -> Proof | None:
+    """Try the largest subset of ``voting_clauses`` that is inductive with ``nodes`` nodes. This needs no samples."""
+    guesses = [(guess, guess.predicates[-1]) for guess in voting_clauses(rules)]
+    lemmas = [clause(guess, [(atom, atom is conclusion) for atom in guess.predicates]) for guess, conclusion in guesses]
+    if not lemmas:
+        return None
+    instance, before = SmallInstance(rules, max(nodes, rules.vocabulary.min_nodes)), 0
+    lemmas = [goal, *(lemma for lemma in lemmas if instance.counterexample(rules.initially, lemma, []) is None)]
+    while before != (before := len(lemmas)):
+        for lemma in reversed(lemmas.copy()):
+            if any(instance.counterexample(step, lemma, lemmas) is not None for step in rules.steps):
+                if lemma is goal:
+                    return None
+                lemmas.remove(lemma)
+    result = prove_first(rules, _used_lemmas(rules, lemmas, instance))
+    return None if isinstance(result, ProofGap) else result
+
+
 def _used_lemmas(rules: TranslatedRules, lemmas: Sequence[Lemma], instance: SmallInstance) -> list[Lemma]:
     """Return the first lemma and the lemmas that its proof in ``instance`` depends on."""
     used = [lemmas[0]]
@@ -63,13 +82,11 @@ def _used_lemmas(rules: TranslatedRules, lemmas: Sequence[Lemma], instance: Smal
     return used
 
 
-def _strengthen(
-    rules: TranslatedRules, lemmas: list[Lemma], candidates: CandidateLemmas, instance: SmallInstance
-) -> ProofGap | None:
+def _strengthen(lemmas: list[Lemma], candidates: CandidateLemmas, instance: SmallInstance) -> ProofGap | None:
     """Add and drop lemmas until they are inductive in ``instance``. Return a gap if the goal cannot be preserved."""
     worklist = list(lemmas)
     while worklist:
-        step = _block_ctis(rules, worklist[0], lemmas, worklist, candidates, instance)
+        step = _block_ctis(lemmas, worklist, candidates, instance)
         if step is None:
             worklist.pop(0)
         elif worklist[0] is lemmas[0]:
@@ -82,21 +99,15 @@ def _strengthen(
 
 
 def _block_ctis(
-    rules: TranslatedRules,
-    lemma: Lemma,
-    lemmas: list[Lemma],
-    worklist: list[Lemma],
-    candidates: CandidateLemmas,
-    instance: SmallInstance,
+    lemmas: list[Lemma], worklist: list[Lemma], candidates: CandidateLemmas, instance: SmallInstance
 ) -> GuardedTransition | None:
-    """Add lemmas that block the CTIs of ``lemma``. Return a step with a CTI that cannot be blocked, or None."""
+    """Add lemmas that block the CTIs of ``worklist[0]``. Return a step with a CTI that cannot be blocked."""
+    rules, lemma = instance.rules, worklist[0]
     if instance.counterexample(rules.initially, lemma, []) is not None:
         return rules.initially
     for step in rules.steps:
         while (cti := instance.counterexample(step, lemma, lemmas)) is not None:
-            best = _best_candidate(
-                rules, islice(candidates.excluding(cti, lemmas), CANDIDATES_PER_CTI), lemmas, instance
-            )
+            best = _best_candidate(islice(candidates.excluding(cti, lemmas), CANDIDATES_PER_CTI), lemmas, instance)
             if best is None:
                 return step
             lemmas.append(best)
@@ -104,11 +115,9 @@ def _block_ctis(
     return None
 
 
-def _best_candidate(
-    rules: TranslatedRules, candidates: Iterable[Lemma], lemmas: Sequence[Lemma], instance: SmallInstance
-) -> Lemma | None:
+def _best_candidate(candidates: Iterable[Lemma], lemmas: Sequence[Lemma], instance: SmallInstance) -> Lemma | None:
     """Return the first candidate that is inductive relative to ``lemmas``, or else the first that holds initially."""
-    first = None
+    first, rules = None, instance.rules
     for lemma in candidates:
         if instance.counterexample(rules.initially, lemma, []) is None:
             first = first or lemma

@@ -7,8 +7,9 @@ from collections.abc import Mapping
 import z3
 
 from conclave.every_n.invariants.patterns import is_matchable
+from conclave.every_n.translation.formulas import conjuncts, has_quantifier, open_quantifier
 from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.signature import ScalarKind, Term, conjuncts, has_quantifier, open_quantifier
+from conclave.every_n.translation.signature import ScalarKind, Term
 from conclave.every_n.translation.writes import mentions
 
 MAX_EXPANDED_VALUES = 3

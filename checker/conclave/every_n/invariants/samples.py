@@ -13,6 +13,8 @@ from conclave.every_n.invariants.sampling import StateSample
 from conclave.every_n.invariants.structures import SampledStates, ValueColumn
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.language.model import Model
+from conclave.language.rules import IGNORES_BOUNDS
+from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Size, open_sizes, resized
 from conclave.runs.absolute_counters import absolute_model
 from conclave.smt.batch import BatchEvaluator, Rows
 from conclave.smt.limits import Limits
@@ -28,6 +30,8 @@ RUNS = 300
 STEPS_PER_NODE = 20
 """History variables need whole runs: ``RUNS`` random runs are sampled, with this many steps per node."""
 
+INT_LIMIT = 8
+
 FAULT_BUDGET = 2
 """Number of times that each fault may occur in a sampled instance."""
 
@@ -36,18 +40,21 @@ def sample_instances(
     model: Model, rules: TranslatedRules, nodes: int, with_faults: bool = False
 ) -> Iterator[SampledStates]:
     """Yield reachable states of the instances with up to ``nodes`` nodes and a small fault budget."""
-    budgets = {
-        name: FAULT_BUDGET
-        for name, parameter in model.declared_parameters.items()
-        if parameter.unlimited and (with_faults or not 0 <= model.parameters[name] <= FAULT_BUDGET)
-    }
+    faults = [name for name, parameter in model.declared_parameters.items() if parameter.unlimited]
+    budgets = [name for name in faults if with_faults or not 0 <= model.parameters[name] <= FAULT_BUDGET]
+    int_limit = max(INT_LIMIT, rules.vocabulary.min_int_limit)
     for n in range(rules.vocabulary.min_nodes, max(nodes, rules.vocabulary.min_nodes) + 1):
         small = type(model)(**{**model.parameters, "n": n})
         for name in budgets:
             with suppress(ConclaveError):
                 small = type(model)(**{**small.parameters, name: FAULT_BUDGET})
+        small = absolute_model(small) if rules.histories else small
+        if Size(INT_SIZE) in open_sizes(small):  # a proof ignores bounds, so lemmas must hold beyond them
+            with suppress(ConclaveError):
+                small = resized(small, dict.fromkeys((INT_SIZE, NEGATIVE_INT_SIZE), int_limit))
+            vars(small)[IGNORES_BOUNDS] = True
         if rules.histories:
-            yield _sample_runs(absolute_model(small), rules)
+            yield _sample_runs(small, rules)
             continue
         batches = BatchEvaluator(compile_model(small, []))
         sample = StateSample(batches, MAX_STATES, Limits())
@@ -70,9 +77,8 @@ def _sample_runs(model: Model, rules: TranslatedRules) -> SampledStates:
         levels.append(rows)
         predecessors.append(last[survivors])
         last = np.arange(len(rows)) + sum(map(len, levels[:-1]))
-    return SampledStates(
-        model, _variable_values(batches, np.concatenate(levels)), rules, np.concatenate(predecessors).tolist()
-    )
+    values = _variable_values(batches, np.concatenate(levels))
+    return SampledStates(model, values, rules, np.concatenate(predecessors).tolist())
 
 
 def _variable_values(batches: BatchEvaluator, rows: Rows) -> dict[str, ValueColumn]:

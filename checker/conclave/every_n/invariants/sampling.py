@@ -107,14 +107,9 @@ class StateSample:
         system = self.batches.system
         if count_initial(system.model) <= MAX_INITIAL_STATES:
             return self.batches.rows(system.initial_states())
-        states = [
-            state
-            for state in (self._random_state() for _ in range(MAX_INITIAL_STATES))
-            if system.model.may_start(state)
-        ]
-        return self.batches.rows(
-            map(system.encode, states or islice(system.model.initial_states(), MAX_INITIAL_STATES))
-        )
+        states = [*filter(system.model.may_start, (self._random_state() for _ in range(MAX_INITIAL_STATES)))]
+        states = states or [*islice(system.model.initial_states(), MAX_INITIAL_STATES)]
+        return self.batches.rows(map(system.encode, states))
 
     def _random_state(self) -> State:
         return tuple(self._random_initial_value(values) for values in self.batches.system.model.initial_values.values())
@@ -140,9 +135,8 @@ class StateSample:
         if isinstance(value_type, types.FifoType):
             return tuple(self._random_value(value_type.element_type) for _ in range(randint(value_type.capacity + 1)))
         if isinstance(value_type, types.BagType):
-            return value_type.canonical(
-                [self._random_value(value_type.element_type) for _ in range(randint(value_type.most + 1))]
-            )
+            size = randint(value_type.most + 1)
+            return value_type.canonical([self._random_value(value_type.element_type) for _ in range(size)])
         if isinstance(value_type, types.SetType):
             return value_type.join((int(randint(value_type.size)),))
         return value_type.at(int(randint(value_type.size)))

@@ -13,18 +13,10 @@ from conclave.base.deadline import GaveUp, check_deadlines
 from conclave.every_n.invariants.lemma_text import describe_state
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.structures import CounterexampleToInduction
+from conclave.every_n.translation.enumerations import member_terms
+from conclave.every_n.translation.formulas import open_quantifier, outermost_quantifiers, subterms
 from conclave.every_n.translation.majorities import MAJORITY, finite_majorities, finite_majority_facts
-from conclave.every_n.translation.signature import (
-    FALSE,
-    NIL,
-    TRUE,
-    N,
-    ScalarKind,
-    Term,
-    open_quantifier,
-    outermost_quantifiers,
-    subterms,
-)
+from conclave.every_n.translation.signature import FALSE, NIL, TRUE, ScalarKind, Term
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.language.party import OneParty
 from conclave.smt.solvers import check
@@ -61,13 +53,11 @@ class SmallInstance:
     """An instance with a fixed number of nodes, in which quantifiers are expanded into cases."""
 
     def __init__(self, rules: TranslatedRules, nodes: int) -> None:
-        self._rules = rules
-        counter_bounds = [(kind.high, z3.IntVal(COUNTER_VALUES)) for kind in rules.vocabulary.unbounded]
-        self._nodes, self._sizes = nodes, [(N, z3.IntVal(nodes)), *counter_bounds]
+        self.rules = rules
+        sizes = rules.vocabulary.sizes(nodes, COUNTER_VALUES)
+        self._nodes, self._sizes = nodes, [(name, z3.IntVal(size)) for name, size in sizes.items()]
         declared = rules.vocabulary.declared.values()
-        self._ranges: dict[ScalarKind, Sequence[int]] = {
-            kind: range(self._number(kind.low), self._number(kind.high)) for kind in declared
-        }
+        self._ranges = {kind: range(self._number(kind.low), self._number(kind.high)) for kind in declared}
         self._numbers = sorted({number for numbers in self._ranges.values() for number in numbers})
         self._flags: dict[tuple[object, ...], Term] = {}
         self._solver = z3.SimpleSolver()
@@ -75,7 +65,7 @@ class SmallInstance:
 
     @property
     def parties(self) -> dict[int, str]:
-        vocabulary = self._rules.vocabulary
+        vocabulary = self.rules.vocabulary
         return {
             number: party.title if isinstance(party, OneParty) else f"{party.title} {k}"
             for party in vocabulary.cls.declared_parties.values()
@@ -93,7 +83,7 @@ class SmallInstance:
             raise GaveUp(f"Z3 gave up: {self._solver.reason_unknown()}")
         if result == z3.unsat:
             return None
-        return CounterexampleToInduction(self._solver.model(), self._nodes, self._rules.leaves, self._ranges)
+        return CounterexampleToInduction(self._solver.model(), self._nodes, self.rules.leaves, self._ranges)
 
     def nearest_state(self, formulas: Sequence[Term], assumed: Sequence[Lemma]) -> list[tuple[Term, Term]] | None:
         """Return a state that satisfies ``formulas`` and ``assumed``, as (entry, value) pairs, or None.
@@ -108,12 +98,12 @@ class SmallInstance:
         if check(self._solver, *assumptions) != z3.sat:
             return None
         changed = []
-        for leaf in (leaf for leaf in self._rules.leaves.values() if leaf not in self._rules.identifiers):
+        for leaf in (leaf for leaf in self.rules.leaves.values() if leaf not in self.rules.identifiers):
             ranges = [self._kind_values(kind) for kind in leaf.keys]
             for keys in product(*ranges) if prod(map(len, ranges)) <= MAX_ENTRIES else ():
                 check_deadlines()
                 place = leaf(*keys)
-                is_initial = self._ground(place == self._rules.initially.after(place))
+                is_initial = self._ground(place == self.rules.initially.after(place))
                 if check(self._solver, *assumptions, is_initial) == z3.sat:
                     assumptions.append(is_initial)
                 elif check(self._solver, *assumptions) == z3.sat:
@@ -231,10 +221,10 @@ class SmallInstance:
                 sets += [z3.Store(subset, element, TRUE) for subset in sets]
             return sets
         if sort != z3.IntSort():
-            return [sort.constructor(k)() for k in range(sort.num_constructors())]
+            return member_terms(sort)
         if name == str(MAJORITY):
             return [z3.IntVal(k) for k in range(len(finite_majorities(self._nodes)))]
-        kind = self._rules.vocabulary.kinds[name]
+        kind = self.rules.vocabulary.kinds[name]
         none = [NIL] if kind.optional else []
         return [*none, *(z3.IntVal(number) for number in self._ranges.get(kind.bare, self._numbers))]
 

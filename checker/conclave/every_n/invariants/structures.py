@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence
-from enum import Enum
 from functools import cache, reduce
 from typing import Any
 
@@ -12,12 +11,15 @@ import numpy as np
 import z3
 from numpy.typing import NDArray
 
+from conclave.every_n.translation.enumerations import member_terms
+from conclave.every_n.translation.formulas import with_sizes
 from conclave.every_n.translation.history import History
 from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.signature import Leaf, N, ScalarKind, Term
+from conclave.every_n.translation.signature import Leaf, N, ScalarKind, Term, members_of
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
 from conclave.language import types
+from conclave.language.data_types import LiteralType
 from conclave.language.ever_sent import SentSetType
 from conclave.language.model import Model
 from conclave.language.types import Plain
@@ -42,7 +44,7 @@ _AXES = -1
 class FiniteStructure(ABC):
     """States with a fixed number of ``nodes``, in which each integer type has the values in ``ranges``."""
 
-    def __init__(self, nodes: int, leaves: Mapping[str, Leaf], ranges: dict[ScalarKind, Sequence[int]]) -> None:
+    def __init__(self, nodes: int, leaves: Mapping[str, Leaf], ranges: dict[ScalarKind, range]) -> None:
         self.nodes = nodes
         self.leaves = leaves
         self.ranges = ranges
@@ -122,6 +124,11 @@ _OPERATIONS: dict[int, Any] = {
     z3.Z3_OP_GT: np.greater,
     z3.Z3_OP_GE: np.greater_equal,
     z3.Z3_OP_ADD: lambda *parts: sum(parts),
+    z3.Z3_OP_DISTINCT: np.not_equal,
+    z3.Z3_OP_SUB: lambda *parts: reduce(np.subtract, parts),
+    z3.Z3_OP_UMINUS: np.negative,
+    z3.Z3_OP_IDIV: np.floor_divide,
+    z3.Z3_OP_MOD: np.mod,
     z3.Z3_OP_MUL: lambda a, b: a * b,
 }
 """The operators that occur in predicates and properties."""
@@ -136,49 +143,47 @@ class SampledStates(FiniteStructure):
     def __init__(
         self, model: Model, states: Mapping[str, ValueColumn], rules: TranslatedRules, parents: Sequence[int] = ()
     ) -> None:
-        needed = {leaf.variable for leaf in rules.leaves.values()}
-        entries = {
-            name: [tuple(entries_of(model.variables[name], value)) for value in values]
-            for name, (values, _) in states.items()
-            if name in needed
-        }
+        needed = {leaf.variable for leaf in rules.leaves.values()} & states.keys()
+        entries = {name: [tuple(entries_of(model.variables[name], v)) for v in states[name][0]] for name in needed}
         declared = [leaf for leaf in rules.leaves.values() if leaf.variable in entries]
         super().__init__(int(model.parameters["n"]), rules.leaves, {})
         self._find_ranges(rules.vocabulary, declared, entries)
         self._tables: dict[str, Values] = {}
         for leaf in declared:
             position = [part.name for part in _sibling_leaves(rules.vocabulary, leaf)].index(leaf.name)
-            values = np.stack([self._table(leaf, position, entry) for entry in entries[leaf.variable]])
+            values = self._table(leaf, position, entries[leaf.variable])
             self._tables[leaf.name] = values[states[leaf.variable][1]]
         for history in rules.histories:
             self._tables[history.leaf.name] = self._history_table(history, parents)
 
     def _find_ranges(self, vocabulary: Vocabulary, leaves: Sequence[Leaf], entries: dict[str, list[Entries]]) -> None:
         """Set the range of each type. An unbounded counter ranges up to its largest sampled value."""
-        largest = dict.fromkeys(vocabulary.unbounded, 0)
+        largest, smallest = dict.fromkeys(vocabulary.unbounded, 0), 0
         for variable, first in {leaf.variable: leaf for leaf in leaves}.items():
             parts = _sibling_leaves(vocabulary, first)
             kinds = [kind.bare for kind in (*parts[0].keys, *(leaf.value for leaf in parts))]
             for entry in entries[variable]:
                 for keys, values in entry:
                     for kind, number in zip(kinds, (*keys, *values), strict=True):
-                        if kind in largest:
-                            largest[kind] = max(largest[kind], number)
-        sizes = [(N, z3.IntVal(self.nodes)), *((kind.high, z3.IntVal(end + 1)) for kind, end in largest.items())]
+                        if kind in largest and number != NONE:
+                            largest[kind], smallest = max(largest[kind], abs(number)), min(smallest, number)
+        sizes = self._sizes = {N: self.nodes, **{kind.high: end + 1 for kind, end in largest.items()}}
         for kind in vocabulary.declared.values():
-            low, high = (z3.simplify(z3.substitute(bound, *sizes)).as_long() for bound in (kind.low, kind.high))
-            self.ranges[kind] = range(low, high)
+            low, high = (with_sizes(bound, sizes).as_long() for bound in (kind.low, kind.high))
+            self.ranges[kind] = range(max(low, smallest) if kind in largest else low, high)
 
-    def _table(self, leaf: Leaf, part: int, entries: Entries) -> Values:
-        sizes = [self._size(kind) for kind in leaf.keys]
-        table: Values = np.zeros(sizes, np.bool_ if leaf.value.sort == z3.BoolSort() else np.int64)
-        for keys, values in entries:
-            table[tuple(int(self._index(kind, key)) for kind, key in zip(leaf.keys, keys, strict=True))] = values[part]
+    def _table(self, leaf: Leaf, part: int, values: Sequence[Entries]) -> Values:
+        """Return the function's table for each of the distinct ``values`` of its variable."""
+        dtype = np.bool_ if leaf.value.sort == z3.BoolSort() else np.int64
+        table: Values = np.zeros([len(values), *map(self._size, leaf.keys)], dtype)
+        if rows := [(k, parts[part], *keys) for k, entries in enumerate(values) for keys, parts in entries]:
+            owners, results, *keys = np.array(rows, np.int64).T
+            table[(owners, *map(self._index, leaf.keys, keys))] = results
         return table
 
     def _size(self, kind: ScalarKind) -> int:
         if kind.low is None:
-            return 2 if kind.sort == z3.BoolSort() else int(kind.sort.num_constructors())
+            return len(members_of(kind.sort))
         return len(self.ranges[kind.bare]) + (kind.optional is not None)
 
     def _index(self, kind: ScalarKind, key: Values) -> Values:
@@ -203,7 +208,7 @@ class SampledStates(FiniteStructure):
         return table
 
     def constant(self, term: Term) -> int:
-        return self.nodes if term.eq(N) else NONE
+        return self._sizes.get(term, NONE)
 
     def lookup(self, leaf: Leaf, keys: Sequence[Values]) -> Values:
         table = self._tables[leaf.name]
@@ -229,9 +234,13 @@ def entries_of(typ: Any, value: Any) -> Iterator[tuple[tuple[int, ...], tuple[in
                 yield (*numbers_of(typ.domain, key), *keys), values
     elif isinstance(typ, types.SetType | types.FifoType | types.BagType | SentSetType):
         for element in value:
-            yield numbers_of(typ.domain if isinstance(typ, SentSetType) else typ.element_type, element), (1,)
+            yield numbers_of(element_type(typ), element), (1,)
     else:
         yield (), numbers_of(typ, value)
+
+
+def element_type(collection: Any) -> Any:
+    return collection.domain if isinstance(collection, SentSetType) else collection.element_type
 
 
 def queues_in(typ: Any, value: Any) -> Iterator[tuple[tuple[int, ...], Any, Any]]:
@@ -247,25 +256,30 @@ def queues_in(typ: Any, value: Any) -> Iterator[tuple[tuple[int, ...], Any, Any]
 def numbers_of(typ: Any, value: Any) -> tuple[Any, ...]:
     """Flatten a value to integers. A set becomes a frozenset of integers."""
     if isinstance(typ, types.OptionalType) and not typ.is_scalar:
-        return (
-            int(value is not None),
-            *numbers_of(typ.element_type, typ.element_type.first if value is None else value),
-        )
+        inner = typ.element_type
+        return (int(value is not None), *numbers_of(inner, inner.first if value is None else value))
     if isinstance(typ, types.RecordType):
         return tuple(number for part, item in zip(typ.types, value, strict=True) for number in numbers_of(part, item))
+    if is_enumeration(typ):
+        return (typ.index(value),)
     if value is None:
         return (NONE,)
     if isinstance(typ, types.SetType):
         return (frozenset(number for item in value for number in numbers_of(typ.element_type, item)),)
-    return (list(type(value)).index(value) if isinstance(value, Enum) else int(value),)
+    return (int(value),)
+
+
+def is_enumeration(typ: types.Type) -> bool:
+    """Return whether the formulas give a type an enumeration sort, whose values are numbered as in ``typ.index``."""
+    if isinstance(typ, types.OptionalType):
+        return isinstance(typ.element_type, types.BoolType) or is_enumeration(typ.element_type)
+    return isinstance(typ, types.EnumType | LiteralType)
 
 
 class CounterexampleToInduction(FiniteStructure):
     """A single state, read from a Z3 model."""
 
-    def __init__(
-        self, model: Any, nodes: int, leaves: Mapping[str, Leaf], ranges: dict[ScalarKind, Sequence[int]]
-    ) -> None:
+    def __init__(self, model: Any, nodes: int, leaves: Mapping[str, Leaf], ranges: dict[ScalarKind, range]) -> None:
         super().__init__(nodes, leaves, ranges)
         self._model = model
         self._cache: dict[tuple[Any, ...], int] = {}
@@ -293,6 +307,4 @@ class CounterexampleToInduction(FiniteStructure):
 
 @cache
 def _term(kind: ScalarKind, value: int) -> Term:
-    if kind.sort == z3.BoolSort():
-        return z3.BoolVal(bool(value))
-    return z3.IntVal(value) if kind.low is not None else kind.sort.constructor(value)()
+    return z3.IntVal(value) if kind.low is not None else member_terms(kind.sort)[value]

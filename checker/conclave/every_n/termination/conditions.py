@@ -19,6 +19,7 @@ from conclave.every_n.invariants.patterns import with_patterns
 from conclave.every_n.termination.measures import Measure, fresh_symbols
 from conclave.every_n.translation.arguments import constants_of
 from conclave.every_n.translation.evidence import PredicateFormula
+from conclave.every_n.translation.formulas import is_unsat
 from conclave.every_n.translation.signature import FALSE, TRUE, Term
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.translator import RuleTranslator
@@ -31,7 +32,6 @@ from conclave.language.network import Order
 from conclave.language.properties import Property, is_checked_if_enabled
 from conclave.language.rules import RuleKind
 from conclave.language.timers import tick
-from conclave.smt.solvers import check
 
 RLIMIT = 1_000_000
 """Z3's resource limit for showing that delivery does not depend on the content of a message."""
@@ -56,13 +56,10 @@ class TerminationConditions:
     def __init__(self, model: Model, rules: TranslatedRules, measures: Sequence[Measure], formula: Formula) -> None:
         self._model, self._rules, self.measures = model, rules, measures
         nnf = to_nnf(formula)
-        self.ending, self.fulfilled, self._assumed = (
-            final_condition(nnf),
-            witness_condition(nnf),
-            set(excusing_steps(nnf)),
-        )
+        self.ending, self.fulfilled = final_condition(nnf), witness_condition(nnf)
+        self._assumed = set(excusing_steps(nnf))
         self._declared = {rule.name: rule for rule in model.rules}
-        self._predicates: list[PredicateFormula] = []
+        self.predicates: list[PredicateFormula] = []  # the model's predicates that were translated so far
 
     @cached_property
     def holds_at_end(self) -> Term:
@@ -85,9 +82,8 @@ class TerminationConditions:
         for measure in self.measures:
             if z3.is_int(measure.value):
                 problem = f'"{measure.description}" may be negative'
-                yield VerificationCondition(
-                    f"not negative: {measure.description}", problem, [*measure.type_guards, measure.value < 0]
-                )
+                is_negative = [*measure.type_guards, measure.value < 0]
+                yield VerificationCondition(f"not negative: {measure.description}", problem, is_negative)
         for step in self._rules.steps:
             if not self.is_assumed_finite(step.name):
                 yield from self._decrease_conditions(step)
@@ -101,14 +97,8 @@ class TerminationConditions:
     @cached_property
     def ends(self) -> EndConditions:
         """The formulas that hold wherever a run may end."""
-        return EndConditions(
-            [self._disabled(step) for step in self._rules.steps if self._has_exact_guard(step)], self.prevents_end
-        )
-
-    @property
-    def predicates(self) -> list[PredicateFormula]:
-        """The model's predicates that were translated for the conditions so far."""
-        return self._predicates
+        disabled = [self._disabled(step) for step in self._rules.steps if self._has_exact_guard(step)]
+        return EndConditions(disabled, self.prevents_end)
 
     def prevents_end(self, rule: Rule) -> bool:
         """Return whether a run cannot end while ``rule`` is enabled."""
@@ -121,9 +111,8 @@ class TerminationConditions:
         for m in self.measures:
             if step.changes(m.value):
                 problem = f'step {step.name} may raise "{m.description}" and lower nothing that comes before'
-                yield VerificationCondition(
-                    f"{step.name} does not raise: {m.description}", problem, [*taken, *unchanged, *m.increased_by(step)]
-                )
+                is_raised = [*taken, *unchanged, *m.increased_by(step)]
+                yield VerificationCondition(f"{step.name} does not raise: {m.description}", problem, is_raised)
                 unchanged.append(m.unchanged_by(step))
         problem = f"step {step.name} may lower no measure"
         local = [*taken, *self._no_local_decrease(step)]
@@ -162,11 +151,8 @@ class TerminationConditions:
             return True
         parameters = {str(part) for argument in step.arguments for part in constants_of(argument)}
         hangs = rule.may_hang and self._model.parameters.get("hangs", 0) != 0
-        return (
-            {str(term) for term in fresh_symbols(step.guard)} <= parameters
-            and not hangs
-            and self._accepts_head(rule, step)
-        )
+        has_no_havoc = {str(term) for term in fresh_symbols(step.guard)} <= parameters
+        return has_no_havoc and not hangs and self._accepts_head(rule, step)
 
     def _accepts_head(self, rule: Rule, step: GuardedTransition) -> bool:
         """Return whether a link's head can be delivered if any message can. The formulas do not know the order."""
@@ -175,11 +161,9 @@ class TerminationConditions:
         variable = self._rules.vocabulary.attribute(rule.network)
         target, source, message = step.arguments[:3]
         first, parts = RuleTranslator(self._rules.vocabulary).fresh_value("first", variable.kind)
-        solver = z3.SimpleSolver()
-        solver.set("rlimit", RLIMIT)
-        solver.add(variable.kind.contains(first), variable.leaves[0](source, target, *parts) > 0, step.guard)
-        solver.add(z3.Not(z3.substitute(step.guard, *zip(constants_of(message), parts, strict=True))))
-        return bool(check(solver) == z3.unsat)
+        is_refused = z3.Not(z3.substitute(step.guard, *zip(constants_of(message), parts, strict=True)))
+        is_in_transit = variable.leaves[0](source, target, *parts) > 0
+        return is_unsat(RLIMIT, variable.kind.contains(first), is_in_transit, step.guard, is_refused)
 
     def _disabled(self, step: GuardedTransition) -> Term:
         """Return a formula stating that ``step`` is disabled for all values of its parameters.
@@ -200,8 +184,8 @@ class TerminationConditions:
             case Literal(Atom() as atom, positive):
                 assert atom.predicate is not None
                 pred = translate_predicate(self._rules.vocabulary, atom.predicate, atom.arguments)
-                self._predicates.append(pred if positive else replace(pred, formula=z3.Not(pred.formula), value=False))
-                return self._predicates[-1].formula
+                self.predicates.append(pred if positive else replace(pred, formula=z3.Not(pred.formula), value=False))
+                return self.predicates[-1].formula
             case NnfAnd(parts) | NnfOr(parts):
                 operands = [self._translate(part) for part in sorted(parts, key=str)]
                 return z3.And(operands) if isinstance(formula, NnfAnd) else z3.Or(operands)

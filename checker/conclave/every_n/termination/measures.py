@@ -10,7 +10,8 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.signature import ScalarKind, Term, as_term, is_term, subterms
+from conclave.every_n.translation.formulas import subterms
+from conclave.every_n.translation.signature import ScalarKind, Term, as_term, is_term
 from conclave.every_n.translation.symbolic_values import SELF
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.translator import RuleTranslator

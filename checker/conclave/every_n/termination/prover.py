@@ -51,9 +51,8 @@ class TerminationProver:
     def __init__(self, model: Model) -> None:
         self._model = model
         rules = translate_rules(model, counts_messages=True)
-        self._stated = {
-            name: translate_lemmas(rules.vocabulary, getattr(type(model), name)) for name in model.lemma_names
-        }
+        cls = type(model)
+        self._stated = {name: translate_lemmas(rules.vocabulary, getattr(cls, name)) for name in model.lemma_names}
         histories = rules.vocabulary.histories.values()
         self._history_lemmas = [history_lemma(rules.vocabulary, history) for history in histories]
         self._rules = with_histories(rules) if histories else rules
@@ -141,11 +140,9 @@ def formula_for_every_n(model: Model, prop: TemporalProperty) -> Formula:
     try:
         formula = prop.formula(model)
     except ModelMistake as mistake:
-        raise ModelMistake(
-            f"the formula of {prop.name} depends on the number of nodes: --engine every-n cannot check it",
-            "speak of nodes in its predicates alone, or use --engine explorer",
-            position_of(prop.function),
-        ) from mistake
+        problem = f"the formula of {prop.name} depends on the number of nodes: --engine every-n cannot check it"
+        remedy = "speak of nodes in its predicates alone, or use --engine explorer"
+        raise ModelMistake(problem, remedy, position_of(prop.function)) from mistake
     finally:
         model.__dict__.update(parameters=parameters, _resolved=saved)
     assert not isinstance(formula, LeftOut)

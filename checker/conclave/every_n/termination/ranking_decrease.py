@@ -71,15 +71,15 @@ class _RankingChecker:
             if changed is None:
                 raise TranslationMismatch(f"{outcome.step} {with_n} lowers no measure", position)
             if any(new > old for old, new in zip(*changed, strict=True)):
-                raise TranslationMismatch(
-                    f"{outcome.step} {with_n} raises a measure and lowers none that comes before", position
-                )
+                problem = f"{outcome.step} {with_n} raises a measure and lowers none that comes before"
+                raise TranslationMismatch(problem, position)
         must_continue = any(self._conditions.prevents_end(self._rules[outcome.step.rule]) for outcome in outcomes)
         if not must_continue and not self._holds(self._conditions.ending, state) and not self._is_at_horizon(state):
             raise TranslationMismatch(f"a run {with_n} may end in another state than the proof says")
 
     def value(self, measure: Measure, state: State) -> dict[tuple[Any, ...], int]:
-        nodes = list(self._interpreter.evaluate(lambda m: m.Node, state))
+        declared = self.instance.rules.vocabulary.nodes
+        nodes = list(self._interpreter.evaluate(lambda m: m.read_domain(declared, declared.name), state))
         tuples = list(product(nodes, repeat=measure.arity))
         values = self._interpreter.evaluate(lambda m: [measure.function(m, *args) for args in tuples], state)
         return dict(zip(tuples, map(int, values), strict=True))
@@ -95,9 +95,8 @@ class _RankingChecker:
         return self._ranks[state]
 
     def _is_at_horizon(self, state: State) -> bool:
-        return any(
-            self._conditions.prevents_end(self._rules[step.rule]) for step in self._interpreter.cut_off_steps(state)
-        )
+        cut_off = self._interpreter.cut_off_steps(state)
+        return any(self._conditions.prevents_end(self._rules[step.rule]) for step in cut_off)
 
     def _holds(self, formula: Nnf, state: State) -> bool:
         match formula:

@@ -12,8 +12,9 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation.declarations import depends_on_n
+from conclave.every_n.translation.formulas import subterms
 from conclave.every_n.translation.records import RecordValue
-from conclave.every_n.translation.signature import FALSE, ScalarKind, Term, as_term, is_term, subterms
+from conclave.every_n.translation.signature import FALSE, ScalarKind, Term, as_term, is_term
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.writes import mentions
 from conclave.language.bound_rules import RuleParameter

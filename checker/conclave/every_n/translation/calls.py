@@ -3,47 +3,44 @@
 from __future__ import annotations
 
 import inspect
+from collections import namedtuple
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from types import FunctionType
 from typing import TYPE_CHECKING, Any
 
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation import queues, variables
+from conclave.every_n.translation import objects, queues, symbolic_values, variables
+from conclave.every_n.translation.evidence import TermWitness
+from conclave.every_n.translation.formulas import HAVOC_PREFIX
 from conclave.every_n.translation.history import history_of
 from conclave.every_n.translation.message_counts import value_after_send
-from conclave.every_n.translation.operators import equal, is_boolean, is_sequence, number, term
-from conclave.every_n.translation.records import RecordKind, SetLiteral, parts_of
+from conclave.every_n.translation.operators import equal, is_boolean, is_sequence, number, select, term
+from conclave.every_n.translation.records import RecordKind, SetLiteral, as_tuple, parts_of, substitute
 from conclave.every_n.translation.reductions import length
 from conclave.every_n.translation.sets import array_elements, is_array
 from conclave.every_n.translation.signature import FALSE, NIL, TRUE, ScalarKind, Term, as_term, is_term
-from conclave.every_n.translation.symbolic_values import (
-    SELF,
-    Closure,
-    ListValue,
-    Method,
-    Place,
-    Repeated,
-    SymbolicCollection,
-    Untranslatable,
-    all_of,
-)
+from conclave.every_n.translation.symbolic_values import Closure, Method, Place, SymbolicCollection, Untranslatable
 from conclave.every_n.translation.timing import any_timer_runs, decrement_timers
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.translation.writes import LoopVariable, Write
 from conclave.frontend import core
 from conclave.frontend.library import is_tabulated
 from conclave.language import domains
+from conclave.language.data_types import is_record_class
 from conclave.language.lemmas import ever
 from conclave.language.model import Model
+from conclave.language.partitions import side_of
 from conclave.language.timers import count_down, runs
 
 if TYPE_CHECKING:
     from conclave.every_n.translation.translator import RuleTranslator
 
 MAX_UNROLLED_RANGE = 256
+_NAMED_TUPLE_REPLACE = vars(namedtuple("Empty", ""))["_replace"].__code__
 
 
 def call(ctx: RuleTranslator, node: core.Call) -> Any:
@@ -54,16 +51,19 @@ def call(ctx: RuleTranslator, node: core.Call) -> Any:
     with ctx.forbid_changes(callee.place if isinstance(callee, Method) else None):
         given = ctx.operands([*node.arguments, *(value for _, value in node.keywords)], may_be_unknown=is_inlined)
     count = len(node.arguments)
-    return apply_callee(
-        ctx, callee, given[:count], {name: v for (name, _), v in zip(node.keywords, given[count:], strict=True)}
-    )
+    named = {name: value for (name, _), value in zip(node.keywords, given[count:], strict=True)}
+    return apply_callee(ctx, callee, given[:count], named)
 
 
 def apply_callee(ctx: RuleTranslator, callee: Any, arguments: Sequence[Any], named: Mapping[str, Any]) -> Any:
     if isinstance(callee, Method) and callee.place is not None:
         return _call_variable_method(ctx, callee.place, callee.name, arguments, named)
     if isinstance(callee, Method):
-        return apply_callee(ctx, callee.function, [SELF, *arguments], named)
+        return apply_callee(ctx, callee.function, [callee.receiver, *arguments], named)
+    if is_record_class(callee):
+        return objects.construct(callee, arguments, named)
+    if getattr(callee, "__code__", None) is _NAMED_TUPLE_REPLACE and len(arguments) == 1:
+        return objects.with_fields(arguments[0], named)
     if isinstance(callee, FunctionType) and callee in _INTRINSICS:
         for arg in (*arguments, *named.values()):
             if isinstance(arg, ModelMistake):
@@ -102,33 +102,23 @@ def _record(kind: RecordKind, fields: Mapping[str, Any]) -> Any:
         raise Untranslatable("with a field that the record does not have")
     parts: list[Term] = []
     for name, field_kind in kind.fields.items():
-        parts += (
-            parts_of(field_kind, fields[name])
-            if name in fields
-            else [as_term(part.default) for part in field_kind.parts]
-        )
+        parts += parts_of(field_kind, fields[name]) if name in fields else field_kind.default_parts
     return kind.value(parts)
 
 
 def _ever(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
     """Translate ``ever(...)``: the values that one or several variables of a node have held at the same time."""
     vocabulary = ctx.vocabulary
-    if (
-        not ctx.is_read_only
-        or not args
-        or not all(_is_node_variable(ctx, arg) and arg.keys[0].eq(args[0].keys[0]) for arg in args)
-    ):
+    is_one_node = all(_is_node_variable(ctx, arg) and arg.keys[0].eq(args[0].keys[0]) for arg in args)
+    if not ctx.is_read_only or not args or not is_one_node:
         raise Untranslatable(remedy="in a lemma, write ever(self.term[i], self.vote[i]): whole variables of one node")
     if len({arg.leaf.variable for arg in args}) < len(args):
         raise Untranslatable("which names a variable twice")
     history = history_of([arg.leaves for arg in args])
     vocabulary.histories[history.leaf.name] = history
-    kind = (
-        args[0].kind.bare if len(args) == 1 else RecordKind("ever", {arg.leaf.variable: arg.kind.bare for arg in args})
-    )
-    return SymbolicCollection(
-        kind, lambda v: z3.And(kind.contains(v), history.leaf(*args[0].keys, *parts_of(kind, v))), is_set=True
-    )
+    fields = {arg.leaf.variable: arg.kind.bare for arg in args}
+    kind, (node,) = args[0].kind.bare if len(args) == 1 else RecordKind("ever", fields), args[0].keys
+    return SymbolicCollection(kind, lambda v: z3.And(kind.contains(v), history.leaf(node, *parts_of(kind, v))), True)
 
 
 def _is_node_variable(ctx: RuleTranslator, place: Any) -> bool:
@@ -143,19 +133,28 @@ def _is_node_variable(ctx: RuleTranslator, place: Any) -> bool:
 def _call_variable_method(
     ctx: RuleTranslator, place: Place, name: str, arguments: Sequence[Any], named: Mapping[str, Any]
 ) -> Any:
-    methods = (
-        _NETWORK_METHODS
-        if place.leaf.is_network
-        else _SET_METHODS
-        if place.is_set
-        else _QUEUE_METHODS
-        if place.is_queue
-        else {}
-    )
+    if place.leaf.is_network:
+        methods, remedy = _NETWORK_METHODS, "use send, between, count or drop"
+    elif place.is_set:
+        methods, remedy = _SET_METHODS, "use add, discard, remove, clear, or the operators |, & and -"
+    elif place.is_queue:
+        methods, remedy = _QUEUE_METHODS, "use append, indices and del"
+    else:
+        methods, remedy = _MAP_METHODS, f"use an index: self.{place.leaf.variable}[j] for j in self.Node"
     if name not in methods:
-        raise Untranslatable
-    return _call_checked(
-        methods[name], ctx, place if name == "copy" else variables.writable(place), *arguments, **named
+        raise Untranslatable(remedy=remedy)
+    is_query = name in ("copy", "values", "items")
+    return _call_checked(methods[name], ctx, place if is_query else variables.writable(place), *arguments, **named)
+
+
+def _entries(ctx: RuleTranslator, place: Place, /, *, with_keys: bool) -> symbolic_values.Image:
+    """Translate ``values()`` or ``items()`` of a map."""
+    kind = place.leaf.keys[len(place.keys)]
+    key = ctx.fresh("key", kind)
+    value = variables.load(ctx, variables.subscript(ctx, place, key))
+    entry = (key, value) if with_keys else value
+    return symbolic_values.Image(
+        [(symbolic_values.all_of(kind), lambda element: substitute(entry, (key, element)))], is_set=False
     )
 
 
@@ -197,9 +196,11 @@ _SET_METHODS: dict[str, Callable[..., Any]] = {
     "clear": lambda ctx, place, /: variables.clear(ctx, place),
     "copy": lambda ctx, place, /: variables.load(ctx, place),
 }
-_QUEUE_METHODS: dict[str, Callable[..., Any]] = {
-    "append": lambda ctx, place, element, /: queues.append(ctx, place, element)
+_MAP_METHODS: dict[str, Callable[..., Any]] = {
+    "values": partial(_entries, with_keys=False),
+    "items": partial(_entries, with_keys=True),
 }
+_QUEUE_METHODS: dict[str, Callable[..., Any]] = {"append": queues.append}
 
 
 # Methods that all models have.
@@ -211,7 +212,7 @@ def call_hook(ctx: RuleTranslator, name: str, *arguments: Term) -> Term:
     if function is None:
         return TRUE
     with ctx.read_only():
-        value = ctx.call(function, [SELF, *arguments]) if isinstance(function, FunctionType) else None
+        value = ctx.call(function, [symbolic_values.SELF, *arguments]) if isinstance(function, FunctionType) else None
     if not is_boolean(value):
         raise Untranslatable(subject=f"{name}, which does not always return a truth value,")
     return as_term(value)
@@ -240,10 +241,19 @@ def _disconnect(ctx: RuleTranslator, /, node: Any, source: Any = None) -> None:
             variables.clear(ctx, _link(Place(net.leaves, net.kind), sender, node), all_senders)
 
 
+def _side_of(ctx: RuleTranslator, /, apart: Any, node: Any) -> Term:
+    """Let a partition put each node on an arbitrary side, since a bit mask of n bits is not linear arithmetic."""
+    side, member = z3.Function(f"{HAVOC_PREFIX}side", *[z3.IntSort()] * 2, z3.BoolSort()), ctx.vocabulary.node_kind
+    mask, x = ctx.fresh("apart", ScalarKind("number", z3.IntSort())), ctx.fresh("node", member)
+    ctx.witness(side(mask, x), TermWitness(select(ctx, [(x == k, mask / 2**k % 2 == 1) for k in range(32)])))
+    return z3.If(side(term(apart), term(node)), 1, 0)
+
+
 _INTRINSICS: dict[Any, Callable[..., Any]] = {
     Model.disconnect: _disconnect,
     Model.is_up: is_up,
     runs: any_timer_runs,
+    side_of: _side_of,
     count_down: decrement_timers,
 }
 """Functions of the language that have a built-in translation. Their first argument is the model."""
@@ -254,7 +264,7 @@ _INTRINSICS: dict[Any, Callable[..., Any]] = {
 
 def builtin(ctx: RuleTranslator, node: core.Builtin) -> Any:
     if node.name not in BUILTINS:
-        raise Untranslatable
+        raise Untranslatable(remedy=_BUILTIN_REMEDIES.get(node.name, "go through self.Node, and use indices"))
     return BUILTINS[node.name](ctx, *node.arguments)
 
 
@@ -273,8 +283,10 @@ def _len(ctx: RuleTranslator, collection: core.Expression) -> Any:
     items = ctx.evaluate(collection)
     if isinstance(items, Place) and items.is_queue and items.snapshot is None:
         return queues.length(ctx, items)
-    items = ctx.load(items)
-    if isinstance(items, Repeated):
+    items = as_tuple(ctx.load(items))
+    if isinstance(items, symbolic_values.Image) and not items.is_set:
+        ((items, _),) = items.pieces
+    if isinstance(items, symbolic_values.Repeated):
         return items.length
     if isinstance(items, SetLiteral):
         duplicates = [z3.Or([term(equal(ctx, a, b)) for b in items[:k]]) for k, a in enumerate(items)]
@@ -295,15 +307,12 @@ def _range(ctx: RuleTranslator, *bounds: core.Expression) -> Any:
     start, stop, step = map(number, ctx.operands(bounds))
     if is_term(step) or step == 0:
         raise Untranslatable("whose step is no constant other than 0")
-    if (
-        not is_term(start)
-        and not is_term(stop)
-        and len(range(start, stop, step)[: MAX_UNROLLED_RANGE + 1]) <= MAX_UNROLLED_RANGE
-    ):
-        return ListValue(range(start, stop, step))
+    is_constant = not is_term(start) and not is_term(stop)
+    if is_constant and len(range(start, stop, step)[: MAX_UNROLLED_RANGE + 1]) <= MAX_UNROLLED_RANGE:
+        return symbolic_values.ListValue(range(start, stop, step))
     if step != 1:
         raise Untranslatable("with a step other than 1")
-    return all_of(ScalarKind("number", z3.IntSort(), term(start), term(stop)))
+    return symbolic_values.all_of(ScalarKind("number", z3.IntSort(), term(start), term(stop)))
 
 
 def _text(ctx: RuleTranslator, values: core.Expression, formats: core.Expression) -> object:
@@ -319,7 +328,19 @@ BUILTINS: dict[str, Callable[..., Any]] = {
     "abs": _abs,
     "int": lambda ctx, value: number(ctx.value(value)),
     "range": _range,
+    "isinstance": objects.is_instance,
+    "is_sequence": objects.matches_sequence,
+    "match_argument": objects.match_argument,
+    "replace": objects.replace_builtin,
     "print": _for_effects,
     "text": _text,
 }
 """The translations of ``library.BUILTINS``. Builtins that are not listed are refused."""
+
+
+_BUILTIN_REMEDIES = {
+    "type": "use isinstance",
+    "fold": "use sum, min, max, any or all",
+    **dict.fromkeys(("copy", "deepcopy"), "read the value without copying it"),
+    **dict.fromkeys(("counter", "defaultdict"), "count with sum(... for j in self.Node)"),
+}

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 import z3
 
 from conclave.every_n.translation.evidence import TermWitness
+from conclave.every_n.translation.formulas import is_unsat, subterms
 from conclave.every_n.translation.majorities import for_majority
-from conclave.every_n.translation.signature import N, Term, as_bool, is_term, subterms
+from conclave.every_n.translation.signature import N, Term, as_bool, is_term
 from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.smt.solvers import check
 
 RLIMIT = 100_000
 """Z3's resource limit for classifying a comparison with a cardinality."""
@@ -36,12 +36,10 @@ def fresh_cardinality(ctx: TranslatorState, elements: Sequence[Term], condition:
     second_elements = [ctx.fresh("other", vocabulary.kinds[str(a)]) for a in elements]
     pairs = list(zip(elements, second_elements, strict=True))
     are_two = z3.And(condition, z3.substitute(condition, *pairs), z3.Or([a != b for a, b in pairs]))
-    vocabulary.counts[number.decl().name()] = Cardinality(
-        number.children(),
-        z3.Exists(list(elements), condition),
-        None if may_repeat else z3.Exists([*elements, *second_elements], are_two),
-        for_majority(elements[0], condition) if are_nodes else None,
-    )
+    is_any = z3.Exists(list(elements), condition)
+    is_several = None if may_repeat else z3.Exists([*elements, *second_elements], are_two)
+    is_majority = for_majority(elements[0], condition) if are_nodes else None
+    vocabulary.counts[number.decl().name()] = Cardinality(number.children(), is_any, is_several, is_majority)
     return number
 
 
@@ -69,7 +67,7 @@ def translate_comparison(ctx: TranslatorState, comparison: Term) -> Term:
     known_tests = ((number > 0, tests.is_any), (number > 1, tests.is_several), (2 * number > N, tests.is_majority))
     for test, meaning in known_tests:
         for form, exact in () if meaning is None else ((test, meaning), (z3.Not(test), z3.Not(meaning))):
-            if _are_equivalent(comparison, form, number):
+            if is_unsat(RLIMIT, number >= 0, N > 0, comparison != form):
                 ctx.vocabulary.has_majorities |= meaning is tests.is_majority
                 return exact
     return ctx.witness(ctx.havoc(z3.BoolSort()), TermWitness(comparison))
@@ -79,10 +77,3 @@ def _cardinalities_in(ctx: TranslatorState, term: Term) -> Iterator[tuple[Term, 
     for part in subterms(term, is_deep=False) if ctx.vocabulary.counts else ():
         if (count := cardinality_of(ctx, part)) is not None:
             yield part, count
-
-
-def _are_equivalent(a: Term, b: Term, number: Term) -> bool:
-    solver = z3.SimpleSolver()
-    solver.set("rlimit", RLIMIT)
-    solver.add(number >= 0, N > 0, a != b)
-    return bool(check(solver) == z3.unsat)

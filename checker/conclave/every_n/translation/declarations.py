@@ -4,14 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
 import z3
 
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.every_n.translation import signature
+from conclave.every_n.translation.enumerations import KindMismatch, convert
 from conclave.every_n.translation.kinds import bound, declared_value
-from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import BOOL, COPIES, NIL, Leaf, ScalarKind, as_term, is_term
+from conclave.every_n.translation.objects import from_python
+from conclave.every_n.translation.records import AnyKind, RecordKind, parts_of
+from conclave.every_n.translation.signature import BOOL, COPIES, NIL, Leaf, N, ScalarKind, Term, as_term, is_term
 from conclave.every_n.translation.symbolic_values import REMEDY, ForEach, ListValue
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
@@ -21,7 +25,7 @@ from conclave.language.domains import Domain, Initial
 from conclave.language.model import Model
 from conclave.language.network import Network
 from conclave.language.party_crashes import party_variables
-from conclave.language.sizes import nested_declarations
+from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, all_declarations, nested_declarations, size_overrides
 
 UNKNOWN_START = object()
 """Marks a variable that has several initial values, or whose initial value is not known for every n."""
@@ -30,14 +34,12 @@ UNKNOWN_START = object()
 def vocabulary_of(model: Model, counts_messages: bool = False) -> Vocabulary:
     """Build the vocabulary of a model. Raises ``UsageError`` if the model is not parameterized by n."""
     name = type(model).__name__
-    if "n" not in model.declared_parameters or not hasattr(type(model), "Node"):
-        raise UsageError(f"{name} has no parameter n: --engine every-n does not apply to it")
-    vocab = Vocabulary(type(model), model.parameters, counts_messages=counts_messages)
+    if "n" not in model.declared_parameters:
+        raise UsageError(f"{name} has no parameter n: --engine every-n needs the number of nodes as n = Param(3)")
+    vocab = Vocabulary(type(model), model.parameters, _node_type(model), counts_messages=counts_messages)
     vocab.persistent_networks = {f"self.{name}" for name, net in model.networks.items() if net.is_monotonic}
-    nodes: Any = type(model).Node  # type: ignore[attr-defined]
-    if type(nodes) is not domains.Range:
-        raise UsageError(f"the nodes of {name} are no Range: --engine every-n needs Node = Range(n)")
-    RuleTranslator(vocab).kind(nodes)
+    vocab.min_int_limit = max(size_overrides(model).get(size, 0) for size in (INT_SIZE, NEGATIVE_INT_SIZE))
+    RuleTranslator(vocab).kind(vocab.nodes)
     for variable, declared in {**model.declared_variables, **_declare_parties(vocab, model)}.items():
         try:
             vocab.variables[variable] = variable_of(RuleTranslator(vocab), variable, declared)
@@ -46,6 +48,19 @@ def vocabulary_of(model: Model, counts_messages: bool = False) -> Vocabulary:
                 raise
             vocab.variables[variable] = mistake
     return vocab
+
+
+def _node_type(model: Model) -> Domain[Any]:
+    """Return ``Node`` or, if the model has none, the first ``Range`` in its variables whose size depends on n."""
+    cls = type(model)
+    if type(nodes := getattr(cls, "Node", None)) is domains.Range:
+        return nodes
+    for _, declared in all_declarations(cls):
+        if type(declared) is domains.Range:
+            with suppress(ModelMistake):
+                if mentions(RuleTranslator(Vocabulary(cls, model.parameters, declared)).kind(declared).high, N):
+                    return declared
+    raise UsageError(f"{cls.__name__} has no type for its nodes: --engine every-n needs one, such as Node = Range(n)")
 
 
 def depends_on_n(translator: RuleTranslator, argument: Any) -> bool:
@@ -58,13 +73,11 @@ def _declare_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[A
     if not model.declared_parties:
         return {}
     translator = RuleTranslator(vocabulary)
-    first = end = translator.kind(vocabulary.cls.Node).high
+    first = end = translator.kind(vocabulary.nodes).high
     for party in model.declared_parties.values():
         if depends_on_n(translator, party.crashes) or depends_on_n(translator, party.restarts):
-            problem = (
-                f"how often {party.title} may crash or restart depends on n, which cannot be translated for every n"
-            )
-            raise ModelMistake(problem, REMEDY, party.position)
+            problem = f"how often {party.title} may crash or restart depends on n, which"
+            raise ModelMistake(f"{problem} cannot be translated for every n", REMEDY, party.position)
         low, end = end, z3.simplify(end + bound(translator, party.count, party))
         vocabulary.declared[id(party)] = ScalarKind(party.title, z3.IntSort(), low, end, is_party=True)
     all_parties = domains.Range(first, end)
@@ -109,7 +122,7 @@ def variable_of(translator: RuleTranslator, name: str, declared: Domain[Any]) ->
         (node, ends), kind = _endpoint_kinds(translator, declared), translator.kind(declared.carries)
         is_counted = translator.vocabulary.counts_messages and name not in translator.vocabulary.persistent_networks
         value = COPIES if is_counted else BOOL
-        leaf = Leaf(name, (*node.parts, *node.parts, *kind.parts), value, is_network=True)
+        leaf = Leaf(name, (*node.parts, *node.parts, *kind.parts), value, is_network=True, message=kind)
         with suppress(ModelMistake):
             translator.vocabulary.capacities[name] = bound(translator, declared.capacity, declared)
         return StateVariable((leaf,), kind, whole, ends)
@@ -157,8 +170,15 @@ def initial_value_of(vocabulary: Vocabulary, leaf: Leaf) -> Any:
         return UNKNOWN_START
     if declared is not whole and isinstance(value, ForEach):
         return UNKNOWN_START
+    variable = vocabulary.variables[leaf.variable]
+    assert isinstance(variable, StateVariable)
+    first = variable.leaves[0]
+    if isinstance(variable.kind, RecordKind) and not (first.is_set or first.is_network or first.is_length):
+        return _initial_part(vocabulary, variable, variable.leaves.index(leaf), value)
     if value is None:
         return leaf.value.default
+    if signature.members_of(leaf.value.sort) and not leaf.is_set and not leaf.is_network:
+        value = _converted(value, leaf.value)
     if type(value) in (tuple, list, ListValue):
         return _listed_initial_values(vocabulary, leaf, value)
     entry = value.value if isinstance(value, ForEach) else value
@@ -166,6 +186,42 @@ def initial_value_of(vocabulary: Vocabulary, leaf: Leaf) -> Any:
     if "." in leaf.title or leaf.is_network or leaf.is_set or not is_for_nodes or not _fits(entry, leaf.value):
         return UNKNOWN_START
     return value if is_term(entry) or isinstance(value, ForEach) else entry
+
+
+def _converted(value: Any, kind: ScalarKind) -> Any:
+    """Convert a string, or a value for an optional enumeration, to the sort of ``kind``, if it has that value."""
+    if isinstance(value, ForEach):
+        return replace(value, value=_converted(value.value, kind))
+    with suppress(TypeError):
+        if as_term(value).sort() != kind.sort:
+            return convert(as_term(value), kind.sort)
+    return value
+
+
+def _initial_part(vocabulary: Vocabulary, variable: StateVariable, index: int, value: Any) -> Any:
+    """Return the initial value of one part of a record."""
+    try:
+        if isinstance(value, ForEach) and variable.leaves[0].keys == (vocabulary.node_kind,):
+            return replace(value, value=parts_of(variable.kind, value.value)[index])
+        declared, kind = variable.declared, variable.kind
+        while isinstance(declared, domains.Map | domains.Variable):
+            declared = declared.of
+        return (_default_parts(declared, kind) if value is None else parts_of(kind, from_python(value)))[index]
+    except KindMismatch:
+        return UNKNOWN_START
+
+
+def _default_parts(declared: Domain[Any], kind: AnyKind) -> tuple[Term, ...]:
+    """Return the parts of a variable without ``initial=``, whose fields start at the defaults of their class."""
+    if not isinstance(kind, RecordKind) or kind.is_optional or kind.variants:
+        return kind.default_parts
+    assert isinstance(declared, domains.Record)
+    defaults = declared.defaults if isinstance(declared, domains.ClassRecord) else {}
+    parts: list[Term] = []
+    for name, field in kind.fields.items():
+        inner = declared.fields[name]
+        parts += parts_of(field, from_python(defaults[name])) if name in defaults else _default_parts(inner, field)
+    return tuple(parts)
 
 
 def _listed_initial_values(vocabulary: Vocabulary, leaf: Leaf, values: Sequence[Any]) -> Any:

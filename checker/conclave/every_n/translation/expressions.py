@@ -9,31 +9,15 @@ from typing import TYPE_CHECKING, Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation import operators, variables
+from conclave.every_n.translation import objects, operators, symbolic_values, variables
+from conclave.every_n.translation.formulas import subterms
 from conclave.every_n.translation.frames import merge_names
-from conclave.every_n.translation.operators import (
-    choose,
-    is_boolean,
-    is_concrete,
-    is_sequence,
-    map_member,
-    number,
-    term,
-    truth,
-)
-from conclave.every_n.translation.records import RecordKind, RecordValue, SetLiteral
+from conclave.every_n.translation.objects import from_python
+from conclave.every_n.translation.operators import choose, is_boolean, is_concrete, is_sequence, number, term, truth
+from conclave.every_n.translation.records import RecordKind, RecordValue, SetLiteral, as_tuple, is_object
 from conclave.every_n.translation.sets import record_element_kind
-from conclave.every_n.translation.signature import Term, as_bool, is_term, subterms
-from conclave.every_n.translation.symbolic_values import (
-    SELF,
-    Closure,
-    ListValue,
-    Method,
-    Place,
-    Repeated,
-    Untranslatable,
-    all_of,
-)
+from conclave.every_n.translation.signature import Term, as_bool, is_term, members_of
+from conclave.every_n.translation.symbolic_values import SELF, Closure, Image, Method, Place, Repeated, Untranslatable
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.frontend import core
 from conclave.language.domains import Domain, Record
@@ -47,29 +31,13 @@ MAX_SMALL_CONSTANT = 2
 """The smallest instances already reach both outcomes of a comparison with a constant up to this value."""
 
 
-def from_python(value: Any) -> Any:
-    """Convert an object from the model's module or class to a value of the translator."""
-    if type(value) in (tuple, list, range, set, frozenset) and len(value) <= 4096:
-        if isinstance(value, set | frozenset):
-            return SetLiteral(map(from_python, sorted(value, key=repr)))
-        return (tuple if isinstance(value, tuple) else ListValue)(map(from_python, value))
-    return _Foreign(value) if isinstance(value, tuple) else value
-
-
-class _Foreign:
-    """Wraps a tuple that would otherwise be mistaken for a value of the translator."""
-
-    def __init__(self, value: object) -> None:
-        self.value = value
-
-
 def local(ctx: RuleTranslator, node: core.Local) -> Any:
     if node.name not in ctx.frame.names:
         raise Untranslatable("which may have no value here", "give it one before")
     value = ctx.frame.names[node.name]
     if isinstance(value, ModelMistake):
         raise value
-    return value
+    return objects.narrow(ctx, value)
 
 
 def outer(ctx: RuleTranslator, node: core.Outer) -> Any:
@@ -91,19 +59,24 @@ def attribute(ctx: RuleTranslator, node: core.Attribute) -> Any:
     base = ctx.evaluate(node.base)
     if base is SELF:
         return _self_attribute(ctx, name)
-    if isinstance(base, Place) and base.is_value and isinstance(base.kind, RecordKind):
+    record = base.kind if isinstance(base, Place) and base.is_value else None
+    if isinstance(record, RecordKind) and name in record.fields and not record.variants:
         return variables.field(base, name)
     if isinstance(base, Place) and not base.is_value:
         return Method(place=base, name=name)
     base = ctx.load(base)
+    if is_object(base):
+        return objects.attribute(ctx, base, name)
     if isinstance(base, RecordValue) and name in base.kind.fields:
         return record_element_kind(ctx, base.field(name), base.kind.fields[name])
     if isinstance(base, Enum) and name in ("value", "name"):
         return from_python(getattr(base, name))
-    if isinstance(base, z3.DatatypeRef) and name == "value":
-        return map_member(base, lambda member: member.value)
+    if isinstance(base, z3.DatatypeRef) and name in ("value", "name") and isinstance(members_of(base.sort())[-1], Enum):
+        return operators.map_member(base, lambda member: from_python(getattr(member, name, None)), skips_none=True)
     if isinstance(base, ModuleType | type) and hasattr(base, name) and not isinstance(getattr(base, name), Domain):
         return from_python(getattr(base, name))
+    if isinstance(base, tuple | symbolic_values.SymbolicCollection | Image):
+        raise Untranslatable(remedy="build the collection with a comprehension, and combine sets with |, & and -")
     raise Untranslatable
 
 
@@ -123,7 +96,7 @@ def _self_attribute(ctx: RuleTranslator, name: str) -> Any:
     if member is None and not hasattr(vocabulary.cls, name):
         raise Untranslatable("which the class does not declare")
     if isinstance(member, Domain) and not isinstance(member, Record):
-        return ctx.kind(member).low if isinstance(member, OneParty) else all_of(ctx.kind(member))
+        return ctx.kind(member).low if isinstance(member, OneParty) else symbolic_values.all_of(ctx.kind(member))
     return _bind_member(ctx, member)
 
 
@@ -144,8 +117,9 @@ def index(ctx: RuleTranslator, node: core.Index) -> Any:
     base = ctx.evaluate(node.base)
     with ctx.forbid_changes(base):
         key = ctx.value(node.index)
-    if isinstance(base, Place):
+    if isinstance(base, Place) and not base.is_value:
         return variables.subscript(ctx, base, key)
+    base = as_tuple(ctx.load(base))
     if isinstance(base, Repeated):  # any other index is a model error
         number(key)
         return base.value
@@ -155,24 +129,17 @@ def index(ctx: RuleTranslator, node: core.Index) -> Any:
             raise Untranslatable("which is not there")
         if not is_term(key):
             return base[key]
-        return _select(ctx, [(z3.Or(key == k, key == k - len(base)), item) for k, item in enumerate(base)])
+        return operators.select(ctx, [(z3.Or(key == k, key == k - len(base)), item) for k, item in enumerate(base)])
     if type(base) is dict and base and all(map(is_concrete, base)):
-        return _select(ctx, [(term(operators.equal(ctx, key, k)), from_python(item)) for k, item in base.items()])
+        entries = [(term(operators.equal(ctx, key, k)), from_python(item)) for k, item in base.items()]
+        return operators.select(ctx, entries)
     raise Untranslatable
-
-
-def _select(ctx: RuleTranslator, entries: list[tuple[Term, Any]]) -> Any:
-    """Return the value whose condition holds. If none holds, Python raises a model error, so any value will do."""
-    result = entries[-1][1]
-    for condition, value in entries[:-1]:
-        result = choose(ctx, condition, value, result)
-    return result
 
 
 def display(ctx: RuleTranslator, node: core.CollectionLiteral) -> Any:
     if node.kind == "dict":
-        raise Untranslatable("a dict")
-    return {"tuple": tuple, "list": ListValue, "set": SetLiteral}[node.kind](ctx.operands(node.items))
+        raise Untranslatable("a dict", "use a Map variable, or a dict that is a constant of the module")
+    return {"tuple": tuple, "list": symbolic_values.ListValue, "set": SetLiteral}[node.kind](ctx.operands(node.items))
 
 
 def unary(ctx: RuleTranslator, node: core.Unary) -> Any:
@@ -278,21 +245,16 @@ def let(ctx: RuleTranslator, node: core.Let) -> Any:
 def closure(ctx: RuleTranslator, node: core.Lambda) -> Closure:
     """Translate an inner function. It may capture only names that are assigned once."""
     inner, enclosing = node.function, ctx.frame.function
-    defaults = dict(
-        zip((name for name, _ in node.defaults), ctx.operands([value for _, value in node.defaults]), strict=True)
-    )
+    values = ctx.operands([value for _, value in node.defaults])
+    defaults = {name: value for (name, _), value in zip(node.defaults, values, strict=True)}
     read = {child.name for child in inner.nodes if isinstance(child, core.Local)} - inner.local_names
-    assigned = [name for child in enclosing.nodes if _assigns(child) for name in _assigned_by(child)]
+    assigned = [name for child in enclosing.nodes for name in _assigned_by(child)]
     if any(assigned.count(name) + (name in enclosing.parameters) > 1 for name in read):
         raise Untranslatable("which reads a name that is assigned more than once", "pass it as an argument")
     return Closure(inner, defaults, {name: value for name, value in ctx.frame.names.items() if name in read})
 
 
-def _assigns(node: core.Node) -> bool:
-    return isinstance(node, core.Assign | core.Update | core.For | core.Let)
-
-
-def _assigned_by(node: Any) -> list[str]:
-    if isinstance(node, core.Let):
-        return [node.name]
-    return list(core.assigned(core.Assign(node.at, core.Constant(node.at, None), node.target)))
+def _assigned_by(node: core.Node) -> list[str]:
+    if isinstance(node, core.Assign | core.Update | core.For):
+        return list(core.assigned(core.Assign(node.at, core.Constant(node.at, None), node.target)))
+    return [node.name] if isinstance(node, core.Let) else []

@@ -12,7 +12,7 @@ from conclave.base.errors import ModelMistake
 from conclave.every_n.translation.operators import choose
 from conclave.every_n.translation.signature import Term, as_bool
 from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import REMEDY, Untranslatable
+from conclave.every_n.translation.symbolic_values import Untranslatable
 from conclave.frontend import core
 
 Names = dict[str, Any]
@@ -36,6 +36,7 @@ class Frame:
     names: Names
     returns: list[tuple[Term, Any]] = field(default_factory=list)
     iterations: list[Iteration] = field(default_factory=list)
+    obstacle: ModelMistake | None = None  # set if a statement was skipped, so that the result is unknown
 
 
 def refusal(error: Untranslatable, node: core.Node) -> ModelMistake:
@@ -45,9 +46,8 @@ def refusal(error: Untranslatable, node: core.Node) -> ModelMistake:
 
 def poisoned(names: Iterable[str], why: str, node: core.Node) -> Names:
     """Bind ``names`` to errors that are raised when they are read."""
-    return {
-        name: ModelMistake(f"{name}, {why}, cannot be translated for every n", REMEDY, node.position) for name in names
-    }
+    problem, remedy = f"{why}, cannot be translated for every n", "compute it with sum, any, min, max or next"
+    return {name: ModelMistake(f"{name}, {problem}", remedy, node.position) for name in names}
 
 
 def merge_names(ctx: TranslatorState, condition: Term, then: Names, otherwise: Names, node: core.Node) -> Names:

@@ -28,9 +28,8 @@ def with_histories(rules: TranslatedRules) -> TranslatedRules:
 
     empty = {history.leaf.name: (history.empty_write(vocabulary),) for history in histories}
     steps = [instrument(step, {}) for step in rules.steps]
-    return replace(
-        rules, leaves=leaves, steps=steps, initially=instrument(rules.initially, empty), histories=tuple(histories)
-    )
+    initially = instrument(rules.initially, empty)
+    return replace(rules, leaves=leaves, steps=steps, initially=initially, histories=tuple(histories))
 
 
 def _default_histories(rules: TranslatedRules) -> Iterator[History]:
@@ -45,10 +44,8 @@ def _default_histories(rules: TranslatedRules) -> Iterator[History]:
         if forget is not None:
             crash.call(forget, [SELF, crash.fresh("i", node)])
     variables = [parts.leaves for parts in vocabulary.variables.values() if isinstance(parts, StateVariable)]
-    stable = [
-        fs for fs in variables if fs[0].name in rules.leaves and not any(leaf.name in crash.writes for leaf in fs)
-    ]
-    per_node = [parts for parts in stable if parts[0].keys == (node,)]
+    stable = [parts for parts in variables if not any(leaf.name in crash.writes for leaf in parts)]
+    per_node = [parts for parts in stable if parts[0].name in rules.leaves and parts[0].keys == (node,)]
     for leaves in per_node:
         if len(leaves) > 1 and any(leaf.value.bare in vocabulary.unbounded for leaf in leaves):
             yield history_of([leaves])

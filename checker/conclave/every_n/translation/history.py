@@ -33,10 +33,8 @@ class History:
         if not is_first and not any(leaf.name in updates for leaf in (*self.tracked, *self.presence_flags)):
             return ()
         node = vocabulary.variable(f"node!{next(vocabulary.fresh_ids)}", self.leaf.keys[0])
-        is_some, values = (
-            [_value_at(vocabulary, f, node, updates.get(f.name, ())) for f in leaves]
-            for leaves in (self.presence_flags, self.tracked)
-        )
+        is_some = [_value_at(vocabulary, leaf, node, updates.get(leaf.name, ())) for leaf in self.presence_flags]
+        values = [_value_at(vocabulary, leaf, node, updates.get(leaf.name, ())) for leaf in self.tracked]
         return (Write(z3.simplify(z3.And(is_some)), (node, *values), TRUE, (LoopVariable(node, TRUE),)),)
 
     def holds_now(self, vocabulary: Vocabulary, node: Term) -> Term:

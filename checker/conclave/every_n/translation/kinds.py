@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import operator
+from collections.abc import Callable
 from contextlib import suppress
 from types import FunctionType
 from typing import TYPE_CHECKING, Any
@@ -9,18 +11,11 @@ from typing import TYPE_CHECKING, Any
 import z3
 
 from conclave.base.errors import ModelMistake
+from conclave.every_n.translation import signature
+from conclave.every_n.translation.formulas import is_havoc, subterms
+from conclave.every_n.translation.operators import special_method
 from conclave.every_n.translation.records import RecordKind
-from conclave.every_n.translation.signature import (
-    BOOL,
-    N,
-    ScalarKind,
-    Term,
-    enum_kind,
-    is_havoc,
-    is_term,
-    set_kind,
-    subterms,
-)
+from conclave.every_n.translation.signature import BOOL, INT_LIMIT, N, ScalarKind, Term, finite_kind, is_term, set_kind
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach
 from conclave.language import domains
 from conclave.language.counters import Counter
@@ -32,6 +27,8 @@ from conclave.language.timers import Ticks
 if TYPE_CHECKING:
     from conclave.every_n.translation.translator import RuleTranslator
 
+_REMEDIES = {"Bag": "use a Set, or a Map from elements to counts", "Optional": "let the empty one stand for None"}
+
 
 def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
     """Translate a declared type. Raises ``ModelMistake`` if it is not supported."""
@@ -39,22 +36,30 @@ def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
     if id(declared) in vocabulary.declared and not isinstance(declared, domains.Fifo):
         return vocabulary.declared[id(declared)]
     if type(declared) is domains._EnumClass:
-        return enum_kind(declared.of)
+        return signature.enum_kind(declared.of)
     if declared is domains.Bool:
         return BOOL
+    if type(declared) is domains.StringLiteral:
+        return finite_kind(*declared.strings)
     if type(declared) is domains._OptionalOf:
         bare = kind_of(ctx, declared.of)
         if isinstance(bare, RecordKind):
             return bare.optional
+        if members := signature.members_of(bare.sort):
+            return finite_kind(None, *members)
         if bare.sort == z3.IntSort() and bare.optional is None:
             return ScalarKind(f"Optional({bare.name})", bare.sort, bare.low, bare.high, bare)
     if type(declared) is domains.Set and isinstance(element := kind_of(ctx, declared.of), ScalarKind):
         return set_kind(element)
-    if type(declared) is domains.Record:
-        return RecordKind(declared.name or "record", {name: kind_of(ctx, typ) for name, typ in declared.fields.items()})
+    if isinstance(declared, domains.Record):
+        return _record_kind(ctx, declared)
     if type(declared) is Counter:
         name = declared.name or "number"
         kind = ScalarKind(name, z3.IntSort(), z3.IntVal(0), z3.Int(f"end of {name} {len(vocabulary.unbounded) + 1}"))
+        vocabulary.unbounded.append(kind)
+        vocabulary.ordered.add(kind)
+    elif declared is domains.Integer:  # a proof holds for all limits, and every finite run stays within one
+        kind = ScalarKind("int", z3.IntSort(), -INT_LIMIT, INT_LIMIT, first=z3.IntVal(0))
         vocabulary.unbounded.append(kind)
         vocabulary.ordered.add(kind)
     elif type(declared) is Ticks:
@@ -64,10 +69,25 @@ def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
         low, high = (bound(ctx, limit, declared) for limit in (declared.low, declared.high))
         kind = ScalarKind(declared.name or "number", z3.IntSort(), low, high)
     else:
-        name = "int" if declared is domains.Integer else type(declared).__name__.strip("_").removesuffix("Of")
-        raise ModelMistake(f"this use of the type {name} cannot be translated for every n", REMEDY, declared.position)
+        name = type(declared).__name__.strip("_").removesuffix("Of")
+        subject = "an optional collection" if name == "Optional" else f"this use of {name}"
+        remedy = _REMEDIES.get(name, "give the collection a variable of its own: Map(Node, Set(...))")
+        raise ModelMistake(f"{subject} cannot be translated for every n", remedy, declared.position)
     vocabulary.declare(declared, kind)
     return kind
+
+
+def _record_kind(ctx: RuleTranslator, declared: domains.Record) -> RecordKind:
+    variants: list[tuple[RecordKind, list[str]]] = []
+    if isinstance(declared, domains.Variants):
+        slots = ([list(declared.fields)[k] for k in indices] for indices in declared.field_indices)
+        variants = [(_record_kind(ctx, variant), next(slots)) for variant in declared.variants]
+    cls = declared.cls if isinstance(declared, domains.ClassRecord) else None
+    if cls is not None and (method := special_method(cls)):
+        problem = f"{cls.__name__}, which defines {method}, cannot be translated for every n"
+        raise ModelMistake(problem, f"rename {method}, and call it by name", declared.position)
+    fields = {name: kind_of(ctx, field) for name, field in declared.fields.items()}
+    return RecordKind(cls.__name__ if cls else declared.name or "record", fields, cls=cls, variants=variants)
 
 
 def bound(ctx: RuleTranslator, value: Any, declared: Domain[Any]) -> Term:
@@ -83,11 +103,8 @@ def declared_value(ctx: RuleTranslator, value: Any) -> Any:
     """Evaluate an argument of a declaration. Return ``Anything`` if it cannot be expressed for every n."""
     if isinstance(value, Expression):
         parameters = ctx.vocabulary.cls.declared_parameters
-        scalars = {
-            name: argument
-            for name, argument in ctx.vocabulary.parameters.items()
-            if not isinstance(parameters.get(name), PerNodeParameter)
-        }
+        per_node = {name for name, parameter in parameters.items() if isinstance(parameter, PerNodeParameter)}
+        scalars = {name: argument for name, argument in ctx.vocabulary.parameters.items() if name not in per_node}
         with suppress(KeyError, TypeError, z3.Z3Exception):
             return _unwrap(value.compute({**scalars, "n": _SymbolicInt(N)}))
         return domains.Anything
@@ -106,54 +123,33 @@ def _is_inexact(value: Any) -> bool:
     return is_term(value) and any(z3.is_quantifier(part) or is_havoc(part) for part in subterms(value))
 
 
+def _lifted(operation: Callable[..., Term]) -> Any:
+    """Make a method of ``_SymbolicInt`` from an operation on terms."""
+
+    def method(*operands: Any) -> Any:
+        result = operation(*map(_unwrap, operands))
+        return result if z3.is_bool(result) else _SymbolicInt(result)
+
+    return method
+
+
 class _SymbolicInt:
     """An integer that depends on n. It supports only the operators that mean the same in Python and in SMT."""
 
     def __init__(self, term: Term) -> None:
         self.term = term
 
-    def __add__(self, other: Any) -> _SymbolicInt:
-        return _SymbolicInt(self.term + _unwrap(other))
-
-    __radd__ = __add__
-
-    def __sub__(self, other: Any) -> _SymbolicInt:
-        return _SymbolicInt(self.term - _unwrap(other))
-
-    def __rsub__(self, other: Any) -> _SymbolicInt:
-        return _SymbolicInt(_unwrap(other) - self.term)
-
-    def __neg__(self) -> _SymbolicInt:
-        return _SymbolicInt(-self.term)
-
-    def __mul__(self, other: Any) -> _SymbolicInt:
-        return _SymbolicInt(self.term * _unwrap(other))
-
-    __rmul__ = __mul__
+    __add__ = __radd__ = _lifted(operator.add)
+    __mul__ = __rmul__ = _lifted(operator.mul)
+    __sub__, __rsub__, __neg__ = _lifted(operator.sub), _lifted(lambda a, b: b - a), _lifted(operator.neg)
+    __eq__, __ne__ = _lifted(operator.eq), _lifted(operator.ne)
+    __lt__, __le__, __gt__, __ge__ = map(_lifted, (operator.lt, operator.le, operator.gt, operator.ge))
 
     def __floordiv__(self, other: Any) -> _SymbolicInt:
         return _SymbolicInt(self.term / other) if type(other) is int and other > 0 else NotImplemented
 
     def __mod__(self, other: Any) -> _SymbolicInt:
         return _SymbolicInt(self.term % other) if type(other) is int and other > 0 else NotImplemented
-
-    def __eq__(self, other: object) -> Any:
-        return self.term == _unwrap(other)
-
-    def __ne__(self, other: object) -> Any:
-        return self.term != _unwrap(other)
-
-    def __lt__(self, other: Any) -> Term:
-        return self.term < _unwrap(other)
-
-    def __le__(self, other: Any) -> Term:
-        return self.term <= _unwrap(other)
-
-    def __gt__(self, other: Any) -> Term:
-        return self.term > _unwrap(other)
-
-    def __ge__(self, other: Any) -> Term:
-        return self.term >= _unwrap(other)
 
     def __hash__(self) -> int:
         raise TypeError

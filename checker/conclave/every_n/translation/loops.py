@@ -10,12 +10,13 @@ from typing import TYPE_CHECKING, Any
 import z3
 
 from conclave.base.errors import ModelMistake
+from conclave.every_n.translation.enumerations import KindMismatch
 from conclave.every_n.translation.evidence import RecurrenceWitness
+from conclave.every_n.translation.formulas import is_unsat, subterms
 from conclave.every_n.translation.frames import Exit, Iteration, merge_exits, path_without, poisoned
-from conclave.every_n.translation.operators import is_concrete, is_sequence, term
-from conclave.every_n.translation.records import RecordValue, parts_of
-from conclave.every_n.translation.ring import distance
-from conclave.every_n.translation.signature import TRUE, Leaf, N, ScalarKind, Term, as_bool, is_term, subterms
+from conclave.every_n.translation.operators import is_concrete, is_sequence, ring_distance, term
+from conclave.every_n.translation.records import RecordValue, parts_of, substitute
+from conclave.every_n.translation.signature import TRUE, Leaf, N, ScalarKind, Term, as_bool, is_term
 from conclave.every_n.translation.statements import store
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
@@ -28,13 +29,15 @@ from conclave.every_n.translation.writes import (
     value_after,
 )
 from conclave.frontend import core
-from conclave.smt.solvers import check
 
 if TYPE_CHECKING:
     from conclave.every_n.translation.translator import RuleTranslator
 
 RLIMIT = 200_000
 """Z3's resource limit for showing that iterations are independent."""
+
+Outcomes = Sequence[tuple[Term, Any]]
+"""The paths that leave a loop, each with its condition and its result."""
 
 
 def loop(ctx: RuleTranslator, node: core.For) -> None:
@@ -44,7 +47,7 @@ def loop(ctx: RuleTranslator, node: core.For) -> None:
     elif isinstance(items, SymbolicCollection) and isinstance(items.kind, ScalarKind) and not items.may_repeat:
         breaks = _parallel_loop(ctx, node, items.kind, items)
     else:
-        raise Untranslatable(subject=f"a loop over {node.over.text}")
+        raise Untranslatable(subject=f"a loop over {node.over.text}", remedy="loop over self.Node, with if")
     ctx.block(node.otherwise)
     if breaks:
         ctx.frame.names = merge_exits(ctx, [*breaks, (ctx.path, ctx.frame.names)], node) or ctx.frame.names
@@ -84,10 +87,8 @@ def _parallel_loop(ctx: RuleTranslator, node: core.For, kind: ScalarKind, items:
             raise Untranslatable(remedy="use any(...), min(...) or max(...)", subject="leaving a loop over a set")
         last = ctx.havoc(variable.sort(), is_determined=True)
         var = LoopVariable(variable, z3.And(in_range, value <= _at(value, variable, last)))
-    loop, changed = (
-        _ParallelLoop(var, value, items.is_in_order, start),
-        sorted(core.assigned(replace(node, otherwise=()))),
-    )
+    loop = _ParallelLoop(var, value, items.is_in_order, start)
+    changed = sorted(core.assigned(replace(node, otherwise=())))
     old_writes, accesses, ctx.accesses = dict(ctx.writes), ctx.accesses, []
     ctx.loop_vars = (*ctx.loop_vars, var)
     # Loop-carried locals are havocked. The recurrences below give validation their real values.
@@ -103,9 +104,8 @@ def _parallel_loop(ctx: RuleTranslator, node: core.For, kind: ScalarKind, items:
         for init, at_start, at_end, final in values:
             if value is variable and kind.low is not None and kind.optional is None:
                 new = z3.If(in_range, at_end, at_start)
-                ctx.witness(
-                    at_start, RecurrenceWitness(z3.If(variable <= kind.low, init, _at(new, variable, variable - 1)))
-                )
+                carried = z3.If(variable <= kind.low, init, _at(new, variable, variable - 1))
+                ctx.witness(at_start, RecurrenceWitness(carried))
                 ctx.witness(final, RecurrenceWitness(_at(new, variable, kind.high - 1 if last is None else last)))
     frame.names = outer | after
     by_leaf = sorted(ctx.accesses, key=lambda access: access.leaf.name)
@@ -125,10 +125,7 @@ def _may_exit(body: Sequence[core.Statement], counts_break: bool) -> bool:
         isinstance(stmt, core.Return)
         or (isinstance(stmt, core.Break) and counts_break)
         or (isinstance(stmt, core.If) and _may_exit((*stmt.then, *stmt.otherwise), counts_break))
-        or (
-            isinstance(stmt, core.For | core.While)
-            and (_may_exit(stmt.body, False) or _may_exit(stmt.otherwise, counts_break))
-        )
+        or (isinstance(stmt, core.For) and (_may_exit(stmt.body, False) or _may_exit(stmt.otherwise, counts_break)))
         for stmt in body
     )
 
@@ -147,7 +144,7 @@ def _loop_variable(
     is_ring = as_bool(z3.And(nodes.low == 0, nodes.high == N)) is True and items.is_in_order
     if start is not None and is_ring and as_bool(z3.And(kind.low >= 0, kind.high <= N)) is True:
         variable = ctx.fresh(name, nodes)
-        steps = distance(start, variable)
+        steps = ring_distance(start, variable)
         is_lap = items.is_whole and as_bool(z3.And(kind.low == 1, kind.high == N)) is True
         return variable, steps, z3.And(nodes.contains(variable), variable != start if is_lap else items.contains(steps))
     variable = ctx.fresh(name, kind)
@@ -200,9 +197,8 @@ def _merge_writes(
     elif len(accesses) == 1 and loop.has_last_writer(writes[0]):
         writes = [_last_write(ctx, writes[0], loop)]
     else:
-        raise Untranslatable(
-            subject=f"a loop in which a round reads or overwrites what another one has written to {leaf.title}"
-        )
+        subject = f"a loop in which a round reads or overwrites what another one has written to {leaf.title}"
+        raise Untranslatable(subject=subject, remedy="let round j touch only entry j; count with sum, any, min or max")
     if writes:
         ctx.writes[leaf.name] = (*before, *writes)
 
@@ -220,13 +216,8 @@ def _last_write(ctx: TranslatorState, write: Write, loop: _ParallelLoop) -> Writ
 
 
 def _bind_exit(
-    ctx: TranslatorState,
-    loop: _ParallelLoop,
-    last: Term,
-    in_range: Term,
-    returns: Sequence[tuple[Term, Any]],
-    breaks: list[Exit],
-) -> tuple[list[tuple[Term, Any]], list[tuple[Term, Any]]]:
+    ctx: TranslatorState, loop: _ParallelLoop, last: Term, in_range: Term, returns: Outcomes, breaks: Outcomes
+) -> tuple[Outcomes, Outcomes]:
     """Constrain ``last`` to the iteration that exits, or else the final one, and return its returns and breaks.
 
     ``in_range`` is the range of the loop variable without early exits.
@@ -242,9 +233,7 @@ def _bind_exit(
     is_last = z3.Or(z3.And(at(in_range), at(exits), none_before), z3.ForAll([variable], continues))
     ctx.require_choice(last, ctx.vocabulary.kinds[str(variable)], is_last)
     for name, writes in ctx.writes.items():
-        ctx.writes[name] = tuple(
-            _specialize_to_exit(w, variable, exits, at) if w.loop_vars[:1] == (loop.loop_var,) else w for w in writes
-        )
+        ctx.writes[name] = tuple(_specialize(w, exits, at) if loop.loop_var in w.loop_vars[:1] else w for w in writes)
     returned = [(z3.And(at(in_range), at(condition)), at(result)) for condition, result in returns]
     return returned, [(z3.And(at(in_range), at(condition)), None) for condition, _ in breaks]
 
@@ -269,11 +258,8 @@ class _ParallelLoop:
 
     def has_last_writer(self, write: Write) -> bool:
         """Return whether all iterations write to the same place in a known order."""
-        return (
-            self.is_in_order
-            and not write.loop_vars
-            and not any(mentions(key, self.loop_var.variable) for key in write.keys)
-        )
+        is_one_place = not write.loop_vars and not any(mentions(key, self.loop_var.variable) for key in write.keys)
+        return self.is_in_order and is_one_place
 
     def _is_inner(self, term: Term) -> bool:
         number = str(term.decl().name()).rpartition("!")[2] if z3.is_const(term) else ""
@@ -289,22 +275,16 @@ def _are_independent(leaf: Leaf, accesses: Sequence[Access], loop: _ParallelLoop
             return False
         for peer in map(loop.primed, accesses):
             existing = value_after(leaf, before, write.keys) if peer.value is None else peer.value
-            solver = z3.SimpleSolver()
-            solver.set("rlimit", RLIMIT)
-            solver.add(variable != primed, write.path, peer.path, write.value != existing)
-            solver.add(*(a == b for a, b in zip(write.keys, peer.keys, strict=True)))
-            if check(solver) != z3.unsat:
+            same_keys = (a == b for a, b in zip(write.keys, peer.keys, strict=True))
+            if not is_unsat(RLIMIT, variable != primed, write.path, peer.path, write.value != existing, *same_keys):
                 return False
     return True
 
 
-def _specialize_to_exit(write: Write, variable: Term, exits: Term, at: Callable[[Any], Any]) -> Write:
+def _specialize(write: Write, exits: Term, at: Callable[[Any], Any]) -> Write:
     """Drop the loop variable from a write that only the exiting iteration performs."""
     loop_var, *inner = write.loop_vars
-    solver = z3.SimpleSolver()
-    solver.set("rlimit", RLIMIT)
-    solver.add(write.condition, z3.Not(exits))
-    if check(solver) != z3.unsat:
+    if not is_unsat(RLIMIT, write.condition, z3.Not(exits)):
         return write
     keys, condition = tuple(map(at, write.keys)), z3.And(at(loop_var.in_range), at(write.condition))
     return replace(write, condition=condition, keys=keys, value=at(write.value), loop_vars=tuple(inner))
@@ -312,12 +292,7 @@ def _specialize_to_exit(write: Write, variable: Term, exits: Term, at: Callable[
 
 def _at(value: Any, variable: Term, iteration: Term) -> Any:
     """Substitute ``iteration`` for the loop variable in ``value``."""
-    if isinstance(value, RecordValue):
-        return value.kind.value([_at(part, variable, iteration) for part in value.parts])
-    if isinstance(value, tuple):
-        return tuple.__new__(type(value), (_at(part, variable, iteration) for part in value))
-    if is_term(value):
-        return z3.substitute(value, (variable, iteration))
-    if not is_concrete(value):
-        raise Untranslatable(subject="returning a collection out of a loop")
-    return value
+    try:
+        return substitute(value, (variable, iteration))
+    except KindMismatch:
+        raise Untranslatable(subject="returning a collection out of a loop") from None

@@ -40,14 +40,11 @@ def axioms() -> list[Term]:
     is_shared = z3.And(shared >= 0, shared < N, _HAS(a, shared), _HAS(b, shared))
     first, second = _MEMBER(a, 0), _MEMBER(a, 1)
     are_two = z3.And(first != second, *(z3.And(node >= 0, node < N, _HAS(a, node)) for node in (first, second)))
+    are_majorities = _IS_MAJORITY(a), _IS_MAJORITY(b)
     return [
         _IS_MAJORITY(0),
         z3.ForAll([node], z3.Implies(z3.And(node >= 0, node < N), _HAS(0, node))),
-        z3.ForAll(
-            [a, b],
-            z3.Implies(z3.And(_IS_MAJORITY(a), _IS_MAJORITY(b)), is_shared),
-            patterns=[z3.MultiPattern(_IS_MAJORITY(a), _IS_MAJORITY(b))],
-        ),
+        z3.ForAll([a, b], z3.Implies(z3.And(*are_majorities), is_shared), patterns=[z3.MultiPattern(*are_majorities)]),
         z3.ForAll([a], z3.Implies(z3.And(_IS_MAJORITY(a), N > 1), are_two), patterns=[_IS_MAJORITY(a)]),
     ]
 

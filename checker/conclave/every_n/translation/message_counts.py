@@ -10,8 +10,10 @@ from typing import Any
 
 import z3
 
+from conclave.every_n.translation.enumerations import member_terms
+from conclave.every_n.translation.formulas import conjuncts
 from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, Leaf, ScalarKind, Term, as_bool, conjuncts
+from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, Leaf, Term, as_bool
 from conclave.every_n.translation.writes import Write, mentions, value_after
 
 MAX_ENUMERATED_MESSAGES = 16
@@ -51,7 +53,7 @@ def number_of_copies(kind: AnyKind, copies: Callable[[Any], Term], parts: Sequen
 
     Small message types are enumerated. For other types, the condition must fix every part by an equation.
     """
-    members = [_members(part) for part in kind.parts]
+    members = [member_terms(part.sort) for part in kind.parts]
     if 0 < prod(map(len, members)) <= MAX_ENUMERATED_MESSAGES:
         cases = [(z3.substitute(chosen, *zip(parts, m, strict=True)), kind.value(m)) for m in product(*members)]
         return z3.simplify(z3.Sum([z3.If(condition, copies(message), 0) for condition, message in cases]))
@@ -69,10 +71,3 @@ def number_of_copies(kind: AnyKind, copies: Callable[[Any], Term], parts: Sequen
     count = copies(kind.value([fixed[k] for k in range(len(parts))]))
     side_condition = z3.substitute(z3.And(rest), *((parts[k], value) for k, value in fixed.items()))
     return count if as_bool(side_condition) is True else z3.If(side_condition, count, 0)
-
-
-def _members(kind: ScalarKind) -> list[Term]:
-    if kind.sort == z3.BoolSort():
-        return [FALSE, TRUE]
-    is_enum = kind.sort.kind() == z3.Z3_DATATYPE_SORT
-    return [kind.sort.constructor(k)() for k in range(kind.sort.num_constructors())] if is_enum else []

@@ -2,43 +2,32 @@
 
 from __future__ import annotations
 
-import operator
-from collections.abc import Callable
+import inspect
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 from enum import Enum
+from functools import reduce
+from itertools import compress, product
+from operator import add, eq, floordiv, ge, gt, is_, le, lt, mod, mul, sub
+from types import FunctionType, NoneType, UnionType
 from typing import Any
 
 import z3
 
+from conclave.every_n.translation import records, sets, signature
 from conclave.every_n.translation.cardinality import cardinality_of, translate_comparison
-from conclave.every_n.translation.records import RecordValue, SetLiteral, parts_of
-from conclave.every_n.translation.ring import ring_target
-from conclave.every_n.translation.sets import (
-    SET_OPERATORS,
-    array_elements,
-    as_sets,
-    checked_elements,
-    combine,
-    element_kind,
-    is_array,
-    is_full,
-)
-from conclave.every_n.translation.signature import FALSE, NIL, TRUE, N, Term, as_bool, as_term, is_term, members_of
+from conclave.every_n.translation.enumerations import KindMismatch, cases_of, if_then_else
+from conclave.every_n.translation.records import RecordValue, SetLiteral, alternatives, as_tuple, is_object, parts_of
+from conclave.every_n.translation.signature import FALSE, NIL, TRUE, N, ScalarKind, Term, as_bool, as_term, is_term
 from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import ListValue, Quotient, SymbolicCollection, Untranslatable
+from conclave.every_n.translation.symbolic_values import Image, ListValue, Quotient, SymbolicCollection, Untranslatable
+from conclave.language.data_types import user_attributes
 
-_ARITHMETIC: dict[str, Callable[[Any, Any], Any]] = {
-    "+": operator.add,
-    "-": operator.sub,
-    "*": operator.mul,
-    "//": operator.floordiv,
-    "%": operator.mod,
-}
-_ORDER: dict[str, Callable[[Any, Any], Any]] = {
-    "<": operator.lt,
-    "<=": operator.le,
-    ">": operator.gt,
-    ">=": operator.ge,
-}
+_Operators = dict[str, Callable[[Any, Any], Any]]
+_ARITHMETIC: _Operators = {"+": add, "-": sub, "*": mul, "//": floordiv, "%": mod}
+_ORDER: _Operators = {"<": lt, "<=": le, ">": gt, ">=": ge}
+_ONE_TYPE = "give the value the same type on all paths"
+_HARMLESS_METHODS = {"__repr__", "__str__", "__format__", "__hash__", "__replace__", "__getstate__", "__setstate__"}
 
 
 def is_concrete(value: Any) -> bool:
@@ -55,6 +44,14 @@ def is_sequence(value: Any) -> bool:
     return isinstance(value, tuple) and not isinstance(value, SetLiteral)
 
 
+def special_method(cls: type) -> str | None:
+    """Name a method of a user's class that changes the meaning of an operator, or return None if there is none."""
+    harmless = _HARMLESS_METHODS | ({"__new__", "__init__", "__bool__"} if issubclass(cls, Enum) else set())
+    names = sorted(name for name in user_attributes(cls) - harmless if name.startswith("__"))
+    is_method = (isinstance(inspect.getattr_static(cls, name), FunctionType | staticmethod) for name in names)
+    return next(compress(names, is_method), None)
+
+
 def term(value: Any) -> Term:
     try:
         return as_term(value)
@@ -65,26 +62,24 @@ def term(value: Any) -> Term:
 def number(value: Any) -> Any:
     """Convert a value to an int or an integer term. The result for None is arbitrary, as that is a model error."""
     if isinstance(value, int):
+        if isinstance(value, Enum) and (method := special_method(type(value))):
+            raise Untranslatable(f"on {type(value).__name__}, which defines {method}", "compute with .value")
         return int(value)
     if is_term(value) and z3.is_int(value):
         return value
     if is_boolean(value):
         return z3.If(value, 1, 0)
-    if isinstance(value, z3.DatatypeRef) and isinstance(members_of(value.sort())[0], int):
-        return map_member(value, int)
+    if isinstance(value, z3.DatatypeRef) and isinstance(signature.members_of(value.sort())[-1], int):
+        return map_member(value, number, skips_none=True)
     raise Untranslatable("with something that is no number")
 
 
-def map_member(member: Term, function: Callable[[Any], Any]) -> Term:
-    """Apply a Python function to a symbolic Enum member, by case distinction."""
-    members = members_of(member.sort())
-    values = [term(function(case)) for case in members]
-    if any(value.sort() != values[0].sort() for value in values):
-        raise Untranslatable("whose values have different types")
-    result = values[-1]
-    for case, value in zip(members[:-1], values[:-1], strict=True):
-        result = z3.If(member == as_term(case), value, result)
-    return result
+def map_member(member: Term, function: Callable[[Any], Any], skips_none: bool = False) -> Term:
+    """Apply a Python function to a term of a finite sort, by case distinction. ``skips_none`` if None is an error."""
+    cases = [(test, term(function(value))) for test, value in cases_of(member) if value is not None or not skips_none]
+    if not cases:
+        raise KindMismatch
+    return reduce(lambda rest, case: if_then_else(case[0], case[1], rest), cases[:-1], cases[-1][1])
 
 
 def truth(ctx: TranslatorState, value: Any) -> Term:
@@ -92,10 +87,15 @@ def truth(ctx: TranslatorState, value: Any) -> Term:
         return as_term(bool(value))
     if is_boolean(value):
         return value
+    if is_object(value):
+        is_true = (case for case in alternatives(value) if case.fields or not issubclass(case.cls, NoneType | tuple))
+        return z3.simplify(z3.Or([case.condition for case in is_true]))
     if isinstance(value, RecordValue):
         return value.is_some
-    if isinstance(value, SymbolicCollection) or is_array(value):
-        items = array_elements(ctx, value) if is_array(value) else value
+    if isinstance(value, Image):
+        return z3.Or([result[1] if items is None else truth(ctx, items) for items, result in value.pieces])
+    if isinstance(value, SymbolicCollection) or sets.is_array(value):
+        items = sets.array_elements(ctx, value) if sets.is_array(value) else value
         element, parts = ctx.fresh_value("x", items.kind)
         return z3.Exists(list(parts), items.contains(element))
     if isinstance(value, z3.DatatypeRef):
@@ -117,31 +117,54 @@ def choose(ctx: TranslatorState, condition: Term, then: Any, otherwise: Any) -> 
     is_true = as_bool(condition)
     if is_true is not None or then is otherwise:
         return then if is_true is not False else otherwise
-    if (sets := as_sets(ctx, then, otherwise)) is not None:
-        return combine(*sets, lambda *elements: z3.If(condition, *elements))
+    if (operands := sets.as_sets(ctx, then, otherwise)) is not None:
+        return sets.combine(*operands, lambda *elements: z3.If(condition, *elements))
+    if is_object(then) or is_object(otherwise) or {type(then), type(otherwise)} == {tuple, NoneType}:
+        return _choose_object(ctx, condition, then, otherwise)
     record = next((value.kind.optional for value in (then, otherwise) if isinstance(value, RecordValue)), None)
     if record is not None:
-        return record.value(
-            [z3.If(condition, *pair) for pair in zip(*(parts_of(record, v) for v in (then, otherwise)), strict=True)]
-        )
+        pairs = zip(parts_of(record, then), parts_of(record, otherwise), strict=True)
+        return record.value([z3.If(condition, *pair) for pair in pairs])
     if is_sequence(then) and type(then) is type(otherwise) and len(then) == len(otherwise):
         return tuple.__new__(type(then), (choose(ctx, condition, *pair) for pair in zip(then, otherwise, strict=True)))
-    a, b = term(then), term(otherwise)
-    if a.sort() != b.sort():
-        raise Untranslatable(subject="a choice between values of different types")
-    return z3.If(condition, a, b)
+    try:
+        return if_then_else(condition, term(then), term(otherwise))
+    except KindMismatch:
+        raise Untranslatable(subject="a choice between values of different types", remedy=_ONE_TYPE) from None
+
+
+def _choose_object(ctx: TranslatorState, condition: Term, then: Any, otherwise: Any) -> records.Object:
+    """Merge two objects into one that has a single alternative for each class."""
+    left, right = ({(case.cls, len(case.fields)): case for case in alternatives(side)} for side in (then, otherwise))
+    merged = []
+    for shape, case in (left | right).items():
+        fields = case.fields
+        if shape in left and shape in right:
+            fields = {name: choose(ctx, condition, left[shape].fields[name], fields[name]) for name in fields}
+        conditions = (side[shape].condition if shape in side else FALSE for side in (left, right))
+        merged.append(records.Alternative(z3.simplify(z3.If(condition, *conditions)), case.cls, fields))
+    return records.Object(merged)
+
+
+def select(ctx: TranslatorState, entries: Sequence[tuple[Term, Any]]) -> Any:
+    """Return the value whose condition holds. If none holds, Python raises a model error, so any value will do."""
+    return reduce(lambda rest, entry: choose(ctx, entry[0], entry[1], rest), entries[:-1], entries[-1][1])
 
 
 def binary(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
-    if is_array(a) and isinstance(b, SetLiteral) and symbol in ("|", "-"):
-        kind = element_kind(ctx, a)
-        for element in map(term, b) if kind is None or symbol == "-" else checked_elements(ctx, b, kind):
+    if sets.is_array(a) and isinstance(b, SetLiteral) and symbol in ("|", "-"):
+        kind = sets.element_kind(ctx, a)
+        for element in map(term, b) if kind is None or symbol == "-" else sets.checked_elements(ctx, b, kind):
             a = z3.Store(a, element, TRUE if symbol == "|" else FALSE)
         return a
-    if symbol in SET_OPERATORS and (sets := as_sets(ctx, a, b)) is not None:
-        return combine(*sets, SET_OPERATORS[symbol])
+    if symbol == "|" and all(isinstance(side, type | UnionType | NoneType) for side in (a, b)) and (a or b):
+        return a | b  # classes, for isinstance
+    if symbol == "|" and (isinstance(a, Image) or isinstance(b, Image)):
+        return Image([*_set_pieces(a), *_set_pieces(b)], is_set=True)
+    if symbol in sets.SET_OPERATORS and (operands := sets.as_sets(ctx, a, b)) is not None:
+        return sets.combine(*operands, sets.SET_OPERATORS[symbol])
     if symbol in ("&", "|", "^") and is_boolean(a) and is_boolean(b):
-        return SET_OPERATORS[symbol](term(a), term(b))
+        return sets.SET_OPERATORS[symbol](term(a), term(b))
     a, b = number(a), number(b)
     if symbol == "/" and isinstance(b, int) and b > 0:
         return Quotient(a, b)
@@ -149,9 +172,30 @@ def binary(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
         raise Untranslatable(f"with the operator {symbol}")
     if symbol in ("//", "%"):
         return _divide(ctx, symbol, a, b)
-    if symbol == "*" and is_term(a) and is_term(b):
-        raise Untranslatable("a product of two unknown numbers")
+    if symbol == "*" and is_term(a) and is_term(b) and not a.eq(N) and not b.eq(N):
+        raise Untranslatable("a product of two unknown numbers", "multiply by a constant or by n, or compare tuples")
     return _ARITHMETIC[symbol](a, b)
+
+
+def _set_pieces(value: Any) -> Sequence[tuple[SymbolicCollection | None, Any]]:
+    if isinstance(value, SetLiteral):
+        return [(None, (item, TRUE)) for item in value]
+    if not isinstance(value, Image) or not value.is_set:
+        raise KindMismatch
+    return value.pieces
+
+
+def ring_distance(start: Term, node: Term) -> Term:
+    return z3.If(node >= start, node - start, node - start + N)
+
+
+def ring_target(steps: Term) -> Term | None:
+    """Return ``node`` if ``steps`` is ``start + ring_distance(start, node)``, and otherwise None."""
+    if not z3.is_add(steps) or steps.num_args() != 2 or steps.arg(1).decl().kind() != z3.Z3_OP_ITE:
+        return None
+    start, hops = steps.children()
+    node = hops.arg(1).arg(0) if hops.arg(1).num_args() else hops
+    return node if hops.eq(ring_distance(start, node)) else None
 
 
 def _divide(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
@@ -171,14 +215,18 @@ def _divide(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
 
 
 def equal(ctx: TranslatorState, a: Any, b: Any) -> Any:
-    if (sets := as_sets(ctx, a, b)) is not None:
-        return is_full(ctx, combine(*sets, operator.eq))
+    if (operands := sets.as_sets(ctx, a, b)) is not None:
+        return sets.is_full(ctx, sets.combine(*operands, eq))
     if is_concrete(a) and is_concrete(b):
         return a == b
     if isinstance(a, Quotient) or isinstance(b, Quotient):
         return equal(ctx, *_clear_denominators(a, b))
     if is_sequence(a) and is_sequence(b) and not isinstance(a, ListValue) and not isinstance(b, ListValue):
         return len(a) == len(b) and z3.And([term(equal(ctx, *pair)) for pair in zip(a, b, strict=True)])
+    if is_object(a) or is_object(b):
+        return z3.simplify(z3.Or([_equal_alternatives(ctx, *pair) for pair in product(*map(alternatives, (a, b)))]))
+    if any(x is None and is_sequence(y) for x, y in ((a, b), (b, a))):
+        return False
     if isinstance(a, RecordValue) or isinstance(b, RecordValue):
         lhs, rhs = (a, b) if isinstance(a, RecordValue) else (b, a)
         if rhs is None:
@@ -186,31 +234,58 @@ def equal(ctx: TranslatorState, a: Any, b: Any) -> Any:
         return z3.And([x == y for x, y in zip(*(parts_of(lhs.kind.optional, v) for v in (lhs, rhs)), strict=True)])
     if not all(is_term(value) or is_concrete(value) for value in (a, b)):
         raise Untranslatable("a comparison of more than simple values")
-    if (a is None or b is None) and not z3.is_int(b if a is None else a):
-        return False
     lhs, rhs = term(a), term(b)
-    if lhs.sort() != rhs.sort():
-        raise Untranslatable(subject="a comparison of values of different types")
-    return translate_comparison(ctx, lhs == rhs)
+    if lhs.sort() == rhs.sort():
+        return translate_comparison(ctx, lhs == rhs)
+    if cases_of(lhs) and cases_of(rhs):
+        return _compare_cases(eq, lhs, rhs)
+    if a is None or b is None:
+        return False
+    raise Untranslatable(subject="a comparison of values of different types", remedy="convert one side, as with int()")
+
+
+def _equal_alternatives(ctx: TranslatorState, a: records.Alternative, b: records.Alternative) -> Term:
+    """Compare as Python does: tuples by their items, whatever their classes, and dataclasses of the same class only."""
+    if len(a.fields) != len(b.fields) or not (a.cls is b.cls or all(issubclass(x.cls, tuple) for x in (a, b))):
+        return FALSE
+    return z3.And(a.condition, b.condition, term(equal(ctx, tuple(a.fields.values()), tuple(b.fields.values()))))
+
+
+def _compare_cases(relation: Callable[[Any, Any], Any], a: Term, b: Term) -> Any:
+    holds = z3.simplify(z3.Or([z3.And(p, q) for p, x in cases_of(a) for q, y in cases_of(b) if relation(x, y)]))
+    return holds if as_bool(holds) is None else as_bool(holds)
 
 
 def identical(ctx: TranslatorState, a: Any, b: Any) -> Any:
     """Translate ``a is b``, where one operand is None, a Boolean or an Enum member."""
-    if not any(value is None or isinstance(value, bool | Enum) for value in (a, b)):
+    values = [signature.members_of(x.sort()) if isinstance(x, z3.DatatypeRef) else [x] for x in (a, b)]
+    if not any(all(isinstance(value, NoneType | bool | Enum) for value in side) for side in values):
         raise Untranslatable(remedy="write == or !=", subject="is")
     if is_concrete(a) and is_concrete(b):
         return a is b
+    if any(isinstance(x, z3.DatatypeRef) and x.sort() != term(y).sort() for x, y in ((a, b), (b, a))):
+        return _compare_cases(is_, term(a), term(b))
     return not any(isinstance(value, tuple | SymbolicCollection) for value in (a, b)) and equal(ctx, a, b)
 
 
+def _sort_keys(a: Any, b: Any) -> tuple[Any, Any]:
+    """Replace objects by the tuples that order them. Ordering None is a model error."""
+    cases = [case for side in (a, b) if is_object(side) for case in alternatives(side) if case.cls is not NoneType]
+    if len(cases) == 2 and is_object(a) and is_object(b) and cases[0].cls is cases[1].cls:
+        options = getattr(cases[0].cls, "__dataclass_params__", None)
+        if options is not None and options.order:
+            return tuple(cases[0].fields.values()), tuple(cases[1].fields.values())
+    return as_tuple(a), as_tuple(b)
+
+
 def compare_order(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
-    if (sets := as_sets(ctx, a, b)) is not None:
-        smaller, larger = sets if symbol in ("<", "<=") else sets[::-1]
-        is_subset = is_full(ctx, combine(smaller, larger, z3.Implies))
-        is_proper = symbol in ("<", ">")
-        return (
-            z3.And(is_subset, z3.Not(is_full(ctx, combine(smaller, larger, operator.eq)))) if is_proper else is_subset
-        )
+    if (operands := sets.as_sets(ctx, a, b)) is not None:
+        smaller, larger = operands if symbol in ("<", "<=") else operands[::-1]
+        is_subset = sets.is_full(ctx, sets.combine(smaller, larger, z3.Implies))
+        if symbol in ("<=", ">="):
+            return is_subset
+        return z3.And(is_subset, z3.Not(sets.is_full(ctx, sets.combine(smaller, larger, eq))))
+    a, b = _sort_keys(a, b)
     if type(a) is tuple and type(b) is tuple:
         if not a or not b:
             return _ORDER[symbol](len(a), len(b))
@@ -236,23 +311,25 @@ def _clear_denominators(a: Any, b: Any) -> tuple[Any, Any]:
 
 
 def _times(value: Any, factor: int) -> Any:
-    return (
-        Quotient(factor * value.numerator, value.denominator) if isinstance(value, Quotient) else factor * number(value)
-    )
+    return replace(value, numerator=factor * value.numerator) if isinstance(value, Quotient) else factor * number(value)
 
 
 def is_in(ctx: TranslatorState, value: Any, collection: Any) -> Any:
     if isinstance(collection, SymbolicCollection):
-        is_present, element = as_element(collection.kind, value)
+        is_present, element = as_element(ctx, collection.kind, value)
         return z3.And(is_present, collection.contains(collection.kind.value(element)))
-    if is_array(collection):
+    collection = as_tuple(collection)
+    if sets.is_array(collection):
         return z3.Select(collection, term(value))
     if not isinstance(collection, tuple):
         raise Untranslatable("which looks into something that is no collection")
     return bool(collection) and z3.Or([term(equal(ctx, value, item)) for item in collection])
 
 
-def as_element(kind: Any, value: Any) -> tuple[Term, tuple[Term, ...]]:
+def as_element(ctx: TranslatorState, kind: Any, value: Any) -> tuple[Term, tuple[Term, ...]]:
     """Return the condition that ``value`` can be an element (None cannot be a record), and its scalar parts."""
     parts = parts_of(kind, value)
-    return value.is_some if isinstance(value, RecordValue) and not kind.is_optional else TRUE, parts
+    if isinstance(value, RecordValue) and not is_object(value):
+        return TRUE if kind.is_optional else value.is_some, parts
+    is_unchanged = isinstance(kind, ScalarKind) and (kind.element is not None or term(value).sort() == kind.sort)
+    return TRUE if is_unchanged else term(equal(ctx, kind.value(parts), value)), parts

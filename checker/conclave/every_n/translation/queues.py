@@ -57,7 +57,6 @@ def delete(ctx: TranslatorState, queue: Place, at: Term) -> None:
     position = ctx.fresh("place", queue.leaf.value)
     for leaf in queue.leaves[1:]:
         successor = as_term(ctx.read(leaf, (*queue.keys, position + 1)))
-        ctx.write(
-            leaf, Write(ctx.path, (*queue.keys, position), successor, (LoopVariable(position, position >= index),))
-        )
+        later = LoopVariable(position, position >= index)
+        ctx.write(leaf, Write(ctx.path, (*queue.keys, position), successor, (later,)))
     ctx.write(queue.leaf, Write(ctx.path, queue.keys, size - 1))

@@ -5,20 +5,22 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import z3
 
+from conclave.every_n.translation import symbolic_values
 from conclave.every_n.translation.cardinality import fresh_cardinality
 from conclave.every_n.translation.evidence import SumWitness
 from conclave.every_n.translation.frames import poisoned
 from conclave.every_n.translation.message_counts import MessageTotal, number_of_copies
 from conclave.every_n.translation.operators import choose, compare_order, equal, is_boolean, number, term, truth
-from conclave.every_n.translation.records import RecordValue, SetLiteral, parts_of
+from conclave.every_n.translation.records import SetLiteral, parts_of, substitute
 from conclave.every_n.translation.signature import TRUE, N, ScalarKind, Term, as_bool, is_term
 from conclave.every_n.translation.statements import store
 from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import ForEach, ListValue, SymbolicCollection, Untranslatable
+from conclave.every_n.translation.symbolic_values import Image, ListValue, SymbolicCollection, Untranslatable, all_of
 from conclave.every_n.translation.writes import LoopVariable
 from conclave.frontend import core
 
@@ -37,6 +39,10 @@ class _Source:
     parts: tuple[Term, ...]
     in_range: Term
 
+    def at(self, value: Any, element: Any) -> Any:
+        """Return what ``value``, which was computed for the arbitrary element, is for the given one."""
+        return substitute(value, *zip(self.parts, parts_of(self.items.kind, element), strict=True))
+
 
 @dataclass(frozen=True, eq=False)
 class _Case:
@@ -54,10 +60,24 @@ class _Case:
     def guard(self) -> Term:
         return z3.And([*(source.in_range for source in self.sources), *self.conditions])
 
+    def as_piece(self) -> tuple[SymbolicCollection, Callable[[Any], Any]]:
+        """Return the selected elements of the only source, and the function that gives their values."""
+        (source,) = self.sources
+        is_whole = source.items.is_whole and not self.conditions
+        selected = replace(source.items, contains=partial(source.at, self.guard), is_whole=is_whole)
+        return selected, partial(source.at, self.value)
+
+    def yields(self, ctx: TranslatorState, element: Term) -> Term:
+        """State that ``element`` is among the values. Fresh variables avoid capturing those in ``element``."""
+        pairs = [(variable, ctx.fresh("x", ctx.vocabulary.kinds[str(variable)])) for variable in self.variables]
+        guard, value = substitute((self.guard, term(self.value)), *pairs)
+        is_hit = z3.And(guard, value == element)
+        return z3.Exists([fresh for _, fresh in pairs], is_hit) if pairs else is_hit
+
 
 def reduction(ctx: RuleTranslator, node: core.Reduce) -> Any:
     if node.reverse is not None or (node.key is not None and node.kind not in ("min", "max")):
-        raise Untranslatable
+        raise Untranslatable(remedy="use min(..., key=...) or max(..., key=...)")
     return REDUCTIONS[node.kind](ctx, node)
 
 
@@ -89,9 +109,7 @@ def _bind_target(
     """Bind the target of a clause, and yield its conditions up to the first that is false."""
     names, loop_vars, filters = ctx.frame.names, ctx.loop_vars, ctx.filters
     ctx.frame.names = dict(names)
-    ctx.loop_vars = (
-        (*loop_vars, *(LoopVariable(part, source.in_range) for part in source.parts)) if source else loop_vars
-    )
+    ctx.loop_vars += tuple(LoopVariable(part, source.in_range) for part in source.parts) if source else ()
     store(ctx, clause.target, value)
     conditions: list[Term] = []
     for test in clause.conditions:
@@ -102,32 +120,42 @@ def _bind_target(
     ctx.frame.names, ctx.loop_vars, ctx.filters = names, loop_vars, filters
 
 
-def _elements(ctx: RuleTranslator, clause: core.Clause) -> list[tuple[Any, _Source | None, Term]]:
-    """Return the values of a clause's target, each with its source and the condition that it is present."""
+def _elements(ctx: RuleTranslator, clause: core.Clause, may_repeat: bool) -> list[tuple[Any, _Source | None, Term]]:
+    """Return the values of a clause's target, each with its source and the condition that it is present.
+
+    ``may_repeat``: the consumer does not mind if an element of a set comes more than once.
+    """
     items = ctx.collection(clause.over)
     if isinstance(items, SetLiteral):  # equal elements count once
-        repeats = [z3.Or([term(equal(ctx, a, b)) for b in items[:k]]) for k, a in enumerate(items)]
-        return [
-            (item, None, z3.simplify(z3.Not(is_duplicate))) for item, is_duplicate in zip(items, repeats, strict=True)
-        ]
+        repeats = (z3.Or([term(equal(ctx, a, b)) for b in items[:k]]) for k, a in enumerate(items))
+        return [(item, None, z3.simplify(z3.Not(repeat))) for item, repeat in zip(items, repeats, strict=True)]
     if isinstance(items, tuple):
         return [(item, None, TRUE) for item in items]
-    if not isinstance(items, SymbolicCollection):
-        raise Untranslatable(subject=f"going through {clause.over.text}")
-    element, parts = ctx.fresh_value(clause.target.name if isinstance(clause.target, core.Local) else "x", items.kind)
-    return [(element, _Source(items, element, parts, items.contains(element)), TRUE)]
+    if isinstance(items, SymbolicCollection):
+        items = Image([(items, lambda element: element)], is_set=False)
+    if not isinstance(items, Image) or (items.is_set and not may_repeat):
+        raise Untranslatable(subject=f"going through {clause.over.text}", remedy="go through self.Node or a Set")
+    elements: list[tuple[Any, _Source | None, Term]] = []
+    for source, result in items.pieces:
+        if source is None:
+            elements.append((result[0], None, result[1]))
+            continue
+        name = clause.target.name if isinstance(clause.target, core.Local) else "x"
+        element, parts = ctx.fresh_value(name, source.kind)
+        elements.append((result(element), _Source(source, element, parts, source.contains(element)), TRUE))
+    return elements
 
 
-def _cases(ctx: RuleTranslator, over: core.Expression, then: Callable[[Any], Any] = lambda value: value) -> list[_Case]:
+def _cases(ctx: RuleTranslator, node: core.Reduce, then: Callable[[Any], Any] = lambda value: value) -> list[_Case]:
     """Return the cases of a collection or generator in order, applying ``then`` in the scope of each."""
-    generator = _generator(over)
+    over, generator = node.over, _generator(node.over)
 
     def expand(clauses: Sequence[core.Clause]) -> list[_Case]:
         if not clauses:
             ctx.branch(generator.element)
             return [_Case((), (), then(ctx.value(generator.element)))]
         cases = []
-        for value, source, is_present in _elements(ctx, clauses[0]):
+        for value, source, is_present in _elements(ctx, clauses[0], node.kind in ("set", "frozenset")):
             with _bind_target(ctx, clauses[0], value, source) as conditions:
                 guards = [guard for guard in (is_present, *conditions) if as_bool(guard) is not True]
                 for case in () if any(as_bool(guard) is False for guard in guards) else expand(clauses[1:]):
@@ -145,14 +173,6 @@ def _cases(ctx: RuleTranslator, over: core.Expression, then: Callable[[Any], Any
         return expand(generator.clauses)
 
 
-def _at(value: Any, pairs: Sequence[tuple[Term, Term]]) -> Any:
-    if isinstance(value, RecordValue):
-        return value.kind.value([_at(part, pairs) for part in value.parts])
-    if isinstance(value, tuple):
-        return tuple.__new__(type(value), (_at(part, pairs) for part in value))
-    return z3.substitute(term(value), *pairs)
-
-
 # any and all.
 
 
@@ -164,17 +184,19 @@ def _quantified(ctx: RuleTranslator, node: core.Reduce) -> Term:
             ctx.branch(generator.element)
             return truth(ctx, ctx.value(generator.element))
         operands = []
-        for value, source, _ in _elements(ctx, clauses[0]):
+        for value, source, _ in _elements(ctx, clauses[0], may_repeat=True):
             with _bind_target(ctx, clauses[0], value, source) as conditions:
                 is_never = any(as_bool(test) is False for test in conditions)
                 body = term(is_all) if is_never else expand(clauses[1:])
             if conditions and not is_never:
                 body = z3.Implies(z3.And(conditions), body) if is_all else z3.And(*conditions, body)
             if source is not None and is_all:
-                return z3.ForAll(list(source.parts), z3.Implies(source.in_range, body))
-            if source is not None:
-                return z3.Exists(list(source.parts), z3.And(source.in_range, body))
+                body = z3.ForAll(list(source.parts), z3.Implies(source.in_range, body))
+            elif source is not None:
+                body = z3.Exists(list(source.parts), z3.And(source.in_range, body))
             operands.append(body)
+        if len(operands) == 1 and z3.is_quantifier(operands[0]):
+            return operands[0]
         return z3.And(operands) if is_all else z3.Or(operands)
 
     with _scope(ctx, generator):
@@ -185,7 +207,7 @@ def _quantified(ctx: RuleTranslator, node: core.Reduce) -> Term:
 
 
 def _sum(ctx: RuleTranslator, node: core.Reduce) -> Any:
-    totals = [_total(ctx, case) for case in _cases(ctx, node.over)]
+    totals = [_total(ctx, case) for case in _cases(ctx, node)]
     if node.default is not None:
         totals.append(number(_eager_argument(ctx, node.default)))
     return sum(totals[1:], totals[0]) if totals else 0
@@ -217,21 +239,12 @@ def _total(ctx: TranslatorState, case: _Case) -> Any:
     if not case.sources:
         return z3.If(selector, addend, 0) if conditions else addend
     first, variables = case.sources[0].items, case.variables
-    guard = (
-        z3.And(*(source.in_range for source in case.sources), selector)
-        if conditions or len(case.sources) > 1
-        else case.sources[0].in_range
-    )
-    if (
-        len(case.sources) == 1
-        and isinstance(first.kind, ScalarKind)
-        and first.kind.small_domain is not None
-        and not first.may_repeat
-    ):
-        substs = [
-            [(variables[0], value)] for value in first.kind.small_domain
-        ]  # exact, such as a number of lock servers
-        return z3.Sum(z3.IntVal(0), *(z3.If(z3.simplify(_at(guard, sub)), _at(addend, sub), 0) for sub in substs))
+    ranges = [source.in_range for source in case.sources]
+    guard = z3.And(*ranges, selector) if conditions or len(ranges) > 1 else ranges[0]
+    small_domain = first.kind.small_domain if isinstance(first.kind, ScalarKind) else None
+    if len(ranges) == 1 and small_domain is not None and not first.may_repeat:  # exact, as for a few lock servers
+        summands = (substitute((guard, term(addend)), (variables[0], value)) for value in small_domain)
+        return z3.Sum(z3.IntVal(0), *(z3.If(z3.simplify(counts), value, 0) for counts, value in summands))
     if is_term(addend):
         return _with_witness(ctx, ctx.havoc(z3.IntSort()), case, guard, addend)
     count = _count(ctx, case, guard, selector)
@@ -258,12 +271,9 @@ def _with_witness(ctx: TranslatorState, total: Term, case: _Case, guard: Term, s
         if items.may_repeat and items.weight is None:
             return total
         weight = weight * items.weight(source.element) if items.weight is not None else weight
-        is_range = isinstance(kind, ScalarKind) and kind.low is not None and not items.may_repeat
-        size = (
-            kind.parts[0].high - kind.parts[0].low + (kind.parts[0].optional is not None)
-            if is_range
-            else items.capacity
-        )
+        size = items.capacity
+        if isinstance(kind, ScalarKind) and kind.low is not None and not items.may_repeat:
+            size = kind.high - kind.low + (kind.optional is not None)
         bound = None if bound is None or size is None else z3.simplify(bound * z3.If(size < 0, 0, size))
     return ctx.witness(total, SumWitness(case.variables, guard, weight, bound))
 
@@ -273,7 +283,7 @@ def _with_witness(ctx: TranslatorState, total: Term, case: _Case, guard: Term, s
 
 def _extreme(ctx: RuleTranslator, node: core.Reduce) -> Any:
     key = None if node.key is None else _eager_argument(ctx, node.key)
-    cases = _cases(ctx, node.over, lambda item: (item, item if key is None else ctx.apply(key, [item])))
+    cases = _cases(ctx, node, lambda item: (item, item if key is None else ctx.apply(key, [item])))
     if node.key is not None and any(not source.items.is_in_order for case in cases for source in case.sources):
         raise Untranslatable("whose result may depend on the order of a set or a link", "go through self.Node, with if")
     return _best(ctx, node, cases, "<" if node.kind == "min" else ">")
@@ -283,12 +293,11 @@ def _next(ctx: RuleTranslator, node: core.Reduce) -> Any:
     """Translate ``next`` as the element with the least position."""
     if not isinstance(node.over, core.Generator):
         raise Untranslatable("of something that is no generator")
-    cases = _cases(ctx, node.over)
+    cases = _cases(ctx, node)
     if any(not source.items.is_in_order for case in cases for source in case.sources):
         raise Untranslatable("whose result may depend on the order of a set or a link", "use min(...) or max(...)")
-    return _best(
-        ctx, node, [replace(case, value=(case.value, case.variables[0] if case.sources else 0)) for case in cases], "<"
-    )
+    keyed = [replace(case, value=(case.value, case.variables[0] if case.sources else 0)) for case in cases]
+    return _best(ctx, node, keyed, "<")
 
 
 def _best(ctx: RuleTranslator, node: core.Reduce, cases: Sequence[_Case], order: str) -> Any:
@@ -296,7 +305,7 @@ def _best(ctx: RuleTranslator, node: core.Reduce, cases: Sequence[_Case], order:
     default = _MISSING if node.default is None else _eager_argument(ctx, node.default)
     if any(case.sources for case in cases):
         if len(cases) > 1 or len(cases[0].variables) > 1:
-            raise Untranslatable("over more than one simple variable")
+            raise Untranslatable("over more than one simple variable", "nest the calls: max(max(...) for j in ...)")
         is_empty, best = _best_quantified(ctx, cases[0], order, has_ties=node.key is not None)
     else:
         is_empty, best = _best_unrolled(ctx, cases, order)
@@ -328,64 +337,86 @@ def _best_quantified(ctx: TranslatorState, case: _Case, order: str, has_ties: bo
     """Return the condition that there is no value, and the best value, for a collection of unknown size."""
     (variable,), (value, key) = case.variables, case.value
     best = ctx.havoc(variable.sort(), is_determined=True)
-    as_best = [(variable, best)]
     loop_vars, ctx.loop_vars = ctx.loop_vars, (*ctx.loop_vars, LoopVariable(variable, case.sources[0].in_range))
-    is_best = term(compare_order(ctx, f"{order}=", _at(key, as_best), key))
+    is_best = term(compare_order(ctx, f"{order}=", substitute(key, (variable, best)), key))
     if has_ties:
-        is_best = z3.If(variable < best, term(compare_order(ctx, order, _at(key, as_best), key)), is_best)
+        is_better = term(compare_order(ctx, order, substitute(key, (variable, best)), key))
+        is_best = z3.If(variable < best, is_better, is_best)
     ctx.loop_vars = loop_vars
     is_optimal = z3.ForAll([variable], z3.Implies(case.guard, is_best))
     is_empty = z3.ForAll([variable], z3.Not(case.guard))
-    constraint = z3.Or(z3.And(_at(case.guard, as_best), is_optimal), is_empty)
+    constraint = z3.Or(z3.And(substitute(case.guard, (variable, best)), is_optimal), is_empty)
     ctx.require_choice(best, ctx.vocabulary.kinds[str(variable)], constraint)
-    return is_empty, _at(value, as_best)
+    return is_empty, substitute(value, (variable, best))
 
 
 # Comprehensions.
 
 
 def _comprehension(ctx: RuleTranslator, node: core.Reduce) -> Any:
-    cases, is_set = _cases(ctx, node.over), node.kind in ("set", "frozenset")
+    cases, is_set = _cases(ctx, node), node.kind in ("set", "frozenset")
     if not any(case.sources or case.conditions for case in cases):
         return (SetLiteral if is_set else ListValue if node.kind == "list" else tuple)(case.value for case in cases)
     remedy = "choose among the elements of one type: {j for j in self.Node if ...}"
+    is_filter = len(cases) == 1 and [cases[0].value is source.element for source in cases[0].sources] == [True]
+    if is_set and not is_filter:
+        return _image_set(ctx, cases)
     if len(cases) > 1 or len(cases[0].sources) != 1:
         raise Untranslatable(remedy=remedy)
     (case,), (source,) = cases, cases[0].sources
-    items, kind, chosen = source.items, source.items.kind, case.guard
-    is_whole = items.is_whole and not case.conditions
-    is_for_nodes = is_whole and items.is_in_order and as_bool(kind.parts[0].high - kind.parts[0].low == N) is True
-    if node.kind == "list" and is_for_nodes and (case.value is not source.element or ctx.is_declaration):
-        return ForEach(source.parts[0], case.value, kind.parts[0].low)
-    if case.value is not source.element or (items.is_set and not is_set):
+    (items, result), kind = case.as_piece(), source.items.kind
+    is_for_nodes = items.is_whole and items.is_in_order and as_bool(kind.parts[0].high - kind.parts[0].low == N)
+    if node.kind == "list" and is_for_nodes and ctx.is_declaration:
+        return symbolic_values.ForEach(source.parts[0], case.value, kind.parts[0].low)
+    if items.is_set and not is_set:
         raise Untranslatable(remedy=remedy)
-
-    def at(formula: Term, value: Any) -> Term:
-        return z3.substitute(formula, *zip(source.parts, parts_of(kind, value), strict=True))
-
     if is_set:
-        return SymbolicCollection(kind, lambda value: at(chosen, value), is_set=True)
-    copies = items.copies and z3.If(z3.And(case.conditions), items.copies(source.element), 0)
-    return replace(
-        items, contains=lambda x: at(chosen, x), is_whole=is_whole, copies=items.copies and (lambda x: at(copies, x))
-    )
+        return SymbolicCollection(kind, items.contains, is_set=True)
+    copies = items.copies and partial(source.at, z3.If(z3.And(case.conditions), items.copies(source.element), 0))
+    return replace(items, copies=copies) if is_filter else Image([(replace(items, copies=copies), result)], False)
+
+
+def _image_set(ctx: RuleTranslator, cases: Sequence[_Case]) -> Any:
+    """Return the set of the values of ``cases``: a collection if one type has all of them, and else an ``Image``."""
+    if all(is_term(case.value) or type(case.value) is int for case in cases):
+        for kind in _element_kinds(ctx, [term(case.value) for case in cases]):
+            if all(ctx.is_valid(z3.Implies(case.guard, kind.contains(term(case.value)))) for case in cases):
+                return SymbolicCollection(kind, lambda x: z3.Or([case.yields(ctx, x) for case in cases]), is_set=True)
+    if any(len(case.sources) != 1 for case in cases):
+        raise Untranslatable(remedy="choose among the elements of one type: {j for j in self.Node if ...}")
+    return Image([case.as_piece() for case in cases], is_set=True)
+
+
+def _element_kinds(ctx: RuleTranslator, values: Sequence[Term]) -> list[ScalarKind]:
+    """Return the types that may contain ``values``: those of the variables that they read, and node numbers."""
+    leaves = (ctx.vocabulary.leaves.get(value.decl().name()) for value in values if z3.is_app(value))
+    end = max((value.as_long() + 1 for value in values if z3.is_int_value(value)), default=0)
+    with_constants = ScalarKind("number", z3.IntSort(), z3.IntVal(0), z3.If(end > N, end, N))
+    kinds = [*(leaf.value for leaf in leaves if leaf is not None), ctx.vocabulary.node_kind, with_constants]
+    return [kind for kind in kinds if kind.element is None and all(value.sort() == kind.sort for value in values)]
 
 
 def _refused(ctx: RuleTranslator, node: core.Reduce) -> Any:
-    raise Untranslatable(f"which makes {'a dict' if node.kind == 'dict' else 'a sorted list'}")
+    raise Untranslatable("which makes a dict", "compute each entry where it is used, in a method")
+
+
+def _sorted(ctx: RuleTranslator, node: core.Reduce) -> Any:
+    """Translate ``sorted`` for distinct integers, which only fixes the order of iteration."""
+    is_generator = isinstance(node.over, core.Generator)
+    items = _comprehension(ctx, replace(node, kind="list")) if is_generator else ctx.collection(node.over)
+    if isinstance(items, tuple) and all(type(item) is int for item in items):
+        return ListValue(sorted(set(items) if isinstance(items, SetLiteral) else items))
+    if not isinstance(items, SymbolicCollection) or items.may_repeat or not all_of(items.kind).is_in_order:
+        raise Untranslatable("which sorts more than a set of numbers", "use min(...) or max(...), or count with sum")
+    return replace(items, is_set=False, is_in_order=True)
 
 
 REDUCTIONS: dict[str, Callable[[RuleTranslator, core.Reduce], Any]] = {
-    "any": _quantified,
-    "all": _quantified,
+    **dict.fromkeys(("any", "all"), _quantified),
+    **dict.fromkeys(("min", "max"), _extreme),
+    **dict.fromkeys(("set", "frozenset", "list", "tuple"), _comprehension),
     "sum": _sum,
-    "min": _extreme,
-    "max": _extreme,
     "next": _next,
-    "set": _comprehension,
-    "frozenset": _comprehension,
-    "list": _comprehension,
-    "tuple": _comprehension,
-    "sorted": _refused,
+    "sorted": _sorted,
     "dict": _refused,
 }

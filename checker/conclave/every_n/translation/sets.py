@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import operator
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 from typing import Any
 
 import z3
 
+from conclave.every_n.translation.enumerations import cases_of
 from conclave.every_n.translation.records import SetLiteral, parts_of
-from conclave.every_n.translation.signature import ScalarKind, Term, is_term
+from conclave.every_n.translation.signature import ScalarKind, Term, as_term, is_term, members_of
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
 
@@ -50,9 +52,7 @@ def array_elements(ctx: TranslatorState, array: Term) -> SymbolicCollection:
     element = element_kind(ctx, array)
     if element is None:
         raise Untranslatable("a set of which the type is not known")
-    return SymbolicCollection(
-        element, lambda value: z3.And(element.contains(value), z3.Select(array, value)), is_set=True
-    )
+    return SymbolicCollection(element, lambda x: z3.And(element.contains(x), z3.Select(array, x)), is_set=True)
 
 
 def as_sets(ctx: TranslatorState, a: Any, b: Any) -> tuple[SymbolicCollection, SymbolicCollection] | None:
@@ -61,7 +61,15 @@ def as_sets(ctx: TranslatorState, a: Any, b: Any) -> tuple[SymbolicCollection, S
     if not isinstance(kind, ScalarKind):
         return None
     lhs, rhs = (_as_set(ctx, value, kind) for value in (a, b))
-    return (lhs, rhs) if lhs is not None and rhs is not None and str(lhs.kind) == str(rhs.kind) else None
+    if lhs is None or rhs is None:
+        return None
+    if str(lhs.kind) == str(rhs.kind):
+        return lhs, rhs
+    for wide, other in ((lhs.kind, rhs.kind), (rhs.kind, lhs.kind)):
+        are_numbers = all(isinstance(kind, ScalarKind) and kind.low is not None for kind in (wide, other))
+        if are_numbers and ctx.is_valid(wide.parts[0].contains(ctx.fresh("x", other.parts[0]))):
+            return replace(lhs, kind=wide), replace(rhs, kind=wide)
+    return None
 
 
 def _as_set(ctx: TranslatorState, value: Any, kind: ScalarKind) -> SymbolicCollection | None:
@@ -73,10 +81,13 @@ def _as_set(ctx: TranslatorState, value: Any, kind: ScalarKind) -> SymbolicColle
     return value if isinstance(value, SymbolicCollection) and value.is_set else None
 
 
-def checked_elements(ctx: TranslatorState, values: Iterable[Any], kind: ScalarKind) -> list[Term]:
+def checked_elements(ctx: TranslatorState, values: Sequence[Any], kind: ScalarKind) -> list[Term]:
     """Convert ``values`` to terms. They must belong to ``kind``, since formulas about sets see no other values."""
     terms = [parts_of(kind, value)[0] for value in values]
-    if not ctx.is_valid(z3.And([kind.contains(value) for value in terms]), on_path=True):
+    fits = [kind.contains(value) for value in terms]
+    if members_of(kind.sort) and None not in members_of(kind.sort):
+        fits += [z3.Not(test) for value in values for test, case in cases_of(as_term(value)) if case is None]
+    if not ctx.is_valid(z3.And(fits), on_path=True):
         raise Untranslatable(f"in which an element may be no {kind.name}", "test that before, with when(...) or if")
     return terms
 

@@ -6,11 +6,12 @@ all others. Its distance from them is unspecified, so that it never provably equ
 
 from __future__ import annotations
 
+import re
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum
-from functools import cache, cached_property
+from functools import cache, cached_property, lru_cache
 from itertools import count
 from pathlib import Path
 from typing import Any
@@ -22,6 +23,8 @@ Term = Any
 
 N = z3.Int("n")
 NIL = z3.Int("nobody")
+INT_LIMIT = z3.Int("end of int")
+"""The type ``int`` has the values from ``-INT_LIMIT`` up to, but excluding, ``INT_LIMIT``."""
 TRUE, FALSE = z3.BoolVal(True), z3.BoolVal(False)
 
 
@@ -35,6 +38,7 @@ class ScalarKind:
     ``optional``: for an optional type, the type of its values other than None.
     ``element``: for a set that is a value (as in a message), the element type. The set is an array of Booleans.
     ``is_party``: the values are external processes, possibly together with nodes.
+    ``first``: the default value, if it is not ``low``.
     """
 
     name: str
@@ -44,6 +48,7 @@ class ScalarKind:
     optional: ScalarKind | None = None
     element: ScalarKind | None = None
     is_party: bool = False
+    first: Term = None
 
     @property
     def bare(self) -> ScalarKind:
@@ -60,7 +65,13 @@ class ScalarKind:
             return set_of(self.element, ())
         if self.optional or self.sort == z3.BoolSort():
             return None if self.optional else False
-        return self.low if self.low is not None else self.sort.constructor(0)()
+        if self.low is None:
+            return self.sort.constructor(0)()
+        return self.low if self.first is None else self.first
+
+    @property
+    def default_parts(self) -> tuple[Term, ...]:
+        return (as_term(self.default),)
 
     def contains(self, term: Term) -> Term:
         """State that ``term`` is a value of this type."""
@@ -76,10 +87,8 @@ class ScalarKind:
     @property
     def small_domain(self) -> list[Term] | None:
         """All values, if the type is small for every n. Types with one value are left to ``Cardinality``."""
-        if self.sort == z3.BoolSort():
-            return [FALSE, TRUE]
         if self.low is None or self.optional is not None:
-            return None
+            return [FALSE, TRUE] if self.sort == z3.BoolSort() else None
         size = z3.simplify(self.high - self.low)
         is_small = z3.is_int_value(size) and 1 < size.as_long() <= MAX_ENUMERATED_VALUES
         return [z3.simplify(self.low + k) for k in range(size.as_long())] if is_small else None
@@ -102,35 +111,35 @@ def set_of(element: ScalarKind, values: Sequence[Term]) -> Term:
     return array
 
 
+_MEMBERS: dict[str, Sequence[Any]] = {}
+"""The Python values of each enumeration sort, by its name."""
+
+
 @cache
 def enum_kind(enum: type[Enum]) -> ScalarKind:
-    return ScalarKind(enum.__name__, _enum_sort(enum)[0])
-
-
-def member(value: Enum) -> Term:
-    return _enum_sort(type(value))[1][value]
-
-
-def members_of(sort: Any) -> list[Enum]:
-    return _ENUMS[sort.name()]
-
-
-_ENUMS: dict[str, list[Enum]] = {}
-
-
-@cache
-def _enum_sort(enum: type[Enum]) -> tuple[Any, dict[Enum, Term]]:
     # The name must not depend on which other models were loaded, and notebooks have no file.
     file = Path(getattr(sys.modules.get(enum.__module__), "__file__", None) or enum.__module__).stem
-    for k in count():
-        name = f"type {file}.{enum.__qualname__}" + "'" * k  # a reloaded class finds its name taken
-        try:
-            sort, constants = z3.EnumSort(name, [f"{name}.{item.name}" for item in enum])
-        except z3.Z3Exception:
-            continue
-        _ENUMS[name] = list(enum)
-        return sort, dict(zip(enum, constants, strict=True))
-    raise AssertionError
+    return ScalarKind(enum.__name__, _enum_sort(f"{file}.{enum.__qualname__}", {item.name: item for item in enum}))
+
+
+@lru_cache(maxsize=None, typed=True)
+def finite_kind(*values: Any) -> ScalarKind:
+    """Return an enumeration of strings, Booleans, Enum members and None, as for ``Literal`` or ``Optional(Bool)``."""
+    labels = [re.sub(r"\W", "_", str(value), flags=re.ASCII) for value in values]
+    members = {f"{label}.{k}": value for k, (label, value) in enumerate(zip(labels, values, strict=True))}
+    return ScalarKind(" or ".join(labels), _enum_sort(" or ".join(labels), members))
+
+
+def _enum_sort(title: str, members: Mapping[str, Any]) -> Any:
+    names = (f"type {title}" + "'" * k for k in count())  # a reloaded class finds its name taken
+    name = next(name for name in names if name not in _MEMBERS)
+    _MEMBERS[name] = list(members.values())
+    return z3.EnumSort(name, [f"{name}.{label}" for label in members])[0]
+
+
+def members_of(sort: Any) -> Sequence[Any]:
+    """Return the Python values of a Boolean or enumeration sort. Other sorts have none."""
+    return (False, True) if sort == z3.BoolSort() else _MEMBERS.get(sort.name(), ())
 
 
 @dataclass(frozen=True, eq=False)
@@ -149,6 +158,7 @@ class Leaf:
     is_network: bool = False
     is_set: bool = False
     is_length: bool = False
+    message: Any = None  # the type of a network's messages
 
     @property
     def variable(self) -> str:
@@ -189,77 +199,15 @@ def as_term(value: object) -> Term:
     if isinstance(value, bool):
         return TRUE if value else FALSE
     if isinstance(value, Enum):
-        return member(value)
+        return enum_kind(type(value)).sort.constructor(list(type(value)).index(value))()
+    if type(value) is str:
+        return finite_kind(value).sort.constructor(0)()
     if isinstance(value, int):
         return z3.IntVal(value)
     raise TypeError(value)
-
-
-HAVOC_PREFIX = "any!"
-"""Name prefix of havoc values: constants and functions that the formulas leave unconstrained."""
-
-DETERMINED_PREFIX = f"{HAVOC_PREFIX}told!"
-"""Name prefix of havoc values for which the guard leaves only one value, or only equivalent ones."""
-
-
-def is_havoc(term: Term) -> bool:
-    return z3.is_app(term) and str(term.decl().name()).startswith(HAVOC_PREFIX)
-
-
-def is_determined_havoc(term: Term) -> bool:
-    return is_havoc(term) and str(term.decl().name()).startswith(DETERMINED_PREFIX)
 
 
 def as_bool(formula: Term) -> bool | None:
     """Return the truth value of a formula that simplifies to a constant, and otherwise None."""
     simplified = z3.simplify(formula)
     return True if z3.is_true(simplified) else False if z3.is_false(simplified) else None
-
-
-def subterms(formula: Term, is_deep: bool = True) -> Iterator[Term]:
-    """Yield each subterm once, in post-order. ``is_deep`` enters quantifiers, whose variables are de Bruijn indices."""
-    seen: set[int] = set()
-    stack = [(formula, False)]
-    while stack:
-        term, is_ready = stack.pop()
-        if is_ready:
-            yield term
-        elif term.get_id() not in seen:
-            seen.add(term.get_id())
-            parts = term.children() if is_deep or not z3.is_quantifier(term) else []
-            stack += [(term, True), *((part, False) for part in parts)]
-
-
-def conjuncts(formula: Term) -> Iterator[Term]:
-    if not z3.is_and(formula):
-        yield formula
-        return
-    for part in formula.children():
-        yield from conjuncts(part)
-
-
-def open_quantifier(quantifier: Term) -> tuple[list[Term], Term]:
-    """Return the variables of a quantifier as constants, and its body over these constants."""
-    names = [z3.Const(quantifier.var_name(k), quantifier.var_sort(k)) for k in range(quantifier.num_vars())]
-    return names, z3.substitute_vars(quantifier.body(), *reversed(names))
-
-
-_HAS_QUANTIFIERS = z3.Probe("has-quantifiers")
-
-
-def has_quantifier(formula: Term) -> bool:
-    goal = z3.Goal()
-    goal.add(formula if z3.is_bool(formula) else formula == formula)
-    return bool(_HAS_QUANTIFIERS(goal))
-
-
-def outermost_quantifiers(formula: Term) -> list[Term]:
-    quantifiers: dict[int, Term] = {}
-    stack = [formula]
-    while stack:
-        term = stack.pop()
-        if z3.is_quantifier(term):
-            quantifiers[term.get_id()] = term
-        elif has_quantifier(term):
-            stack += term.children()
-    return list(quantifiers.values())

@@ -9,9 +9,10 @@ import z3
 from conclave.every_n.translation import queues, variables
 from conclave.every_n.translation.frames import merge_names, poisoned
 from conclave.every_n.translation.operators import binary, is_sequence, number, term
+from conclave.every_n.translation.records import as_tuple
 from conclave.every_n.translation.sets import is_array
 from conclave.every_n.translation.signature import FALSE, as_bool
-from conclave.every_n.translation.symbolic_values import Place, SymbolicCollection, Untranslatable
+from conclave.every_n.translation.symbolic_values import Image, Place, SymbolicCollection, Untranslatable
 from conclave.frontend import core
 
 if TYPE_CHECKING:
@@ -28,6 +29,7 @@ def store(ctx: RuleTranslator, target: core.Target, value: Any) -> None:
         case core.Local():
             ctx.frame.names[target.name] = value
         case core.Unpack():
+            value = as_tuple(value)
             if target.star is not None or not is_sequence(value) or len(value) != len(target.targets):
                 raise Untranslatable("which unpacks more than a tuple that is written out")
             for inner, part in zip(target.targets, value, strict=True):
@@ -48,7 +50,7 @@ def update(ctx: RuleTranslator, node: core.Update) -> None:
         operand = ctx.value(node.value)
     if place is not None:
         variables.put(ctx, place, binary(ctx, node.operator, before, operand))
-    elif isinstance(before, SymbolicCollection | tuple) or is_array(before):  # aliases would see the change
+    elif isinstance(before, SymbolicCollection | Image | tuple) or is_array(before):  # aliases would see the change
         raise Untranslatable("a change of a local collection", f"write x = x {node.operator} ...")
     else:
         store(ctx, node.target, binary(ctx, node.operator, before, operand))

@@ -10,27 +10,15 @@ from typing import Any
 import z3
 
 from conclave.base.errors import Position
+from conclave.every_n.translation import formulas
 from conclave.every_n.translation.evidence import Branch, ChoiceWitness, Meaning, Witness
+from conclave.every_n.translation.formulas import HAVOC_PREFIX, conjuncts, has_quantifier, is_unsat, subterms
 from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import (
-    COPIES,
-    DETERMINED_PREFIX,
-    FALSE,
-    HAVOC_PREFIX,
-    TRUE,
-    Leaf,
-    ScalarKind,
-    Term,
-    as_bool,
-    conjuncts,
-    has_quantifier,
-    subterms,
-)
+from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, Leaf, ScalarKind, Term, as_bool
 from conclave.every_n.translation.symbolic_values import Untranslatable
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.every_n.translation.writes import Access, Keys, LoopVariable, Write, value_after
 from conclave.frontend import core
-from conclave.smt.solvers import check
 
 RLIMIT = 100_000
 """Z3's resource limit for side conditions such as range checks."""
@@ -65,9 +53,8 @@ class TranslatorState:
 
     def fresh(self, name: str, kind: ScalarKind) -> Term:
         """Return a fresh constant of type ``kind``."""
-        return self.vocabulary.variable(
-            f"{_RESERVED_NAMES.get(name, name).lstrip('%')}!{next(self.vocabulary.fresh_ids)}", kind
-        )
+        prefix = _RESERVED_NAMES.get(name, name).lstrip("%")
+        return self.vocabulary.variable(f"{prefix}!{next(self.vocabulary.fresh_ids)}", kind)
 
     def fresh_value(self, name: str, kind: AnyKind) -> tuple[Any, tuple[Term, ...]]:
         """Return an arbitrary value of type ``kind``, and the fresh constants that it consists of."""
@@ -80,7 +67,7 @@ class TranslatorState:
         ``is_determined``: the guard will leave only one value, or only equivalent ones.
         """
         variables = [loop.variable for loop in self.loop_vars]
-        name = f"{DETERMINED_PREFIX if is_determined else HAVOC_PREFIX}{next(self.vocabulary.fresh_ids)}"
+        name = f"{formulas.DETERMINED_PREFIX if is_determined else HAVOC_PREFIX}{next(self.vocabulary.fresh_ids)}"
         if not variables:
             return z3.Const(name, sort)
         return z3.Function(name, *(variable.sort() for variable in variables), sort)(*variables)
@@ -157,9 +144,8 @@ class TranslatorState:
 
     def write(self, leaf: Leaf, write: Write) -> None:
         if self.is_read_only:
-            raise Untranslatable(
-                subject="a change of the state inside of a condition", remedy="change it in a statement of its own"
-            )
+            subject = "a change of the state inside of a condition"
+            raise Untranslatable(subject=subject, remedy="change it in a statement of its own")
         if leaf.name not in self.vocabulary.constants:
             self.accesses.append(Access(leaf, write.keys, write.value, write.condition))
         write = replace(write, position=self.position, enabled=self.enabled)
@@ -171,14 +157,10 @@ class TranslatorState:
         """Return whether ``formula`` follows from the declared types and, if ``on_path``, the guard and path."""
         context = (self.enabled, self.path, *self.filters) if on_path else ()
         negated = z3.And(z3.Not(formula), *(term for term in conjuncts(z3.And(context)) if not has_quantifier(term)))
-        solver = z3.SimpleSolver()
-        solver.set("rlimit", RLIMIT)
-        solver.add(negated, *self.vocabulary.typing(negated))
-        kinds = (
-            (term, self.vocabulary.kinds.get(term.decl().name())) for term in subterms(negated) if z3.is_const(term)
-        )
-        solver.add(*(kind.contains(term) for term, kind in kinds if kind is not None))
-        return bool(check(solver) == z3.unsat)
+        kinds = self.vocabulary.kinds
+        constants = (term for term in subterms(negated) if z3.is_const(term) and term.decl().name() in kinds)
+        ranges = [kinds[constant.decl().name()].contains(constant) for constant in constants]
+        return is_unsat(RLIMIT, negated, *self.vocabulary.typing(negated), *ranges)
 
     def is_in_range(self, number: Term, low: Term, high: Term) -> bool:
         """Return whether ``low <= number < high`` follows from the declared types."""

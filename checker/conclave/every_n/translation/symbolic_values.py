@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -13,7 +13,7 @@ from conclave.every_n.translation.signature import Leaf, ScalarKind, Term, as_te
 from conclave.every_n.translation.writes import Keys, Write
 from conclave.frontend import core
 
-REMEDY = "only small numbers of nodes can be checked here: leave out --engine every-n, and give n=3"
+REMEDY = 'see "What every-n lacks" in docs/engines.md for what to write, or check n=3 without --engine every-n'
 
 
 class Untranslatable(Exception):
@@ -57,6 +57,10 @@ class Place:
         return len(self.keys) == len(self.leaf.keys) and not self.leaf.is_length
 
     @property
+    def is_scalar(self) -> bool:
+        return self.is_value and isinstance(self.kind, ScalarKind) and self.kind.element is None
+
+    @property
     def is_queue(self) -> bool:
         return self.leaf.is_length and len(self.keys) == len(self.leaf.keys)
 
@@ -89,6 +93,19 @@ class SymbolicCollection:
 def all_of(kind: AnyKind) -> SymbolicCollection:
     is_range = isinstance(kind, ScalarKind) and kind.low is not None and kind.optional is None
     return SymbolicCollection(kind, kind.contains, is_in_order=is_range, is_whole=True)
+
+
+@dataclass(frozen=True, eq=False)
+class Image:
+    """The result of a comprehension that computes new values from a collection of unknown size.
+
+    ``pieces``: pairs of a collection and a function from its elements to values. With None for the collection, the
+    pair is a single value and its condition.
+    ``is_set``: equal values count once, so only consumers that ignore repetition accept it.
+    """
+
+    pieces: Sequence[tuple[SymbolicCollection | None, Any]]
+    is_set: bool
 
 
 class ListValue(tuple[Any, ...]):
@@ -126,11 +143,12 @@ class Quotient:
 
 @dataclass(frozen=True, eq=False)
 class Method:
-    """A bound method: ``function`` of the model, or method ``name`` of the state variable at ``place``."""
+    """A bound method: ``function`` of ``receiver``, or method ``name`` of the state variable at ``place``."""
 
     function: Callable[..., Any] | None = None
     place: Place | None = None
     name: str = ""
+    receiver: Any = SELF
 
 
 @dataclass(frozen=True, eq=False)

@@ -13,29 +13,15 @@ import z3
 
 from conclave import language
 from conclave.base.errors import ConclaveError, ModelMistake, Position
-from conclave.every_n.translation import majorities
+from conclave.every_n.translation import formulas, majorities, signature
 from conclave.every_n.translation.arguments import narrow_parameter
 from conclave.every_n.translation.calls import call_hook, is_up
 from conclave.every_n.translation.declarations import UNKNOWN_START, initial_value_of, vocabulary_of
 from conclave.every_n.translation.evidence import Branch, TermWitness
+from conclave.every_n.translation.formulas import conjuncts, has_quantifier, is_havoc, is_unsat, subterms, symbols_in
 from conclave.every_n.translation.history import History
 from conclave.every_n.translation.kinds import declared_value
-from conclave.every_n.translation.signature import (
-    COPIES,
-    FALSE,
-    TRUE,
-    Leaf,
-    N,
-    Term,
-    as_bool,
-    as_term,
-    conjuncts,
-    has_quantifier,
-    is_havoc,
-    is_term,
-    open_quantifier,
-    subterms,
-)
+from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, Leaf, N, Term, as_bool, as_term, is_term
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach, Untranslatable
 from conclave.every_n.translation.timing import any_timer_runs, decrement_timers
 from conclave.every_n.translation.translator import RuleTranslator
@@ -49,7 +35,6 @@ from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import Order
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timers import tick
-from conclave.smt.solvers import check
 
 _LANGUAGE = Path(language.__file__).parent
 
@@ -77,16 +62,14 @@ class GuardedTransition:
 
     def changes(self, formula: Term) -> bool:
         """Return whether the step writes a function that ``formula`` mentions."""
-        return any(z3.is_app(term) and term.decl().name() in self.writes for term in subterms(formula))
+        return not symbols_in(formula).isdisjoint(self.writes)
 
     def after(self, formula: Term) -> Term:
         """Return the weakest precondition of ``formula`` under the step's writes."""
         if z3.is_quantifier(formula):
-            names, body = open_quantifier(formula)
-            patterns = [
-                z3.MultiPattern(*(z3.substitute_vars(term, *reversed(names)) for term in formula.pattern(k).children()))
-                for k in range(formula.num_patterns())
-            ]
+            names, body = formulas.open_quantifier(formula)
+            triggers = (formula.pattern(k).children() for k in range(formula.num_patterns()))
+            patterns = [z3.MultiPattern(*(z3.substitute_vars(t, *reversed(names)) for t in ts)) for ts in triggers]
             return (z3.ForAll if formula.is_forall() else z3.Exists)(names, self.after(body), patterns=patterns)
         parts = [self.after(part) for part in formula.children()]
         name = formula.decl().name()
@@ -136,9 +119,8 @@ class TranslatedRules:
     def identifiers(self) -> list[Leaf]:
         """The constant variables that give each node a unique identifier."""
         changed = {name for step in self.steps for name in step.writes}
-        return [
-            leaf for name, leaf in self.leaves.items() if name not in changed and _is_permutation(self.vocabulary, leaf)
-        ]
+        constant = (leaf for name, leaf in self.leaves.items() if name not in changed)
+        return [leaf for leaf in constant if _is_permutation(self.vocabulary, leaf)]
 
 
 def translate_rules(model: Model, counts_messages: bool = False) -> TranslatedRules:
@@ -157,13 +139,8 @@ def translate_rules(model: Model, counts_messages: bool = False) -> TranslatedRu
     changed = {""}
     while changed:
         vocabulary.constants = constants
-        results = [
-            tick_transition(vocabulary, rule)
-            if rule.function is tick
-            else _translate_or_refuse(vocabulary, rule, leaves)
-            for rule in model.rules
-            if counts_messages or rule.action is not RuleAction.DUPLICATE
-        ]
+        rules = [rule for rule in model.rules if counts_messages or rule.action is not RuleAction.DUPLICATE]
+        results = [translate_or_refuse(vocabulary, rule, leaves) for rule in rules]
         ticks = {rule.name for rule in model.rules if rule.timing is Timing.TICK}
         results = [_with_urgency(step, results, model) if step.name in ticks else step for step in results]
         steps = [step for step in results if _may_be_satisfiable(vocabulary, step.guard)]
@@ -178,7 +155,7 @@ def _check_fault_budgets(vocabulary: Vocabulary, model: Model) -> None:
     """A variable counts a fault if it starts at the fault's bound. Check that this does not depend on n."""
     for rule in (rule for rule in model.rules if rule.kind is RuleKind.FAULT):
         variable = vocabulary.variables.get(f"{budget_parameter(rule.name, model.declared_parameters)}_left")
-        if isinstance(variable, StateVariable) and not _is_built_in(variable.declared.position):
+        if isinstance(variable, StateVariable) and not is_built_in(variable.declared.position):
             start = initial_value_of(vocabulary, variable.leaves[0])
             if (start is UNKNOWN_START and rule.counter is not None) or (is_term(start) and mentions(start, N)):
                 problem = f"a bound on {rule.name} that depends on n cannot be translated for every n"
@@ -190,9 +167,8 @@ def tick_transition(vocabulary: Vocabulary, rule: Rule) -> GuardedTransition:
     translator = RuleTranslator(vocabulary)
     translator.require(any_timer_runs(translator))
     decrement_timers(translator)
-    return GuardedTransition(
-        rule.name, translator.enabled, translator.writes, vocabulary.leaves, requirements=tuple(translator.requirements)
-    )
+    step = GuardedTransition(rule.name, translator.enabled, translator.writes, vocabulary.leaves)
+    return replace(step, requirements=tuple(translator.requirements))
 
 
 def _with_urgency(step: GuardedTransition, steps: Sequence[GuardedTransition], model: Model) -> GuardedTransition:
@@ -219,19 +195,19 @@ def _min_nodes(model: Model) -> int:
     return int(model.parameters["n"])
 
 
-def _translate_or_refuse(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> GuardedTransition:
+def translate_or_refuse(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> GuardedTransition:
     """Translate a rule. If a built-in rule fails, name the rule rather than a line of Conclave."""
     try:
-        return translate_rule(vocabulary, rule, leaves)
+        return tick_transition(vocabulary, rule) if rule.function is tick else translate_rule(vocabulary, rule, leaves)
     except (Untranslatable, z3.Z3Exception):  # outside of its method, such as an untranslatable actor
         raise ModelMistake(f"the step {rule.name} cannot be translated for every n", REMEDY, rule.position) from None
     except ModelMistake as mistake:
-        if not _is_built_in(mistake.position):
+        if not is_built_in(mistake.position):
             raise
         raise ModelMistake(f"the step {rule.name} cannot be translated for every n", REMEDY) from None
 
 
-def _is_built_in(position: Position | None) -> bool:
+def is_built_in(position: Position | None) -> bool:
     return position is not None and Path(position.file).is_relative_to(_LANGUAGE)
 
 
@@ -263,9 +239,8 @@ def translate_rule(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf
         mark = mark_of(vocabulary.cls, rule.name)
         for arg in rule.parameters:
             declared = _crashing_party(vocabulary, rule) if mark is None else mark.value.parameters[arg.name]
-            arguments.append(
-                _argument(translator, arg.name, declared.of if isinstance(declared, Uniform) else declared)
-            )
+            domain = declared.of if isinstance(declared, Uniform) else declared
+            arguments.append(_argument(translator, arg.name, domain))
             choices.append((arg, declared, arguments[-1]))
         if not translator.is_disabled and rule.actor is not None and (rule.is_node_step or rule.network is not None):
             translator.require(is_up(translator, arguments[rule.actor]))
@@ -314,9 +289,8 @@ def _perform(translator: RuleTranslator, rule: Rule, arguments: Sequence[Any]) -
         return
     now, less = as_term(translator.read(leaf, ())), as_term(left - 1)
     if as_bool(now == less) is not True:
-        translator.write(
-            leaf, Write(TRUE, (), z3.If(now < left, now, less) if leaf.name in translator.writes else less)
-        )
+        remaining = z3.If(now < left, now, less) if leaf.name in translator.writes else less
+        translator.write(leaf, Write(TRUE, (), remaining))
 
 
 def _argument(translator: RuleTranslator, name: str, declared: Any) -> Any:
@@ -324,7 +298,8 @@ def _argument(translator: RuleTranslator, name: str, declared: Any) -> Any:
     try:
         kind = translator.kind(declared)
     except ModelMistake as mistake:
-        return mistake
+        is_bit_mask = name == "apart" and is_built_in(declared.position)  # see ``side_of``
+        return translator.fresh(name, signature.ScalarKind("number", z3.IntSort())) if is_bit_mask else mistake
     value, _ = translator.fresh_value(name, kind)
     translator.require(kind.contains(value))
     return value
@@ -332,10 +307,8 @@ def _argument(translator: RuleTranslator, name: str, declared: Any) -> Any:
 
 def initial_transition(vocabulary: Vocabulary, leaves: Mapping[str, Leaf]) -> GuardedTransition:
     """Return a step from an arbitrary state to an initial state."""
-    starts = {name: initial_value_of(vocabulary, leaf) for name, leaf in leaves.items()}
-    writes = {
-        name: (_initial_write(vocabulary, leaves[name], v),) for name, v in starts.items() if v is not UNKNOWN_START
-    }
+    starts = {leaf: initial_value_of(vocabulary, leaf) for leaf in leaves.values()}
+    writes = {leaf.name: (_initial_write(vocabulary, leaf, v),) for leaf, v in starts.items() if v is not UNKNOWN_START}
     return GuardedTransition("the beginning", TRUE, writes, leaves, is_first=True)
 
 
@@ -364,12 +337,8 @@ def _is_permutation(vocabulary: Vocabulary, leaf: Leaf) -> bool:
 
 def _may_be_satisfiable(vocabulary: Vocabulary, *conditions: Term) -> bool:
     """Return False only if the quantifier-free conjuncts of ``conditions`` are unsatisfiable."""
-    solver = z3.SimpleSolver()
-    solver.set("rlimit", 1_000_000)
-    for part in conjuncts(z3.And(conditions)):
-        if not has_quantifier(part):
-            solver.add(part, *vocabulary.typing(part))
-    return bool(check(solver) != z3.unsat)
+    parts = [part for part in conjuncts(z3.And(conditions)) if not has_quantifier(part)]
+    return not is_unsat(1_000_000, *(formula for part in parts for formula in (part, *vocabulary.typing(part))))
 
 
 def _may_change(vocabulary: Vocabulary, step: GuardedTransition, name: str) -> bool:
@@ -378,13 +347,8 @@ def _may_change(vocabulary: Vocabulary, step: GuardedTransition, name: str) -> b
     Guards after the write are ignored, because they were translated as if the variable had not changed.
     """
     value = as_term(vocabulary.constants[name])
-    return any(
-        _may_be_satisfiable(
-            vocabulary,
-            write.enabled,
-            write.condition,
-            *(loop.in_range for loop in write.loop_vars),
-            write.value != value,
-        )
-        for write in step.writes.get(name, ())
-    )
+    for write in step.writes.get(name, ()):
+        ranges = (loop.in_range for loop in write.loop_vars)
+        if _may_be_satisfiable(vocabulary, write.enabled, write.condition, *ranges, write.value != value):
+            return True
+    return False

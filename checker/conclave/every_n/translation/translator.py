@@ -16,9 +16,11 @@ import z3
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation import calls, expressions, kinds, loops, reductions, statements, variables
-from conclave.every_n.translation.frames import Frame, refusal
+from conclave.every_n.translation.enumerations import KindMismatch
+from conclave.every_n.translation.frames import Frame, Iteration, refusal
+from conclave.every_n.translation.objects import from_python
 from conclave.every_n.translation.operators import choose, negation, term, truth
-from conclave.every_n.translation.records import KindMismatch, RecordKind
+from conclave.every_n.translation.records import as_tuple
 from conclave.every_n.translation.sets import array_elements, is_array
 from conclave.every_n.translation.signature import Term, as_bool
 from conclave.every_n.translation.symbolic_state import TranslatorState
@@ -51,7 +53,7 @@ class RuleTranslator(TranslatorState):
         lowered: core.Function = function.function if is_inner else lower(function)
 
         def default(name: str) -> Any:
-            return function.defaults[name] if is_inner else expressions.from_python(default_of(lowered, name))
+            return function.defaults[name] if is_inner else from_python(default_of(lowered, name))
 
         names = bind(lowered, arguments, named or {}, self.position, default)
         frame, path = Frame(lowered, {**(function.names if is_inner else {}), **names}), self.path
@@ -61,6 +63,8 @@ class RuleTranslator(TranslatorState):
             self.frames.append(frame)
             self.block(lowered.body)
             self.frames.pop()
+            if frame.obstacle is not None:
+                raise frame.obstacle
             if as_bool(self.path) is not False or not frame.returns:
                 frame.returns.append((self.path, None))
             self.path, result = path, frame.returns[-1][1]
@@ -77,7 +81,25 @@ class RuleTranslator(TranslatorState):
             check_deadlines()
             if self.is_disabled or as_bool(self.path) is False:
                 return
+            if self.vocabulary.obstacles is None or self.is_declaration:
+                self.evaluate(statement)
+            else:
+                self._evaluate_or_skip(statement, self.vocabulary.obstacles)
+
+    def _evaluate_or_skip(self, statement: core.Statement, obstacles: list[ModelMistake]) -> None:
+        """Record an untranslatable statement and go on, into its blocks too. What depends on it fails the same way."""
+        frame, before = self.frame, {**vars(self), "frames": list(self.frames)}
+        names, iterations = dict(frame.names), list(frame.iterations)
+        try:
             self.evaluate(statement)
+        except ModelMistake as mistake:
+            obstacles.append(mistake)
+            frame.obstacle, frame.iterations = mistake, [*iterations, Iteration()]
+            for part in ("then", "body", "otherwise", ""):
+                vars(self).update(before)
+                frame.names = names | dict.fromkeys(core.assigned(statement), mistake)
+                self.block(getattr(statement, part, ()))
+            frame.iterations = iterations
 
     def evaluate(self, node: core.Node) -> Any:
         """Evaluate a node. A part of the state evaluates to a ``Place``, which is not read yet."""
@@ -116,7 +138,7 @@ class RuleTranslator(TranslatorState):
         value = self.value(node)
         if isinstance(value, type) and issubclass(value, Enum):
             return ListValue(value)
-        return array_elements(self, value) if is_array(value) else value
+        return array_elements(self, value) if is_array(value) else as_tuple(value)
 
     def operands(self, nodes: Sequence[core.Expression], may_be_unknown: bool = False) -> list[Any]:
         """Evaluate expressions from left to right.
@@ -139,9 +161,7 @@ class RuleTranslator(TranslatorState):
     @contextmanager
     def forbid_changes(self, operand: Any) -> Iterator[None]:
         """Refuse writes to ``operand`` inside the block if it is a view of the state, as Python would see them."""
-        is_view = isinstance(operand, Place) and (
-            not operand.is_value or isinstance(operand.kind, RecordKind) or operand.leaf.value.element is not None
-        )
+        is_view = isinstance(operand, Place) and not operand.is_scalar
         before = variables.snapshot(self, operand) if is_view else {}
         yield
         if not variables.is_unchanged_since(self, before):
@@ -166,8 +186,8 @@ NODES: dict[type[core.Node], Callable[[RuleTranslator, Any], Any]] = {
     core.Super: _refuse("without a method"),
     core.Attribute: expressions.attribute,
     core.Index: expressions.index,
-    core.Slice: _refuse("a slice"),
-    core.Spread: _refuse("which spreads a collection"),
+    core.Slice: _refuse("a slice", "use a comprehension over range(...)"),
+    core.Spread: _refuse("which spreads a collection", "write the items one by one"),
     core.CollectionLiteral: expressions.display,
     core.Unary: expressions.unary,
     core.Binary: expressions.binary,

@@ -9,6 +9,7 @@ import z3
 
 from conclave.every_n.translation import queues
 from conclave.every_n.translation.cardinality import cardinality_facts
+from conclave.every_n.translation.enumerations import KindMismatch, convert
 from conclave.every_n.translation.evidence import DEFAULT_CAPACITY
 from conclave.every_n.translation.message_counts import absent_value, exact_copies
 from conclave.every_n.translation.operators import as_element, term
@@ -36,10 +37,10 @@ def next_key(place: Place, key: Any) -> Term:
 
 
 def _checked_key(key: Any, sort: Any, place: Place) -> Term:
-    result = term(key)
-    if result.sort() != sort:
-        raise Untranslatable(f"which has another type than the keys of {place.leaf.title}")
-    return result
+    try:
+        return convert(term(key), sort)
+    except KindMismatch:
+        raise Untranslatable(f"which has another type than the keys of {place.leaf.title}") from None
 
 
 def field(place: Place, name: str) -> Place:
@@ -98,19 +99,14 @@ def contents(ctx: TranslatorState, place: Place) -> SymbolicCollection:
 
     if not leaf.is_network:
         return SymbolicCollection(place.kind, is_member, is_set=True)
-    return SymbolicCollection(
-        place.kind,
-        is_member,
-        may_repeat=True,
-        copies=copies if leaf.value is COPIES else None,
-        weight=lambda value: exact_copies(leaf, writes, keys(value)),
-        capacity=ctx.vocabulary.capacities.get(leaf.name, DEFAULT_CAPACITY),
-    )
+    link = SymbolicCollection(place.kind, is_member, may_repeat=True, copies=copies if leaf.value is COPIES else None)
+    capacity = ctx.vocabulary.capacities.get(leaf.name, DEFAULT_CAPACITY)
+    return replace(link, weight=lambda value: exact_copies(leaf, writes, keys(value)), capacity=capacity)
 
 
 def contains(ctx: TranslatorState, place: Place, value: Any) -> Any:
     _check_snapshot(ctx, place)
-    is_present, parts = as_element(place.kind, value)
+    is_present, parts = as_element(ctx, place.kind, value)
     is_member = ctx.read(place.leaf, (*place.keys, *parts))
     return is_member if is_present is TRUE else z3.And(is_present, is_member)
 
@@ -132,7 +128,7 @@ def put(ctx: TranslatorState, place: Place, value: Any) -> None:
     elif place.is_value:
         for leaf, new in zip(place.leaves, parts_of(place.kind, value), strict=True):
             if leaf.value.bare in ctx.vocabulary.unbounded:
-                ctx.require(new < leaf.value.high)
+                ctx.require(new < leaf.value.high if leaf.value.bare.first is None else leaf.value.contains(new))
             for fact in cardinality_facts(ctx, new):
                 ctx.require(fact)
             ctx.write(leaf, Write(ctx.path, place.keys, new))
@@ -141,7 +137,7 @@ def put(ctx: TranslatorState, place: Place, value: Any) -> None:
 
 
 def set_membership(ctx: TranslatorState, place: Place, value: Any, is_in: Term) -> None:
-    valid, parts = as_element(place.kind, value)
+    valid, parts = as_element(ctx, place.kind, value)
     ctx.write(place.leaf, Write(ctx.path if valid is TRUE else z3.And(ctx.path, valid), (*place.keys, *parts), is_in))
 
 
@@ -156,8 +152,5 @@ def _fill(ctx: TranslatorState, place: Place, value: SymbolicCollection) -> None
 
 def clear(ctx: TranslatorState, place: Place, loop_vars: tuple[LoopVariable, ...] = ()) -> None:
     _, parts = ctx.fresh_value("x", place.kind)
-    loop_vars = (
-        *loop_vars,
-        *(LoopVariable(var, kind.contains(var)) for var, kind in zip(parts, place.kind.parts, strict=True)),
-    )
+    loop_vars += tuple(LoopVariable(var, kind.contains(var)) for var, kind in zip(parts, place.kind.parts, strict=True))
     ctx.write(place.leaf, Write(ctx.path, (*place.keys, *parts), absent_value(place.leaf), loop_vars))

@@ -12,8 +12,9 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation.evidence import Witness
+from conclave.every_n.translation.formulas import subterms
 from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import NIL, Leaf, N, ScalarKind, Term, is_term, subterms
+from conclave.every_n.translation.signature import INT_LIMIT, NIL, Leaf, N, ScalarKind, Term, is_term
 from conclave.language.domains import Domain, Fifo
 
 
@@ -38,21 +39,25 @@ class StateVariable:
 class Vocabulary:
     """The variables and parameters of a model, and the facts collected while its rules are translated.
 
+    ``nodes``: the declaration of the nodes' type.
     ``variables``: by name. An untranslatable one is a mistake, which is raised only on use.
     ``constants``: the values of the functions that no step changes.
     ``kinds``: the types of the named constants in formulas.
     ``declared``: the integer types, by the ``id`` of their declaration.
     ``ordered``: the types whose values the rules compare by size.
-    ``unbounded``: the types of unbounded counters. Their upper bound is symbolic, like n.
+    ``unbounded``: ``int`` and the types of counters. Their bounds are symbolic, like n.
     ``counts``, ``totals``: see ``Cardinality`` and ``MessageTotal``.
     ``persistent_networks``: the networks that keep a message after delivering it.
     ``counts_messages``: whether the formulas track the number of copies of each message.
     ``has_ring``: whether a rule computes modulo n.
+    ``min_int_limit``: the least ``INT_LIMIT`` of an instance, which the initial values need.
+    ``obstacles``: if it is a list, untranslatable statements are added to it and skipped.
     ``parties``: the type of all external processes.
     """
 
     cls: type[Any]
     parameters: dict[str, Any]
+    nodes: Domain[Any]
     variables: dict[str, StateVariable | ModelMistake] = field(default_factory=dict)
     constants: dict[str, Any] = field(default_factory=dict)
     kinds: dict[str, ScalarKind] = field(default_factory=dict)
@@ -70,6 +75,8 @@ class Vocabulary:
     has_ring: bool = False
     has_majorities: bool = False
     min_nodes: int = 1
+    min_int_limit: int = 0
+    obstacles: list[ModelMistake] | None = None
     parties: ScalarKind | None = None
     fresh_ids: Iterator[int] = field(default_factory=count)
     _keep_alive: list[object] = field(default_factory=list)
@@ -96,7 +103,12 @@ class Vocabulary:
 
     @property
     def node_kind(self) -> ScalarKind:
-        return self.declared[id(self.cls.Node)]
+        return self.declared[id(self.nodes)]
+
+    def sizes(self, nodes: int, numbers: int) -> dict[Term, int]:
+        """Return the values of n and of the bounds of ``unbounded`` in an instance."""
+        ends = {kind.high: numbers for kind in self.unbounded}
+        return {N: nodes, **ends, INT_LIMIT: max(numbers, self.min_int_limit)}
 
     def declare(self, declaration: object, kind: ScalarKind) -> None:
         self.declared[id(declaration)] = kind

@@ -8,7 +8,8 @@ from dataclasses import dataclass
 import z3
 
 from conclave.base.errors import Position
-from conclave.every_n.translation.signature import TRUE, Leaf, Term, as_bool, subterms
+from conclave.every_n.translation.formulas import subterms
+from conclave.every_n.translation.signature import TRUE, Leaf, Term, as_bool
 
 Keys = tuple[Term, ...]
 

@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from functools import cached_property
 from itertools import product
-from typing import Any
+from typing import Any, NamedTuple
 
 from conclave.compiler.expr import Expr
 from conclave.compiler.packing import unpack
 from conclave.compiler.symbolic_values import bool_leaves
+from conclave.every_n.invariants.structures import element_type, is_enumeration
 from conclave.every_n.translation.signature import COPIES, Leaf
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.validation.compiled_instance import CompiledInstance
 from conclave.every_n.validation.errors import Inconclusive
+from conclave.every_n.validation.instances import integer_bounds, types_of
 from conclave.language import types
 from conclave.language.ever_sent import SentSetType
 from conclave.language.types import Plain, Type
@@ -30,10 +32,8 @@ class ValueEncoder:
 
     def __init__(self, instance: CompiledInstance) -> None:
         self.instance, self.terms = instance, instance.terms
-        model = instance.model
-        parameters = (param.type for rule in model.rules for param in rule.parameters)
-        self._types = {inner for typ in (*model.variables.values(), *parameters) for inner in _types_in(typ)}
-        bounds = [bound for typ in self._types if isinstance(typ, types.IntType) for bound in (typ.least, typ.most)]
+        self._types = types_of(instance.model)
+        bounds = integer_bounds(self._types)
         self.lowest, self.highest = min([0, *bounds]), max([instance.size.nodes, instance.size.numbers, *bounds])
         self.nil = self.terms.int(self.lowest - 2 * (self.highest - self.lowest) - 8)
         self._outside: dict[tuple[str, Type], Parts] = {}
@@ -42,10 +42,8 @@ class ValueEncoder:
     @cached_property
     def elements(self) -> list[Expr]:
         """All possible elements of sets that are values."""
-        sets = [
-            typ.element_type for typ in self._types if isinstance(typ, types.SetType) and typ.element_type.is_scalar
-        ]
-        numbers = {self.terms.number(self.concrete(typ, item)[0]) for typ in sets for item in typ}
+        sets = [typ.element_type for typ in self._types if isinstance(typ, types.SetType)]
+        numbers = {self.terms.number(self.concrete(typ, item)[0]) for typ in sets if typ.is_scalar for item in typ}
         return sorted(numbers | {*map(self.terms.int, range(self.instance.size.nodes))}, key=lambda item: item.data)
 
     def concrete(self, typ: Type, value: Plain) -> Parts:
@@ -69,7 +67,7 @@ class ValueEncoder:
     def parts(self, typ: Type, leaves: Sequence[Expr]) -> Parts:
         """Convert the compiled ``leaves`` of a value. Raises an error for a type that the formulas lack."""
         terms = self.terms
-        if isinstance(typ, types.ScalarType):
+        if isinstance(typ, types.ScalarType) or is_enumeration(typ):
             return (leaves[0],)
         if isinstance(typ, types.OptionalType) and isinstance(typ.element_type, types.ScalarType):
             number = terms.add(leaves[0], terms.int(typ.element_type.low - 1))
@@ -90,15 +88,9 @@ class ValueEncoder:
         if isinstance(typ, SentSetType):
             return [(is_in, self.concrete(typ.domain, item)) for is_in, item in zip(leaves, typ.keys, strict=True)]
         if isinstance(typ, types.SetType):
-            bits = [
-                terms.extract(mask, k, 1)
-                for mask, leaf in zip(leaves, typ.scalar_leaves, strict=True)
-                for k in range(leaf.bits)
-            ]
-            return [
-                (terms.truth(bit), self.concrete(typ.element_type, item))
-                for bit, item in zip(bits, typ.element_type, strict=True)
-            ]
+            masks = zip(leaves, typ.scalar_leaves, strict=True)
+            bits = [terms.truth(terms.extract(mask, k, 1)) for mask, leaf in masks for k in range(leaf.bits)]
+            return [(bit, self.concrete(typ.element_type, x)) for bit, x in zip(bits, typ.element_type, strict=True)]
         if isinstance(typ, types.FifoType):
             indices = [terms.int(k) for k in range(typ.capacity)]
             slots = [(terms.lt(k, terms.length(leaves[0])), terms.item(leaves[0], k)) for k in indices]
@@ -107,10 +99,8 @@ class ValueEncoder:
         else:
             raise Inconclusive
         max_code = (1 << typ.element_type.bits) - 1
-        return [
-            (is_in, self.packed(typ.element_type, terms.narrow(terms.ite(is_in, code, terms.int(0)), 0, max_code)))
-            for is_in, code in slots
-        ]
+        codes = [(is_in, terms.narrow(terms.ite(is_in, code, terms.int(0)), 0, max_code)) for is_in, code in slots]
+        return [(is_in, self.packed(typ.element_type, code)) for is_in, code in codes]
 
     def equal(self, lhs: Sequence[Value], rhs: Sequence[Value]) -> Expr:
         equalities = []
@@ -126,12 +116,20 @@ class ValueEncoder:
         return self.terms.ite(condition, then, otherwise)
 
 
+class _Entry(NamedTuple):
+    """The entry of a variable under some keys, which it has only if ``exists`` holds."""
+
+    exists: Expr
+    type: Type
+    cells: Parts
+
+
 class AbstractedState:
     """A compiled state with symbolic cells, viewed through the functions of the formulas."""
 
     def __init__(self, values: ValueEncoder, cells: Sequence[Expr]) -> None:
         self._values, self._terms, self.cells = values, values.terms, cells
-        self._entries: dict[tuple[str, Parts], tuple[Expr, Type, Parts]] = {}
+        self._entries: dict[tuple[str, Parts], _Entry] = {}
         self._members: dict[tuple[str, Parts], list[tuple[Expr, Parts]]] = {}
 
     def read(self, leaf: Leaf, keys: Parts) -> Value:
@@ -177,15 +175,11 @@ class AbstractedState:
         domains, typ = _split_maps(values.instance.model.variables[leaf.variable])
         keys = tuple(part for domain in domains for part in values.arbitrary(domain))
         if leaf.is_set or leaf.is_network:
-            inner: Any = typ
-            return (
-                *keys,
-                *values.arbitrary(typ.domain if isinstance(typ, SentSetType) else inner.element_type),
-            ), terms.true
+            return (*keys, *values.arbitrary(element_type(typ))), terms.true
         if not isinstance(typ, types.FifoType) or leaf.is_length:
             return keys, terms.true
         index = values.instance.fresh_int(0, typ.capacity - 1)
-        return (*keys, index), terms.lt(index, terms.length(self._entry(leaf.variable, keys)[2][0]))
+        return (*keys, index), terms.lt(index, terms.length(self._entry(leaf.variable, keys).cells[0]))
 
     def is_constant(self, leaf: Leaf, value: Value) -> Expr:
         """State that a function equals ``value`` at all keys or, for a set or link, that it is empty."""
@@ -212,8 +206,7 @@ class AbstractedState:
         domains, _ = _split_maps(self._values.instance.model.variables[leaf.variable])
         return sum(len(self._values.concrete(domain, domain.first)) for domain in domains)
 
-    def _entry(self, variable: str, keys: Parts) -> tuple[Expr, Type, Parts]:
-        """Return the condition that a variable has ``keys``, and the type and the cells of the entry there."""
+    def _entry(self, variable: str, keys: Parts) -> _Entry:
         if (variable, keys) not in self._entries:
             values, terms = self._values, self._terms
             typ, numbers = values.instance.system.places[variable]
@@ -226,13 +219,9 @@ class AbstractedState:
                 entry = cells[:width]
                 for k, hit in enumerate(hits):
                     entry = entry if hit is terms.false else values.ite(hit, cells[k * width : (k + 1) * width], entry)
-                is_key, typ, cells, rest = (
-                    terms.and_(is_key, terms.or_(*hits)),
-                    typ.element_type,
-                    entry,
-                    rest[len(map_keys[0]) :],
-                )
-            self._entries[variable, keys] = is_key, typ, cells
+                is_key, rest = terms.and_(is_key, terms.or_(*hits)), rest[len(map_keys[0]) :]
+                typ, cells = typ.element_type, entry
+            self._entries[variable, keys] = _Entry(is_key, typ, cells)
         return self._entries[variable, keys]
 
 
@@ -243,10 +232,3 @@ def _split_maps(typ: Type) -> tuple[list[Type], Type]:
         domains.append(typ.domain)
         typ = typ.element_type
     return domains, typ
-
-
-def _types_in(typ: Type) -> Iterator[Type]:
-    yield typ
-    for inner in (getattr(typ, "element_type", None), getattr(typ, "domain", None), *getattr(typ, "types", ())):
-        if isinstance(inner, Type):
-            yield from _types_in(inner)

@@ -19,7 +19,7 @@ from conclave.compiler.system import TransitionSystem
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.errors import Inconclusive
 from conclave.language.model import InitialKind, InitialValues, Model
-from conclave.language.sizes import SIZES, open_sizes
+from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, SIZES, Size, open_sizes, size_overrides
 from conclave.language.types import FifoLeaf, MapType, ScalarLeaf, Type
 from conclave.smt.numbers import Number, Term, width_of
 from conclave.smt.solvers import check
@@ -35,7 +35,7 @@ MAX_INSTANCE_SIZE = 2_000_000
 class InstanceSize:
     """The number of ``nodes`` of an instance, and the number of values (``numbers``) of its unbounded counters.
 
-    Links of open size have a capacity of ``numbers - 2``.
+    Links of open size have a capacity of ``numbers - 2``, and ``int`` has ``numbers`` values on each side of 0.
     """
 
     nodes: int
@@ -45,6 +45,9 @@ class InstanceSize:
 def with_size(model: Model, size: InstanceSize) -> Model:
     """Return the same configuration with another size. Raises ``ConclaveError`` if the model rejects it."""
     capacities = {link.name: size.numbers - 2 for link in open_sizes(model) if link.keyword}
+    if Size(INT_SIZE) in open_sizes(model):
+        needed = [size_overrides(model).get(name, 0) for name in (INT_SIZE, NEGATIVE_INT_SIZE)]
+        capacities |= dict.fromkeys((INT_SIZE, NEGATIVE_INT_SIZE), max(size.numbers, *needed))
     return type(model)(**{**model.parameters, "n": size.nodes, **({SIZES: capacities} if capacities else {})})
 
 
@@ -137,10 +140,8 @@ class CompiledInstance:
         return self.terms.cell(self._count - 1, low, high, Sort.INT)
 
     def fresh_leaves(self, typ: Type) -> list[Expr]:
-        leaves = [
-            self.fresh_bool() if is_bool else self.fresh_int(leaf.low, leaf.high)
-            for leaf, is_bool in zip(typ.scalar_leaves, bool_leaves(typ), strict=True)
-        ]
+        pairs = zip(typ.scalar_leaves, bool_leaves(typ), strict=True)
+        leaves = [self.fresh_bool() if is_bool else self.fresh_int(leaf.low, leaf.high) for leaf, is_bool in pairs]
         if not typ.is_scalar:
             self._record_typing(typ, leaves)
         return leaves
@@ -168,9 +169,8 @@ class CompiledInstance:
         result = budget.solve(solver)
         if result == z3.unknown:
             raise Inconclusive
-        return (
-            None if result == z3.unsat else _Assignment(self._state.read(model := solver.model()), self._values, model)
-        )
+        model = None if result == z3.unsat else solver.model()
+        return None if model is None else _Assignment(self._state.read(model), self._values, model)
 
     @cached_property
     def _links_exist(self) -> Expr:
@@ -220,6 +220,5 @@ def _compile_for_any_state(model: Model, changing: set[str]) -> TransitionSystem
 
 def _estimate_steps(model: Model) -> int:
     links = {name: network.node.size**2 for name, network in model.networks.items()}
-    return sum(
-        links.get(rule.network or "", 1) * prod(param.type.size for param in rule.parameters) for rule in model.rules
-    )
+    choices = [(rule, prod(param.type.size for param in rule.parameters)) for rule in model.rules]
+    return sum(links.get(rule.network or "", 1) * count for rule, count in choices)

@@ -16,8 +16,9 @@ from typing import Any
 import z3
 
 from conclave.every_n.invariants.structures import NONE, enum_index
+from conclave.every_n.translation.formulas import is_determined_havoc, is_havoc, subterms
 from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.signature import NIL, Leaf, N, Term, is_determined_havoc, is_havoc, subterms
+from conclave.every_n.translation.signature import NIL, Leaf, N, Term
 from conclave.every_n.translation.vocabulary import Vocabulary
 
 Function = Callable[..., Any]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum, auto
 from typing import Any
 
@@ -11,8 +11,9 @@ import z3
 
 from conclave.every_n.invariants.structures import enum_index
 from conclave.every_n.translation.evidence import ChoiceWitness, Meaning, RecurrenceWitness, SumWitness, TermWitness
+from conclave.every_n.translation.formulas import is_havoc
 from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.signature import ScalarKind, Term, is_havoc
+from conclave.every_n.translation.signature import ScalarKind, Term
 from conclave.every_n.translation.vocabulary import Vocabulary
 
 
@@ -105,9 +106,8 @@ class FormulaGraph:
         predicate = majority_body(term)
         if predicate is not None:  # the majority's own variable is bound outside and unused
             node = Symbol(f"node {len(bound)}", z3.IntSort(), None, ())
-            return _binder_node(
-                NodeForm.MAJORITY, [node], [self.node(predicate, (*bound, *term.num_vars() * [node], node))]
-            )
+            body = self.node(predicate, (*bound, *term.num_vars() * [node], node))
+            return _binder_node(NodeForm.MAJORITY, [node], [body])
         outer = [name.text for name in bound]
         texts = [(term.var_name(k), term.var_sort(k)) for k in range(term.num_vars())]
         names = [self._name(text, sort, f" at {len(bound)}" * (text in outer)) for text, sort in texts]
@@ -149,6 +149,4 @@ def _make_node(
 
 def _binder_node(form: NodeForm, names: Sequence[Symbol], arguments: Sequence[FormulaNode]) -> FormulaNode:
     whole, bound = _make_node(form, arguments), {name.text for name in names}
-    return FormulaNode(
-        form, whole.arguments, names, tuple(name for name in whole.free if name not in bound), whole.is_exact
-    )
+    return replace(whole, data=names, free=tuple(name for name in whole.free if name not in bound))

@@ -10,7 +10,7 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.expr import Expr, Terms, TooLarge
-from conclave.every_n.translation.signature import NIL, N
+from conclave.every_n.translation.signature import NIL
 from conclave.every_n.validation.abstraction import AbstractedState, Parts, Value, ValueEncoder
 from conclave.every_n.validation.errors import Inconclusive
 from conclave.every_n.validation.formula_graph import FormulaNode, NodeForm, Symbol
@@ -44,12 +44,9 @@ class Grounding:
     def __init__(self, values: ValueEncoder, state: AbstractedState) -> None:
         self._values, self._state, self._terms = values, state, values.terms
         instance, terms = values.instance, values.terms
-        limits = {str(kind.high): terms.int(instance.size.numbers) for kind in instance.rules.vocabulary.unbounded}
-        self.constants: dict[str, Value] = {
-            str(N): terms.int(instance.size.nodes),
-            str(NIL): values.nil,
-            **limits,
-        }
+        sizes = instance.rules.vocabulary.sizes(instance.size.nodes, instance.size.numbers)
+        self.constants: dict[str, Value] = {str(name): terms.int(size) for name, size in sizes.items()}
+        self.constants[str(NIL)] = values.nil
         self._cache: dict[tuple[object, ...], Value] = {}
         self._fuel = MAX_CASES
 
@@ -91,9 +88,7 @@ class Grounding:
             otherwise = self._value(rest[1], bound) if form == z3.Z3_OP_ITE else terms.true
             return otherwise if then is None else self._values.ite(truth, then, otherwise)
         if form in (NodeForm.EXISTS, NodeForm.FOR_ALL, NodeForm.MAJORITY, NodeForm.SUMMED, NodeForm.CHOSEN):
-            return self._expand_binder(
-                node, {name: value for name, value in bound.items() if name not in _texts(node.data)}
-            )
+            return self._expand_binder(node, {name: bound[name] for name in bound if name not in _texts(node.data)})
         return self._apply(node, tuple(self._value(arg, bound) for arg in node.arguments))
 
     def _junction(self, is_and: bool, parts: Iterator[Expr]) -> Expr:
@@ -218,7 +213,8 @@ class Grounding:
         true.
         """
         form, parts = node.form, node.arguments
-        if not any(text in sought and text not in bound for text in node.free):
+        unbound = sought - bound.keys()
+        if unbound.isdisjoint(node.free):
             value = self._value(node, bound)
             return [] if (value.high <= 0 if is_true else value.low > 0) else [bound]
         if form == z3.Z3_OP_NOT:
@@ -240,9 +236,7 @@ class Grounding:
             return self._support(parts[0], True, sought, bound)
         if form == z3.Z3_OP_EQ:
             for name, value_node in (parts, parts[::-1]):
-                if name.form is NodeForm.NAME and not any(
-                    text in sought and text not in bound for text in value_node.free
-                ):
+                if name.form is NodeForm.NAME and unbound.isdisjoint(value_node.free):
                     return [{**bound, name.data.text: self._value(value_node, bound)}]
         if form in (NodeForm.LEAF, NodeForm.COPIES) and node.data.is_network:
             return self._message_support(node, sought, bound)

@@ -11,14 +11,16 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.invariants.structures import NONE, entries_of, numbers_of, queues_in
+from conclave.every_n.invariants.structures import NONE, element_type, entries_of, numbers_of, queues_in
+from conclave.every_n.translation.arguments import constants_of
+from conclave.every_n.translation.formulas import with_sizes
 from conclave.every_n.translation.history import History
-from conclave.every_n.translation.records import RecordValue
-from conclave.every_n.translation.signature import COPIES, Leaf, N, ScalarKind, Term, is_term
+from conclave.every_n.translation.signature import COPIES, Leaf, ScalarKind, Term
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.validation.formula_code import FormulaCompiler, Function
 from conclave.language import types
+from conclave.language.data_types import UnionType
 from conclave.language.ever_sent import SentSetType
 from conclave.language.model import Model, State
 from conclave.language.steps import Argument
@@ -86,12 +88,9 @@ class ConcreteInstance:
     def __init__(self, model: Model, rules: TranslatedRules, coder: FormulaCompiler, end: int = COUNTER_VALUES) -> None:
         self.model, self.rules, self.coder, self.end = model, rules, coder, end
         self.nodes = int(model.parameters["n"])
-        self.constants: dict[str, Any] = {
-            "n": self.nodes,
-            **{str(kind.high): end for kind in rules.vocabulary.unbounded},
-        }
-        parameters = (param.type for rule in model.rules for param in rule.parameters)
-        numbers = [bound for typ in (*model.variables.values(), *parameters) for bound in _bounds(typ)]
+        self._sizes = rules.vocabulary.sizes(self.nodes, end)
+        self.constants: dict[str, Any] = {str(name): size for name, size in self._sizes.items()}
+        numbers = integer_bounds(types_of(model))
         self._numbers = range(min([0, *numbers]) - 1, max([self.nodes, end, *numbers]) + 2)
         self._values: list[Collection[Any]] = []
         self._tables: dict[tuple[str, Any], Mapping[str, Table]] = {}
@@ -167,8 +166,7 @@ class ConcreteInstance:
         """Bind the constants for a step's parameters to concrete arguments."""
         bindings: dict[str, Any] = {}
         for symbolic, argument in zip(step.arguments, given, strict=False):
-            parts = symbolic.parts if isinstance(symbolic, RecordValue) else (symbolic,) if is_term(symbolic) else ()
-            if parts:
+            if parts := constants_of(symbolic):
                 bindings |= zip(map(str, parts), numbers_of(argument.type, argument.value), strict=True)
         return bindings
 
@@ -193,11 +191,7 @@ class ConcreteInstance:
 
     def _number(self, bound: Term) -> int | None:
         """Evaluate a bound of a type, or return None if the instance does not determine it."""
-        sizes = [
-            (N, z3.IntVal(self.nodes)),
-            *((kind.high, z3.IntVal(self.end)) for kind in self.rules.vocabulary.unbounded),
-        ]
-        value = z3.simplify(z3.substitute(bound, *sizes))
+        value = with_sizes(bound, self._sizes)
         return int(value.as_long()) if z3.is_int_value(value) else None
 
     def random_value(self, variable: Term, random: Random) -> Any:
@@ -256,23 +250,21 @@ def _queue_tables(variable: StateVariable, queues: Sequence[tuple[Key, Any, Any]
             tables[leaf.name] = frozenset(key for key, item in entries.items() if item)
         else:
             tables[leaf.name] = ValueTable(entries)
-            tables[leaf.name].fallback = next(
-                numbers_of(fifo.element_type, fifo.element_type.first)[k] for _, fifo, _ in queues
-            )
+            element = queues[0][1].element_type
+            tables[leaf.name].fallback = numbers_of(element, element.first)[k]
     return tables
 
 
 def _random_key(typ: Any, random: Random) -> Iterator[int]:
     if isinstance(typ, SentSetType | types.SetType | types.FifoType | types.BagType):
-        inner = typ.domain if isinstance(typ, SentSetType) else typ.element_type
-        yield from numbers_of(inner, _random_element(inner, random))
+        yield from numbers_of(element_type(typ), _random_element(element_type(typ), random))
     elif isinstance(typ, types.MapType):
         yield from numbers_of(typ.domain, random.choice(typ.keys))
         yield from _random_key(typ.element_type, random)
 
 
 def _random_element(typ: Any, random: Random) -> Any:
-    if isinstance(typ, types.RecordType):
+    if isinstance(typ, types.RecordType) and not isinstance(typ, UnionType):
         return tuple(_random_element(part, random) for part in typ.types)
     if isinstance(typ, types.OptionalType):
         return _random_element(typ.element_type, random) if random.random() < 0.8 else None
@@ -281,10 +273,14 @@ def _random_element(typ: Any, random: Random) -> Any:
     return typ.at(random.randrange(typ.size)) if typ.is_numbered else typ.first
 
 
-def _bounds(typ: Any) -> Iterator[int]:
-    """Yield the bounds of all integer types within a type."""
-    if isinstance(typ, types.IntType):
-        yield from (typ.least, typ.most)
-    for inner in (getattr(typ, "element_type", None), getattr(typ, "domain", None), *getattr(typ, "types", ())):
-        if isinstance(inner, types.Type):
-            yield from _bounds(inner)
+def types_of(model: Model) -> set[types.Type]:
+    """Return the types of the variables and the rules' parameters, and all types nested in them."""
+    nested = [*model.variables.values(), *(param.type for rule in model.rules for param in rule.parameters)]
+    for typ in nested:  # the list grows during the loop
+        parts = (getattr(typ, "element_type", None), getattr(typ, "domain", None), *getattr(typ, "types", ()))
+        nested += [part for part in parts if isinstance(part, types.Type)]
+    return set(nested)
+
+
+def integer_bounds(among: Collection[types.Type]) -> list[int]:
+    return [bound for typ in among if isinstance(typ, types.IntType) for bound in (typ.least, typ.most)]

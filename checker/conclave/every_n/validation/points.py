@@ -13,6 +13,7 @@ from conclave.base.errors import ModelMistake
 from conclave.every_n.validation.instances import COUNTER_VALUES, ConcreteInstance, GhostState
 from conclave.language import types
 from conclave.language.counters import counter_values
+from conclave.language.data_types import UnionType
 from conclave.language.model import State
 from conclave.runs.interpreter import Interpreter
 
@@ -41,9 +42,7 @@ def sample_points(instance: ConcreteInstance, limit: int) -> list[SamplePoint]:
     while frontier and len(seen) < limit:
         check_deadlines()
         state, memory = frontier.pop(random.randrange(len(frontier)))
-        moves = [
-            (outcome.step.rule, outcome.state) for outcome in interpreter.outcomes(state) if outcome.state is not None
-        ]
+        moves = [(out.step.rule, out.state) for out in interpreter.outcomes(state) if out.state is not None]
         random.shuffle(moves)
         moves.sort(key=lambda e: taken[e[0]])  # prefer rules that were rarely taken
         for rule, target in moves[:MAX_SUCCESSORS]:
@@ -78,14 +77,14 @@ def _mutate_state(instance: ConcreteInstance, point: SamplePoint, random: Random
 def _mutate_value(typ: Any, value: Any, random: Random) -> Any:
     if isinstance(typ, types.MapType) and type(typ) is types.MapType:
         return tuple(_mutate_value(typ.element_type, item, random) if random.random() < 0.5 else item for item in value)
+    if isinstance(typ, UnionType):
+        k = random.randrange(len(typ.variants))
+        return typ.inject(k, _mutate_value(typ.variants[k], typ.variants[k].first, random))
     if isinstance(typ, types.RecordType):
         return tuple(_mutate_value(part, item, random) for part, item in zip(typ.types, value, strict=True))
     if isinstance(typ, types.OptionalType):
-        return (
-            None
-            if random.random() < 0.3
-            else _mutate_value(typ.element_type, typ.element_type.first if value is None else value, random)
-        )
+        inner = typ.element_type
+        return None if random.random() < 0.3 else _mutate_value(inner, inner.first if value is None else value, random)
     if isinstance(typ, types.CounterType):
         return random.randrange(COUNTER_VALUES - 2)
     if isinstance(typ, types.ScalarType):

@@ -15,11 +15,12 @@ from conclave.base.errors import Position
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.expr import Expr
 from conclave.compiler.system import Instance
+from conclave.every_n.translation.arguments import constants_of
 from conclave.every_n.translation.evidence import Branch, PredicateFormula
-from conclave.every_n.translation.records import RecordValue
-from conclave.every_n.translation.signature import Leaf, Term, as_term, is_term
+from conclave.every_n.translation.signature import Leaf, Term, as_term
 from conclave.every_n.translation.transitions import GuardedTransition
-from conclave.every_n.validation.abstraction import AbstractedState, Parts, ValueEncoder
+from conclave.every_n.validation.abstraction import AbstractedState, ValueEncoder
+from conclave.every_n.validation.coded_steps import key_names
 from conclave.every_n.validation.compiled_instance import CompiledInstance, SolverBudget
 from conclave.every_n.validation.errors import Inconclusive, TranslationMismatch
 from conclave.every_n.validation.formula_graph import FormulaGraph
@@ -34,6 +35,8 @@ SPLIT_RULE_RLIMIT = 4_000_000
 
 DEFAULT_RLIMIT = 6_000_000
 """Z3's budget for any other query."""
+
+Describer = Callable[[Sequence[Any]], str]
 
 
 @dataclass(frozen=True, eq=False)
@@ -73,7 +76,7 @@ class RefinementChecker:
             if leaf not in self._leaves:
                 raise TranslationMismatch(f"the model has no variable {leaf.title} {self._with_n}")
             position, (keys, is_key) = vocabulary.declaration(leaf).position, self._now.arbitrary_keys(leaf)
-            names = _key_names(leaf)
+            names = key_names(leaf)
             types = z3.And(*(kind.contains(name) for kind, name in zip(leaf.keys, names, strict=True)))
             types = z3.And(types, leaf.value.contains(leaf(*names)))
             is_typed = grounding.ground(self._graph.node(types), dict(zip(map(str, names), keys, strict=True)))
@@ -81,9 +84,8 @@ class RefinementChecker:
             differences.append(_Difference(terms.and_(is_key, terms.not_(is_typed)), problem, position))
             differs = self._differs(grounding, self._rules.initially, leaf, self._now)
             differs = differs and terms.and_(self.instance.is_initial, differs)
-            differences.append(
-                _Difference(differs, f"{leaf.title} starts with another value than its formula says", position)
-            )
+            problem = f"{leaf.title} starts with another value than its formula says"
+            differences.append(_Difference(differs, problem, position))
             if leaf in self._rules.identifiers:
                 keys2, _ = self._now.arbitrary_keys(leaf)
                 are_equal = terms.eq(self._now.read(leaf, keys), self._now.read(leaf, keys2))
@@ -100,9 +102,7 @@ class RefinementChecker:
         step = next((step for step in (*self._rules.steps, *self._rules.impossible) if step.name == rule.name), None)
         if step is None:  # duplication has no effect unless messages are counted
             is_left_out = rule.action is RuleAction.DUPLICATE and not self._rules.vocabulary.counts_messages
-            step = GuardedTransition(
-                rule.name, as_term(is_left_out), {}, self._rules.leaves, is_impossible=not is_left_out
-            )
+            step = GuardedTransition(rule.name, as_term(is_left_out), {}, {}, is_impossible=not is_left_out)
         try:
             self._check_steps(rule, step, instances, SolverBudget(WHOLE_RULE_RLIMIT), is_part=False)
         except Inconclusive:  # one node or link at a time is easier
@@ -134,9 +134,8 @@ class RefinementChecker:
             code = 0 if inst.message_code is None else evaluate([inst.message_code], cells)[0]
             return f"in step {system.step(inst.label + code, cells)}"
 
-        differences = list(
-            self._differences(grounding, step, AbstractedState(self._values, cells), rule.position, is_part)
-        )
+        after = AbstractedState(self._values, cells)
+        differences = list(self._differences(grounding, step, after, rule.position, is_part))
         is_taken = terms.or_(*map(terms.and_, chosen, enabled))
         self._exclude(terms.and_(self._is_constant, is_taken), differences, describe_step, budget)
 
@@ -149,11 +148,9 @@ class RefinementChecker:
         differs = terms.not_(terms.eq(instance.import_expr(predicate.value), terms.bool(translated.value)))
         problem = f"{name} is {not translated.value} where its formula is {translated.value}"
         grounded = self._grounding.ground(self._graph.node(translated.formula))
-        self._exclude(
-            terms.and_(self._is_constant, terms.not_(instance.import_expr(predicate.error))),
-            [_Difference(terms.and_(grounded, differs), problem, position_of(translated.function))],
-            lambda _: "in some state",
-        )
+        difference = _Difference(terms.and_(grounded, differs), problem, position_of(translated.function))
+        is_defined = terms.not_(instance.import_expr(predicate.error))
+        self._exclude(terms.and_(self._is_constant, is_defined), [difference], lambda _: "in some state")
 
     def check_ends(self, ends: EndConditions) -> None:
         """Check that a termination proof relies on no step that the model lacks."""
@@ -162,9 +159,7 @@ class RefinementChecker:
         enabling = [part for inst in system.instances if inst.rule in fair for part in (inst.guard, inst.error)]
         enabling += [cut.condition for cut in system.cut_off if cut.block.rule in fair]
         problem = "a run may end where the formulas have a further step"
-        differences = [
-            _Difference(self._negation(self._grounding, formula), problem, None) for formula in ends.formulas
-        ]
+        differences = [_Difference(self._negation(self._grounding, end), problem, None) for end in ends.formulas]
         may_end = terms.not_(terms.or_(*map(self.instance.import_expr, enabling)))
         self._exclude(terms.and_(self._is_constant, may_end), differences, lambda _: "in some state")
 
@@ -178,9 +173,8 @@ class RefinementChecker:
                     condition = self._grounding.ground(self._graph.node(branch.condition))
                     cells = next((cells for cells in seen[::-1][:3] if evaluate([condition], cells)[0]), None)
                     if cells is None:
-                        cells = self.instance.find_state(
-                            self._terms.and_(self._is_constant, condition), SolverBudget(DEFAULT_RLIMIT)
-                        )
+                        query = self._terms.and_(self._is_constant, condition)
+                        cells = self.instance.find_state(query, SolverBudget(DEFAULT_RLIMIT))
                         seen += [] if cells is None else [cells]
                     if cells is not None:
                         states[branch.site] = self.instance.system.decode(list(cells))
@@ -188,9 +182,7 @@ class RefinementChecker:
 
     def _arguments(self, rule: Rule, step: GuardedTransition, inst: Instance) -> Iterator[tuple[str, Any]]:
         """Yield the constants for a step's parameters, with their values in one instance of the rule."""
-        given: list[Callable[[], Parts]] = [
-            partial(self._values.concrete, arg.type, arg.value) for arg in inst.arguments
-        ]
+        given = [partial(self._values.concrete, arg.type, arg.value) for arg in inst.arguments]
         if rule.network is not None and not rule.is_delivery_optional:
             system = self.instance.system
             queue = system.block_of(inst.label).queue
@@ -201,31 +193,25 @@ class RefinementChecker:
                 code = self.instance.import_expr(inst.message_code)
             given.insert(2, partial(self._values.packed, system.model.networks[rule.network].carries, code))
         for argument, value in zip(step.arguments, given, strict=False):
-            if isinstance(argument, RecordValue) or is_term(argument):
-                names = argument.parts if isinstance(argument, RecordValue) else (argument,)
+            if names := constants_of(argument):
                 yield from zip(map(str, names), value(), strict=True)
 
     def _differences(
-        self,
-        grounding: Grounding,
-        step: GuardedTransition,
-        after: AbstractedState,
-        fallback: Position | None,
-        by_link: bool,
+        self, grounding: Grounding, step: GuardedTransition, after: AbstractedState, at: Position | None, by_link: bool
     ) -> Iterator[_Difference]:
         if step.is_impossible:
-            yield _Difference(self._terms.true, "the formulas say that the step is never possible", fallback)
+            yield _Difference(self._terms.true, "the formulas say that the step is never possible", at)
             return
         problem = "the formulas say that the step is not possible"
-        for condition, position in (*step.requirements, (step.guard, fallback)):
-            yield _Difference(self._negation(grounding, condition), problem, position or fallback)
+        for condition, position in (*step.requirements, (step.guard, at)):
+            yield _Difference(self._negation(grounding, condition), problem, position or at)
         for leaf in self._leaves:
             cells = self.instance.system.places[leaf.variable][1]
             if leaf.name in step.writes or any(after.cells[cell] is not self._now.cells[cell] for cell in cells):
                 positions = [write.position for write in step.writes.get(leaf.name, ()) if write.position is not None]
                 problem = f"{leaf.title} gets another value than its formula says"
                 differs = self._differs(grounding, step, leaf, after, by_link)
-                yield _Difference(differs, problem, positions[-1] if positions else fallback)
+                yield _Difference(differs, problem, positions[-1] if positions else at)
 
     def _negation(self, grounding: Grounding, formula: Term) -> Expr | None:
         node = self._graph.node(formula)
@@ -235,7 +221,7 @@ class RefinementChecker:
         self, grounding: Grounding, step: GuardedTransition, leaf: Leaf, after: AbstractedState, by_link: bool = False
     ) -> Expr | None:
         """Return the condition that ``leaf`` differs from the formulas at some key after the step."""
-        names, constants = _key_names(leaf), self._rules.vocabulary.constants
+        names, constants = key_names(leaf), self._rules.vocabulary.constants
         node = self._graph.node(as_term(constants[leaf.name]) if leaf.name in constants else step.after(leaf(*names)))
         if not node.is_exact:
             return None
@@ -260,24 +246,14 @@ class RefinementChecker:
         return self._terms.and_(*conditions)
 
     def _exclude(
-        self,
-        assumed: Expr,
-        differences: Iterable[_Difference],
-        describe: Callable[[Sequence[Any]], str],
-        budget: SolverBudget | None = None,
+        self, assumed: Expr, diffs: Sequence[_Difference], describe: Describer, budget: SolverBudget | None = None
     ) -> None:
-        diffs = list(differences)
         exact = {diff.condition: diff for diff in reversed(diffs) if diff.condition is not None}
-        cells = self.instance.find_state(
-            self._terms.and_(assumed, self._terms.or_(*exact)), budget or SolverBudget(DEFAULT_RLIMIT)
-        )
+        query = self._terms.and_(assumed, self._terms.or_(*exact))
+        cells = self.instance.find_state(query, budget or SolverBudget(DEFAULT_RLIMIT))
         if cells is not None:
             truths = dict(zip(exact, evaluate(list(exact), cells), strict=True))
             first = next((diff for diff in diffs if diff.condition is not None and truths[diff.condition]), diffs[0])
             raise TranslationMismatch(f"{describe(cells)} {self._with_n}, {first.problem}", first.position)
         if any(diff.condition is None for diff in diffs):
             raise Inconclusive
-
-
-def _key_names(leaf: Leaf) -> list[Term]:
-    return [z3.Const(f"place {k}", kind.sort) for k, kind in enumerate(leaf.keys)]

@@ -18,9 +18,10 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError, Disabled, ModelFault, ModelMistake, Position
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.translation.evidence import PredicateFormula
-from conclave.every_n.translation.signature import Leaf, Term, as_term, subterms
+from conclave.every_n.translation.formulas import subterms
+from conclave.every_n.translation.signature import Leaf, Term, as_term
 from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.validation.coded_steps import CodedStep
+from conclave.every_n.validation.coded_steps import CodedStep, PreState
 from conclave.every_n.validation.compiled_instance import InstanceSize, with_size
 from conclave.every_n.validation.errors import TranslationMismatch
 from conclave.every_n.validation.formula_code import FormulaCompiler, has_havoc_values
@@ -52,21 +53,19 @@ class SampledValidation:
     def __init__(self, model: Model, rules: TranslatedRules) -> None:
         self._model, self._rules = model, rules
         self.coder = FormulaCompiler(rules.vocabulary, rules.leaves)
-        self._steps = {step.name: CodedStep(step, self.coder) for step in (*rules.steps, *rules.impossible)}
+        self.steps = {step.name: CodedStep(step, self.coder) for step in (*rules.steps, *rules.impossible)}
         self._initial = CodedStep(rules.initially, self.coder)
         self._facts = [self.coder.function(fact) for fact in rules.facts if not _mentions_owner(fact)]
         vocabulary = rules.vocabulary
-        self._constants = [
-            (vocabulary.leaves[name], self.coder.function(as_term(value)))
-            for name, value in vocabulary.constants.items()
-        ]
+        constants = vocabulary.constants.items()
+        self._constants = [(vocabulary.leaves[name], self.coder.function(as_term(value))) for name, value in constants]
         self._instances: list[tuple[ConcreteInstance, list[SamplePoint]]] = []
 
     def check_rules(self) -> None:
         """Compare initial states and steps, and check the axioms in reachable states."""
         for instance, points in self.instances():
             self._check_initial_states(instance)
-            _StepComparison(instance, self._steps, self._check_constants).compare(points)
+            _StepComparison(instance, self).compare(points)
             for point in points:
                 if point.is_reached:
                     self._check_facts(instance, point)
@@ -81,10 +80,8 @@ class SampledValidation:
                 for lemma, function in compiled if point.is_reached else ():
                     with suppress(TooManyCases):
                         if not instance.is_true(function, tables):
-                            text = lemma.description or str(lemma.formula)
-                            raise TranslationMismatch(
-                                f"a lemma of the proof is violated with n={instance.nodes}: {text}"
-                            )
+                            problem = f"a lemma of the proof is violated with n={instance.nodes}"
+                            raise TranslationMismatch(f"{problem}: {lemma.description or lemma.formula}")
 
     def check_property(self, function: Callable[[Any], bool], goal: Lemma) -> None:
         """Check that a property holds in the reachable samples, and agrees with its formula in all samples."""
@@ -99,9 +96,8 @@ class SampledValidation:
                     if holds is None:
                         holds = instance.is_true(compiled, tables)
                     if point.is_reached and not holds:
-                        raise TranslationMismatch(
-                            f"{function.__name__} is violated with n={instance.nodes}", position_of(function)
-                        )
+                        problem = f"{function.__name__} is violated with n={instance.nodes}"
+                        raise TranslationMismatch(problem, position_of(function))
                     formula_holds = instance.is_true(compiled, tables)
                     if formula_holds != holds and (formula_holds or not has_havoc):
                         problem = f"{function.__name__} is {holds} in a state where its formula is {formula_holds}"
@@ -120,9 +116,8 @@ class SampledValidation:
             for n in range(min_nodes, max(min_nodes, MAX_NODES) + 1):
                 with suppress(ConclaveError):  # the model may reject some numbers of nodes
                     instance = self._instance(n)
-                    self._instances.append(
-                        (instance, sample_points(instance, SAMPLED_STATES if n <= MAX_NODES else SAMPLED_STATES // 5))
-                    )
+                    limit = SAMPLED_STATES if n <= MAX_NODES else SAMPLED_STATES // 5
+                    self._instances.append((instance, sample_points(instance, limit)))
         return self._instances
 
     def _instance(self, nodes: int, numbers: int = InstanceSize.numbers) -> ConcreteInstance:
@@ -134,9 +129,9 @@ class SampledValidation:
         instance = self._instance(size.nodes, size.numbers)
         points = [SamplePoint(state, instance.ghost_state(state), is_reached=False) for state in states]
         for point in points:
-            _StepComparison(instance, self._steps, self._check_constants).compare([point], limit=None)
+            _StepComparison(instance, self).compare([point], limit=None)
         sampled = sample_points(instance, SAMPLED_STATES // 5) if size.nodes > MAX_NODES else []
-        _StepComparison(instance, self._steps, self._check_constants).compare(sampled)
+        _StepComparison(instance, self).compare(sampled)
         self._check_initial_states(instance)
         for predicate in predicates:
             self._check_predicate(instance, predicate, [*points, *sampled])
@@ -154,12 +149,11 @@ class SampledValidation:
                     raise TranslationMismatch(problem, position_of(pred.function))
 
     def _check_initial_states(self, instance: ConcreteInstance) -> None:
-        empty: list[Table] = [
-            frozenset() if leaf.value.sort == z3.BoolSort() else ValueTable() for leaf in self._rules.leaves.values()
-        ]
+        leaves = self._rules.leaves.values()
+        empty: list[Table] = [frozenset() if leaf.value.sort == z3.BoolSort() else ValueTable() for leaf in leaves]
         for state in islice(instance.model.initial_states(), COMPARED_INITIAL_STATES):
             after = instance.tables(state, instance.ghost_state(state))
-            self._initial.check(instance, {}, empty, after, f"the beginning with n={instance.nodes}")
+            self._initial.check(PreState(instance, {}, empty), after, f"the beginning with n={instance.nodes}")
 
     def _check_facts(self, instance: ConcreteInstance, point: SamplePoint) -> None:
         check_deadlines()
@@ -170,16 +164,14 @@ class SampledValidation:
             table = instance.table(leaf, point.state)
             if len({*table.values()}) < len(table):
                 raise TranslationMismatch(f"{leaf.title} does not tell nodes apart", self._declaration_position(leaf))
-        self._check_constants(instance, point.state)
+        self.check_constants(instance, point.state)
 
-    def _check_constants(self, instance: ConcreteInstance, state: State) -> None:
+    def check_constants(self, instance: ConcreteInstance, state: State) -> None:
         for leaf, value in self._constants:
             (expected,) = value((), instance.constants, instance.values(), None)
             if any(value != expected for value in instance.leaf_values(leaf, state)):
-                raise TranslationMismatch(
-                    f"with n={instance.nodes}, {leaf.title} changes, although no formula says so",
-                    self._declaration_position(leaf),
-                )
+                problem = f"with n={instance.nodes}, {leaf.title} changes, although no formula says so"
+                raise TranslationMismatch(problem, self._declaration_position(leaf))
 
     def _declaration_position(self, leaf: Leaf) -> Position | None:
         position: Position | None = self._rules.vocabulary.declaration(leaf).position
@@ -189,13 +181,8 @@ class SampledValidation:
 class _StepComparison:
     """Compares the interpreter's steps in one instance with their formulas."""
 
-    def __init__(
-        self,
-        instance: ConcreteInstance,
-        steps: dict[str, CodedStep],
-        check_constants: Callable[[ConcreteInstance, State], None],
-    ) -> None:
-        self._instance, self._steps, self._check_constants = instance, steps, check_constants
+    def __init__(self, instance: ConcreteInstance, validation: SampledValidation) -> None:
+        self._instance, self._steps, self._check_constants = instance, validation.steps, validation.check_constants
         self._interpreter = Interpreter(instance.model)
         self._rules = {rule.name: rule for rule in instance.model.rules}
         self._limit: int | None = STEPS_PER_RULE
@@ -221,31 +208,27 @@ class _StepComparison:
         return self._limit is not None and self._done.get((rule.name, is_enabled), 0) >= self._limit
 
     def _check_enabled(self, rule: Rule, outcome: StepOutcome, point: SamplePoint, tables: Sequence[Table]) -> None:
-        coded, instance = self._steps.get(rule.name), self._instance
+        coded, instance = self._steps[rule.name], self._instance
         label = f"{outcome.step} with n={instance.nodes}"
         assert outcome.state is not None
-        if coded is None:
-            return
         self._check_constants(instance, outcome.state)
         self._done[rule.name, True] = self._done.get((rule.name, True), 0) + 1
         after = instance.tables(outcome.state, instance.ghost_state(outcome.state, point.memory))
-        coded.check(instance, instance.arguments(coded.step, outcome.step.arguments), tables, after, label)
+        coded.check(PreState(instance, instance.arguments(coded.step, outcome.step.arguments), tables), after, label)
 
     def _check_disabled(self, rule: Rule, step: Taken, point: SamplePoint, tables: Sequence[Table]) -> None:
         """Check that an exact guard also rejects a step that the interpreter rejects."""
-        coded, instance = self._steps.get(rule.name), self._instance
-        if coded is None or not coded.is_exact or rule.action is not RuleAction.METHOD:
+        coded, instance = self._steps[rule.name], self._instance
+        if not coded.is_exact or rule.action is not RuleAction.METHOD:
             return  # the formulas do not track how many messages may still be lost or duplicated
         if self._is_enough(rule, is_enabled=False):
             return
         self._done[rule.name, False] = self._done.get((rule.name, False), 0) + 1
-        if coded.allows(instance, instance.arguments(coded.step, step.arguments), tables):
+        if coded.allows(PreState(instance, instance.arguments(coded.step, step.arguments), tables)):
             obstacle = self._interpreter.obstacle(point.state, step)
             if type(obstacle) is Disabled:  # a proof need not end at the horizon
-                pos = exception_position(obstacle) or rule.position
-                raise TranslationMismatch(
-                    f"{step} with n={instance.nodes} is not possible, but its formula says that it is", pos
-                )
+                problem = f"{step} with n={instance.nodes} is not possible, but its formula says that it is"
+                raise TranslationMismatch(problem, exception_position(obstacle) or rule.position)
 
 
 def _mentions_owner(fact: Term) -> bool:

@@ -13,7 +13,8 @@ import z3
 
 from conclave import language
 from conclave.every_n.translation.evidence import DEFAULT_CAPACITY, Branch, SumWitness, TermWitness
-from conclave.every_n.translation.signature import COPIES, N, Term, is_havoc, subterms
+from conclave.every_n.translation.formulas import is_havoc, subterms
+from conclave.every_n.translation.signature import COPIES, N, Term
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.compiled_instance import InstanceSize
 from conclave.language.domains import Domain
@@ -30,11 +31,8 @@ RLIMIT = 1_000_000
 def first_sizes(model: Model, min_nodes: int) -> list[InstanceSize]:
     """Return the smallest sizes, and one on each side of every constant that occurs next to n in the model."""
     boundaries = {constant + offset for constant in _ConstantFinder(model).beside_n(type(model)) for offset in (0, 1)}
-    return [
-        InstanceSize(n)
-        for n in sorted({min_nodes, *range(min_nodes, ALWAYS_CHECKED_NODES + 1), *boundaries})
-        if n >= min_nodes
-    ]
+    sizes = {min_nodes, *range(min_nodes, ALWAYS_CHECKED_NODES + 1), *boundaries}
+    return [InstanceSize(n) for n in sorted(sizes) if n >= min_nodes]
 
 
 class _ConstantFinder:
@@ -90,9 +88,8 @@ class BranchSizes:
     def __init__(self, rules: TranslatedRules, max_nodes: int | None) -> None:
         self._rules, self._vocabulary = rules, rules.vocabulary
         self._numbers = z3.Int("numbers")
-        self._open_networks = [
-            leaf for leaf in rules.leaves.values() if leaf.is_network and leaf.name not in self._vocabulary.capacities
-        ]
+        networks = {name for name, leaf in rules.leaves.items() if leaf.is_network}
+        self._open_networks = networks - self._vocabulary.capacities.keys()
         self._facts = [kind.high == self._numbers for kind in rules.vocabulary.unbounded]
         self._facts += [self._numbers >= InstanceSize.numbers, *(() if max_nodes is None else (max_nodes >= N,))]
 

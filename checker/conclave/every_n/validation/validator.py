@@ -30,6 +30,7 @@ RETRY_MIN_NODES = (0, 6, 9)
 SAFE_NODES = 20
 """With more nodes than this, the compiler may refuse a model because of its size alone."""
 
+Predicates = Sequence[PredicateFormula]
 Checks = list[tuple[str, Callable[[], None]]]
 
 
@@ -54,9 +55,7 @@ class Validator:
         validation.check_rules()
         return validation
 
-    def check(
-        self, predicates: Sequence[PredicateFormula], lemmas: Sequence[Lemma], ends: EndConditions | None = None
-    ) -> str:
+    def check(self, predicates: Predicates, lemmas: Sequence[Lemma], ends: EndConditions | None = None) -> str:
         """Validate a proof and describe the checks. Raises ``NotValidated``, or the compiler's ``ModelMistake``."""
         branches = [*self._rule_branches, *(branch for predicate in predicates for branch in predicate.branches)]
         checked: dict[InstanceSize, list[str]] = {}
@@ -116,17 +115,11 @@ class Validator:
             raise ModelMistake(f"with n={size.nodes}, {mistake.problem}", mistake.remedy, mistake.position) from None
 
     def _check(
-        self,
-        checker: RefinementChecker,
-        preds: Sequence[PredicateFormula],
-        ends: EndConditions | None,
-        sites: list[Branch],
+        self, checker: RefinementChecker, preds: Predicates, ends: EndConditions | None, sites: list[Branch]
     ) -> list[str]:
         """Check a proof's predicates in one instance and record branch coverage. Return the inconclusive checks."""
         size = checker.instance.size
-        checks: Checks = [
-            (predicate.function.__name__, partial(checker.check_predicate, predicate)) for predicate in preds
-        ]
+        checks: Checks = [(pred.function.__name__, partial(checker.check_predicate, pred)) for pred in preds]
         if ends is not None:
             checks.append(("the ends of runs", partial(checker.check_ends, ends)))
         inconclusive = [*self._inconclusive[size], *_run_checks(checks)]

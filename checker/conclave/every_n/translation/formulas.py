@@ -1,0 +1,92 @@
+"""Traverses and tests Z3 formulas."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from functools import lru_cache
+
+import z3
+
+from conclave.every_n.translation.signature import Term
+from conclave.smt.solvers import check
+
+HAVOC_PREFIX = "any!"
+"""Name prefix of havoc values: constants and functions that the formulas leave unconstrained."""
+
+DETERMINED_PREFIX = f"{HAVOC_PREFIX}told!"
+"""Name prefix of havoc values for which the guard leaves only one value, or only equivalent ones."""
+
+
+def is_havoc(term: Term) -> bool:
+    return z3.is_app(term) and str(term.decl().name()).startswith(HAVOC_PREFIX)
+
+
+def is_determined_havoc(term: Term) -> bool:
+    return is_havoc(term) and str(term.decl().name()).startswith(DETERMINED_PREFIX)
+
+
+def with_sizes(term: Term, sizes: Mapping[Term, int]) -> Term:
+    """Simplify a bound of a type in the instance that has ``sizes``."""
+    return z3.simplify(z3.substitute(term, *((name, z3.IntVal(size)) for name, size in sizes.items())))
+
+
+def subterms(formula: Term, is_deep: bool = True) -> Iterator[Term]:
+    """Yield each subterm once, in post-order. ``is_deep`` enters quantifiers, whose variables are de Bruijn indices."""
+    seen: set[int] = set()
+    stack = [(formula, False)]
+    while stack:
+        term, is_ready = stack.pop()
+        if is_ready:
+            yield term
+        elif term.get_id() not in seen:
+            seen.add(term.get_id())
+            parts = term.children() if is_deep or not z3.is_quantifier(term) else []
+            stack += [(term, True), *((part, False) for part in parts)]
+
+
+@lru_cache(maxsize=4096)
+def symbols_in(formula: Term) -> frozenset[str]:
+    return frozenset(term.decl().name() for term in subterms(formula) if z3.is_app(term))
+
+
+def is_unsat(rlimit: int, *formulas: Term) -> bool:
+    """Return whether Z3 refutes ``formulas`` within the resource limit."""
+    solver = z3.SimpleSolver()
+    solver.set("rlimit", rlimit)
+    solver.add(*formulas)
+    return bool(check(solver) == z3.unsat)
+
+
+def conjuncts(formula: Term) -> Iterator[Term]:
+    if not z3.is_and(formula):
+        yield formula
+        return
+    for part in formula.children():
+        yield from conjuncts(part)
+
+
+def open_quantifier(quantifier: Term) -> tuple[list[Term], Term]:
+    """Return the variables of a quantifier as constants, and its body over these constants."""
+    names = [z3.Const(quantifier.var_name(k), quantifier.var_sort(k)) for k in range(quantifier.num_vars())]
+    return names, z3.substitute_vars(quantifier.body(), *reversed(names))
+
+
+_HAS_QUANTIFIERS = z3.Probe("has-quantifiers")
+
+
+def has_quantifier(formula: Term) -> bool:
+    goal = z3.Goal()
+    goal.add(formula if z3.is_bool(formula) else formula == formula)
+    return bool(_HAS_QUANTIFIERS(goal))
+
+
+def outermost_quantifiers(formula: Term) -> list[Term]:
+    quantifiers: dict[int, Term] = {}
+    stack = [formula]
+    while stack:
+        term = stack.pop()
+        if z3.is_quantifier(term):
+            quantifiers[term.get_id()] = term
+        elif has_quantifier(term):
+            stack += term.children()
+    return list(quantifiers.values())

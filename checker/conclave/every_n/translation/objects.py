@@ -1,0 +1,120 @@
+"""Translates the creation and inspection of dataclasses and named tuples, including the tests of ``match``."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from enum import Enum, EnumMeta
+from types import NoneType, UnionType
+from typing import TYPE_CHECKING, Any, get_args
+
+import z3
+
+from conclave.every_n.translation.enumerations import cases_of
+from conclave.every_n.translation.formulas import is_unsat
+from conclave.every_n.translation.operators import is_concrete, is_sequence, select, special_method
+from conclave.every_n.translation.records import Alternative, Object, SetLiteral, alternatives, is_object
+from conclave.every_n.translation.signature import NIL, TRUE, Term, is_term
+from conclave.every_n.translation.symbolic_state import RLIMIT
+from conclave.every_n.translation.symbolic_values import ListValue, Method, Untranslatable
+from conclave.frontend import core
+from conclave.language.data_types import custom_behavior, field_defaults, field_names, is_record_class
+
+if TYPE_CHECKING:
+    from conclave.every_n.translation.translator import RuleTranslator
+
+
+def from_python(value: Any) -> Any:
+    """Convert an object from the model's module or class to a value of the translator."""
+    cls: Any = type(value)
+    if cls in (tuple, list, range, set, frozenset) and len(value) <= 4096:
+        if isinstance(value, set | frozenset):
+            return SetLiteral(map(from_python, sorted(value, key=repr)))
+        return (tuple if isinstance(value, tuple) else ListValue)(map(from_python, value))
+    if is_record_class(cls) and not custom_behavior(cls) and not special_method(cls):
+        return Object([Alternative(TRUE, cls, {name: from_python(getattr(value, name)) for name in field_names(cls)})])
+    is_subclass = isinstance(value, tuple | int | str) and cls not in (bool, int, str) and not isinstance(value, Enum)
+    return object() if is_subclass else value  # opaque, so that it is not taken for a value of its base class
+
+
+def construct(cls: type, arguments: Sequence[Any], named: Mapping[str, Any]) -> Object:
+    if feature := custom_behavior(cls) or special_method(cls):
+        raise Untranslatable(f"whose class has {feature}", f"remove {feature}")
+    try:
+        given = inspect.signature(cls).bind(*arguments, **named).arguments
+    except TypeError:
+        raise Untranslatable("with these arguments", f"give the fields {', '.join(field_names(cls))}") from None
+    fields = {name: from_python(value) for name, value in field_defaults(cls).items()} | given
+    return Object([Alternative(TRUE, cls, {name: fields[name] for name in field_names(cls)})])
+
+
+def narrow(ctx: RuleTranslator, value: Any) -> Any:
+    """Drop the classes that a value of a union cannot have on the current path, as after ``isinstance``."""
+    cases = alternatives(value) if is_object(value) else ()
+    if sum(case.cls is not NoneType for case in cases) < 2:
+        return value
+    possible = [case for case in cases if not is_unsat(RLIMIT, ctx.enabled, ctx.path, *ctx.filters, case.condition)]
+    return Object(possible) if 0 < len(possible) < len(cases) else value
+
+
+def attribute(ctx: RuleTranslator, value: Any, name: str) -> Any:
+    """Read a field, or bind a method. Classes without the attribute are skipped, since they raise a model error."""
+    cases = [case for case in alternatives(narrow(ctx, value)) if name in case.fields or hasattr(case.cls, name)]
+    if cases and all(name in case.fields for case in cases):
+        return select(ctx, [(case.condition, case.fields[name]) for case in cases])
+    member = inspect.getattr_static(cases[0].cls, name) if len(cases) == 1 else None
+    if isinstance(member, property) and inspect.isfunction(member.fget):
+        return ctx.call(member.fget, [Object(cases)])
+    if not inspect.isfunction(member):
+        raise Untranslatable("which is no field", "read a field, after a test of the class with isinstance or match")
+    return Method(member, receiver=Object(cases))
+
+
+def with_fields(value: Any, fields: Mapping[str, Any]) -> Object:
+    """Translate ``dataclasses.replace`` and ``_replace``."""
+    cases = [case for case in alternatives(value) if case.cls is not NoneType and fields.keys() <= case.fields.keys()]
+    if not cases:
+        raise Untranslatable("with a field that the class does not have")
+    return Object([replace(case, fields={**case.fields, **fields}) for case in cases])
+
+
+def replace_builtin(ctx: RuleTranslator, record: core.Expression, changes: core.CollectionLiteral) -> Object:
+    value, *pairs = ctx.operands([record, *changes.items])
+    return with_fields(value, dict(pairs))
+
+
+def _classes(value: Any) -> list[tuple[Term, type]]:
+    """Return the classes that a value may have, each with its condition."""
+    if is_object(value):
+        return [(case.condition, case.cls) for case in alternatives(value)]
+    if is_concrete(value) or type(value) is tuple:
+        return [(TRUE, type(value))]
+    if is_term(value) and z3.is_int(value):
+        return [(value == NIL, NoneType), (value != NIL, int)]
+    if not is_term(value) or not cases_of(value):
+        raise Untranslatable("a test of the class of a collection or Record", "leave it out: the type is declared")
+    return [(condition, type(member)) for condition, member in cases_of(value)]
+
+
+def is_instance(ctx: RuleTranslator, subject: core.Expression, classes: core.Expression) -> Term:
+    value, given = ctx.operands([subject, classes])
+    listed = given if is_sequence(given) else [given]
+    wanted = [cls for item in listed for cls in (get_args(item) if isinstance(item, UnionType) else [item])]
+    if not all(type(cls) in (type, EnumMeta) for cls in wanted):  # another metaclass may define the test
+        raise Untranslatable("with such a class", "name a dataclass, a named tuple or an Enum")
+    return z3.simplify(z3.Or([condition for condition, cls in _classes(value) if issubclass(cls, tuple(wanted))]))
+
+
+def matches_sequence(ctx: RuleTranslator, subject: core.Expression) -> Any:
+    value = ctx.value(subject)
+    return is_sequence(value) or z3.Or([condition for condition, cls in _classes(value) if issubclass(cls, tuple)])
+
+
+def match_argument(ctx: RuleTranslator, *operands: core.Expression) -> Any:
+    """Return the field for a positional subpattern of a class pattern."""
+    value, cls, position = ctx.operands(operands)
+    names = getattr(cls, "__match_args__", ())
+    if position >= len(names):
+        raise Untranslatable("with more patterns than the class has fields", "name the fields: Vote(term=t)")
+    return attribute(ctx, value, names[position])
