@@ -79,7 +79,7 @@ def test_a_mistake_that_shows_with_eight_nodes_is_found(monkeypatch: pytest.Monk
     if is_too_hard:
         monkeypatch.setattr(refinement, "WHOLE_RULE_RLIMIT", 0)
         monkeypatch.setattr(refinement, "SPLIT_RULE_RLIMIT", 0)
-    mistaken(monkeypatch, frames.merge_exits, "merged(run, path, names, found, node)", "found")
+    mistaken(monkeypatch, frames.merge_exits, "merge_names(ctx, path, names, joined, node)", "joined")
     with pytest.raises(TranslationMismatch, match="with n=8"):
         validated(late_claims.Continue())
 

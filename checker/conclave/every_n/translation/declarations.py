@@ -60,7 +60,7 @@ def _node_type(model: Model) -> Domain[Any]:
             with suppress(ModelMistake):
                 if mentions(RuleTranslator(Vocabulary(cls, model.parameters, declared)).kind(declared).high, N):
                     return declared
-    raise UsageError(f"{cls.__name__} has no type for its nodes: --engine every-n needs one, such as Node = Range(n)")
+    raise UsageError(f"{cls.__name__} has no Range of n nodes: --engine every-n needs Node = Range(n), by any name")
 
 
 def depends_on_n(translator: RuleTranslator, argument: Any) -> bool:
