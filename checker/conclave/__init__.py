@@ -1,4 +1,4 @@
-"""Conclave, a model checker for leader election. Models import what they need from here."""
+"""Conclave, a model checker for leader election and other protocols. Models import what they need from here."""
 
 from typing import TYPE_CHECKING
 

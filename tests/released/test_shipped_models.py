@@ -75,7 +75,7 @@ def test_a_correction_is_told(release: str, status: int, tmp_path: Path, capsys:
     words = ["check", suite, "--only", "two nodes"]
     assert main(words) == status
     out = " ".join(capsys.readouterr().out.split())
-    assert ("Kubernetes was corrected after release 2360ba6" in out) == (f"{suite} --record" in out) == bool(status)
+    assert ("Kubernetes was corrected in version 0.2.0" in out) == (f"{suite} --record" in out) == bool(status)
     assert main([*words, "--record"]) == main(words) == EXIT_OK
 
 
@@ -85,4 +85,4 @@ def test_a_suite_with_a_fault_that_has_no_effect() -> None:
 
 def test_the_docs_name_each_correction() -> None:
     page = (HERE.parents[1] / "docs" / "compatibility.md").read_text()
-    assert [one for one in CORRECTIONS if f"| `{one.model}` | {one.after} | {one.description} |" not in page] == []
+    assert [one for one in CORRECTIONS if f"| `{one.model}` | {one.version} | {one.description} |" not in page] == []

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from conclave.base.errors import Position
+from conclave.base.version import VERSION
 from conclave.language.warnings import ModelWarning
 from conclave.runs.probabilistic_results import Chances, Value, format_exact
 from conclave.runs.trace import Trace
@@ -48,6 +49,7 @@ def run_as_dict(result: Run) -> dict[str, Any]:
     ]
     data["notes"] = list(result.remarks)
     data["warnings"] = [warning_as_dict(warning) for warning in result.warnings]
+    data["version"] = VERSION
     return data
 
 

@@ -18,6 +18,7 @@ from typing import Any
 from conclave.base.deadline import handle_sigterm
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
+from conclave.base.version import VERSION
 from conclave.command.common import EXIT_BUG, EXIT_FAILED, EXIT_USAGE
 from conclave.command.defaults import with_defaults
 from conclave.command.streams import prepare_streams
@@ -72,10 +73,7 @@ def build_parser(command: str = "") -> tuple[argparse.ArgumentParser, dict[str, 
         epilog="Exit status: 0 as expected, 1 not as expected or unknown, 2 error in the command, suite or model, "
         "3 bug in Conclave.",
     )
-    if command not in _MODULES:
-        from importlib.metadata import version
-
-        top.add_argument("--version", action="version", version=f"conclave {version('conclave')}")
+    top.add_argument("--version", action="version", version=f"conclave {VERSION}")
     commands = top.add_subparsers(dest="command", metavar="COMMAND", parser_class=_Parser)
     for name in [command] if command in _MODULES else _MODULES:
         import_module(f"conclave.command.{_MODULES[name]}").add_to(commands)

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 import z3
 
 from conclave.base.errors import UsageError
+from conclave.base.version import VERSION
 from conclave.smt.goal import SafetyGoal
 from conclave.smt.numbers import Term, simplified
 from conclave.smt.obligations import instance_name
@@ -80,6 +81,7 @@ def script_obligations(steps: Sequence[str], now: Sequence[str], after: Sequence
 def header(title: str, origin: CertificateSubject) -> list[str]:
     """Return the comment lines with which a certificate starts."""
     fields = {"model": origin.model, "parameters": shlex.join(origin.parameters), "property": origin.property}
+    fields["version"] = VERSION  # last, since older certificates lack it and ``parse_subject`` reads by position
     return [title, *(f"; {name}: {value}" for name, value in fields.items())]
 
 

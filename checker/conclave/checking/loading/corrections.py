@@ -16,7 +16,7 @@ class Correction:
     """A correction to a shipped model.
 
     model: the name of the class.
-    after: the last release without the correction.
+    after: the commit of the last release without the correction.
     description: the corrected behavior.
     """
 
@@ -26,13 +26,19 @@ class Correction:
     changes_steps: bool = True
     """False if only verdicts differ. The states are then the same, and checkpoints remain valid."""
 
+    @property
+    def version(self) -> str:
+        """The first version with the correction."""
+        return _NEXT_VERSION[self.after]
+
     def __str__(self) -> str:
         return (
-            f"the shipped model {self.model} was corrected after release {self.after}: {self.description}. "
+            f"the shipped model {self.model} was corrected in version {self.version}: {self.description}. "
             "A suite that was recorded before that has to be recorded again."
         )
 
 
+_NEXT_VERSION = {"2360ba6": "0.2.0", "8c74324": "0.3.0", "380a40f": "0.4.0"}
 _NO_PROGRESS = "a property is unknown if runs only get to the horizon without what it demands"
 
 CORRECTIONS = (

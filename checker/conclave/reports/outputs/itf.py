@@ -13,6 +13,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
+from conclave.base.version import VERSION
 from conclave.language.data_types import ClassType, LiteralType, UnionType
 from conclave.language.ever_sent import SentSetType
 from conclave.language.model import State
@@ -53,6 +54,7 @@ def trace_itf(trace: Trace) -> str:
     meta: dict[str, Any] = {
         "format": "ITF",
         "format-description": _FORMAT_URL,
+        "conclave-version": VERSION,
         "source": type(trace.model).__name__,
         "description": " ".join(
             [type(trace.model).__name__, *(f"{k}={v}" for k, v in trace.model.parameters.items() if k != SIZES)]

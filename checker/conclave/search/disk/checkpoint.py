@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
+from conclave.base.version import VERSION
 from conclave.search.disk.files import SUFFIX, FileStore, RowFile, load_verified
 
 FORMAT = 3
@@ -85,7 +86,8 @@ class Checkpoint:
 
     def commit(self, content: dict[str, Any], files: Sequence[RowFile]) -> None:
         """Atomically replace the manifest. All ``files`` must be complete. Raises ``OSError``."""
-        body = {"identity": self._identity, **content, "files": [file.as_dict() for file in files]}
+        # The version is not part of the identity, so that later versions resume the search.
+        body = {"identity": self._identity, **content, "version": VERSION, "files": [file.as_dict() for file in files]}
         text = json.dumps(body, sort_keys=True)
         path = self.directory / _NEW_MANIFEST
         with path.open("w") as file:
