@@ -1,4 +1,4 @@
-"""The workflow and the hooks of docs/ci.md: their commands do in a repository what the page says."""
+"""The workflow and the hooks of docs/suites.md: their commands do in a repository what the page says."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-PAGE = (Path(__file__).parent.parent / "docs" / "ci.md").read_text()
+PAGE = (Path(__file__).parent.parent / "docs" / "suites.md").read_text()
 COMMANDS = re.findall(r"^ *(?:run: |entry: |exec )(conclave .*)$", PAGE, re.M)
 
 

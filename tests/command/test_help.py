@@ -20,6 +20,8 @@ def test_all_pages_are_listed(capsys: pytest.CaptureFixture[str]) -> None:
     [
         ("verdicts", "# How to read a verdict"),
         ("time", "## Time"),
+        ("ci", "## Continuous integration"),
+        ("messages", "## How many messages"),
         ("majority", "### Majorities"),
         ("exit status", "## Exit status"),
         ("Permutations", "## Types and variables"),  # in no heading

@@ -59,7 +59,7 @@ def test_surviving_mutants(file: Path, capsys: pytest.CaptureFixture[str]) -> No
   counter.py:19:9  a variable is not set
     - self.rested = True
     + pass
-    behaves differently in 'to three', so a property could catch it: only without it, in step 4: no step is enabled
+    behaves differently in 'to three', so a property could catch it: only in the original, in step 4: no step is enabled
 """
         in out
     )

@@ -16,6 +16,8 @@ from conclave.base.errors import UsageError
 from conclave.command.common import EXIT_OK
 
 NAME = "help"
+_MERGED_PAGES = {"ci": "suites", "messages": "quantities"}
+"""Topics that are part of another page."""
 
 
 @dataclass(frozen=True)
@@ -78,7 +80,7 @@ def find_topic(topic: str) -> list[HelpSection]:
 
     Raise ``UsageError`` if it occurs nowhere.
     """
-    exact = [page for page in pages() if page.topic == topic]
+    exact = [page for page in pages() if page.topic == _MERGED_PAGES.get(topic, topic)]
     stem = re.sub("(ies|y|s)$", "", topic)  # match both "majority" and "majorities"
     matches = exact or [section for section in sections() if re.search(rf"\b{re.escape(stem)}", section.topic)]
     if not matches:

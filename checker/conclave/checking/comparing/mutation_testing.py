@@ -232,7 +232,7 @@ def _compare_with_expected(configuration: Configuration, result: Run) -> tuple[s
 def _describe(diff: BehaviorDifference) -> str:
     if diff.unknown:
         return diff.unknown
-    witness, side = (diff.only_new, "only with it") if diff.only_new else (diff.only_old, "only without it")
+    witness, side = (diff.only_new, "only in the mutant") if diff.only_new else (diff.only_old, "only in the original")
     assert witness is not None
     when = f"in step {len(witness.trace)}" if len(witness.trace) else "at first"
     return f"{side}, {when}: {witness.last}"
