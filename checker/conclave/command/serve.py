@@ -52,7 +52,7 @@ def run(args: argparse.Namespace) -> int:
     addresses = args.addresses.split(",") if args.addresses else ()
     options = {"port": args.port, "tick": args.tick, "patience": args.patience}
     try:
-        asyncio.run(serve(model._kind, args.node, disk=disk, addresses=addresses, **options, **values))
+        asyncio.run(serve(model._actor_class, args.node, disk=disk, addresses=addresses, **options, **values))
     except KeyboardInterrupt:
         pass
     except ConclaveError:
