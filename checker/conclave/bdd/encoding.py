@@ -95,13 +95,10 @@ class Encoding:
         real = [(i, system.block_of(i.label)) for i in system.instances if system.rules[i.rule] not in HORIZONS]
         self.steps = [step for instance, block in real for step in self._steps(instance, block)]
         never, zero = self.terms.false, self.terms.int(0)
-        self.horizon = [
-            step
-            for cut in system.cut_off
-            for step in self._steps(
-                Instance(cut.block.rule, 0, cut.block.arguments, cut.condition, (), never, {}, zero), cut.block
-            )
-        ]
+        self.horizon = []
+        for cut in system.cut_off:
+            instance = Instance(cut.block.rule, 0, cut.block.arguments, cut.condition, (), never, {}, zero)
+            self.horizon += self._steps(instance, cut.block)
 
     @property
     def state(self) -> list[EncodedVariable]:

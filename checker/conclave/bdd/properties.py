@@ -105,8 +105,6 @@ def _negate_reachability(formula: Formula, formulas: StateFormulas) -> BadRuns:
 def _bad_runs(pattern: Pattern, formulas: StateFormulas) -> BadRuns:
     for name in pattern.finite_steps:
         parse_step_names(formulas.system.model, name)  # raises for an unknown name
-    first, trigger, within, lasting, recurring = (
-        tuple(map(formulas.value, parts))
-        for parts in (pattern.first, pattern.trigger, pattern.invariant, pattern.persistent, pattern.recurring)
-    )
+    groups = pattern.first, pattern.trigger, pattern.invariant, pattern.persistent, pattern.recurring
+    first, trigger, within, lasting, recurring = (tuple(map(formulas.value, parts)) for parts in groups)
     return BadRuns(not trigger, trigger or first, within, lasting, recurring, pattern.finite_steps)

@@ -10,7 +10,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import reduce
-from itertools import pairwise
 from operator import or_
 from typing import Any
 
@@ -283,10 +282,7 @@ def shortest_refutation(
         diagrams.collect_garbage()
         run.append(_pick_state(search, reduce(or_, (layer & relation.preimage(run[-1][1]) for relation in relations))))
     states, successors = [cells for cells, _ in reversed(run)], StepEvaluator(system).successors
-    moves: list[tuple[CellState, CellState | None]] = [
-        *pairwise(states),
-        *([] if failing is None else [(states[-1], None)]),
-    ]
+    moves = zip(states, states[1:] if failing is None else [*states[1:], None], strict=False)
     steps = [system.step(next(k for _, k, to in successors(before) if to == after), before) for before, after in moves]
     return Refuted(name if failing is None else NO_MODEL_ERROR.name, system.decode(states[0]), steps)
 

@@ -121,10 +121,8 @@ class QueueFlattener:
         if expr.op is Op.PREPEND:
             return [(terms.true, args[1]), *queue[:-1]]
         ahead = [terms.true, *(used for used, _ in queue[:-1])]
-        return [
-            (before, terms.ite(used, item, terms.ite(before, args[1], free[1])))
-            for before, (used, item) in zip(ahead, queue, strict=True)
-        ]
+        slots = zip(ahead, queue, strict=True)
+        return [(before, terms.ite(used, item, terms.ite(before, args[1], free[1]))) for before, (used, item) in slots]
 
     def _ite(self, condition: Expr, a: Slots | MessageSet, b: Slots | MessageSet) -> Slots | MessageSet:
         terms = self._terms

@@ -209,10 +209,8 @@ class Simulation(dict[int, Any]):
             (was, is_present, is_new), message, width = after, self._message[cell], self._bits(cell)
             for var in variables:
                 was = z3.If(message == var.index, value(step.updates[var]), was) if var in step.updates else was
-            sent = [
-                z3.And(value(when), message == numbers.rebase(value(m), 0, width))
-                for when, m in step.sends.get(cell, ())
-            ]
+            sends = step.sends.get(cell, ())
+            sent = [z3.And(value(when), message == numbers.rebase(value(m), 0, width)) for when, m in sends]
             return [is_present == was, z3.Implies(is_new, z3.Or(False, *sent))]
         equalities = []
         for var in variables:

@@ -189,10 +189,8 @@ class NativeWeights:
     def __init__(self, native: NativeSystem, values: Sequence[Expr]) -> None:
         system = native.system
         # A step's label is its base label plus its message code, so use 0 and the weight.
-        weighted = [
-            replace(instance, label=0, updates={}, message_code=value, raw_updates=None)
-            for instance, value in zip(system.instances, values, strict=True)
-        ]
+        pairs = zip(system.instances, values, strict=True)
+        weighted = [replace(step, label=0, updates={}, message_code=value, raw_updates=None) for step, value in pairs]
         module = ModuleBuilder()
         add_step(module, replace(system, instances=tuple(weighted), normalizer=None), native.layout)
         self._code = JitModule(module.text(), optimized=False)

@@ -129,15 +129,10 @@ class Probes:
         pending = [(1 << len(group.branches)) - 1 for group in self._groups]
         width = 2 + self._layout.words
         self._module.declare("void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)")
-        self._module.define(
-            _RECORD.format(
-                groups=len(pending),
-                pending=", ".join(f"i64 {const_i64(mask)}" for mask in pending),
-                size=1 + width * sum(mask.bit_count() for mask in pending),
-                width=width,
-                bytes=8 * self._layout.words,
-            )
-        )
+        masks = ", ".join(f"i64 {const_i64(mask)}" for mask in pending)
+        size, state_bytes = 1 + width * sum(mask.bit_count() for mask in pending), 8 * self._layout.words
+        record = _RECORD.format(groups=len(pending), pending=masks, size=size, width=width, bytes=state_bytes)
+        self._module.define(record)
 
     def samples(self, records: bytes) -> Iterator[Sample]:
         import numpy as np

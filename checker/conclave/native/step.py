@@ -138,16 +138,10 @@ class _ChunkEmitter:
         parts = split_guard(instance)
         exits: list[str] = []
         mark = cache.mark()
-        for conditions, is_error in (
-            *((batch, False) for batch in cheap_first(parts.shared)),
-            (parts.error, True),
-            *((batch, False) for batch in cheap_first(parts.rest)),
-        ):
-            if not conditions:
-                continue
+        for conditions in filter(None, [*cheap_first(parts.shared), parts.error, *cheap_first(parts.rest)]):
             value = self._conjunction(conditions)
             next_block = function.new_block("on")
-            if is_error:
+            if conditions is parts.error:
                 self.can_fail = True
                 function.branch(value, "error", next_block)
             else:

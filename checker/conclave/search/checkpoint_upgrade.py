@@ -76,14 +76,9 @@ def _upgrade(
     levels = [checkpoint.files[name] for name in saved["levels"]]
     progress = _renumber(saved["progress"], stored, current)
     is_same = stored["problem"] == current["problem"]
-    if progress is None or not (
-        is_same
-        or (
-            progress["counts"]["transitions"] > MAX_REPEATED_TRANSITIONS
-            and _is_unchanged(checkpoint, stored, current, source)
-            and _passes_spot_check(levels, is_on_disk, problem)
-        )
-    ):
+    is_large = progress is not None and progress["counts"]["transitions"] > MAX_REPEATED_TRANSITIONS
+    is_plausible = not is_same and is_large and _is_unchanged(checkpoint, stored, current, source)
+    if progress is None or not (is_same or (is_plausible and _passes_spot_check(levels, is_on_disk, problem))):
         checkpoint.require_confirmation([level.rows for level in levels])
         return
     saved["progress"] = progress

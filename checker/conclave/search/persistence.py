@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import math
-import tempfile
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, replace
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -111,9 +111,7 @@ class OnCluster:
         remote = RemoteProblem(native.assembly, replace(problem, step=0, check=0), footprints(), version_digest())
         with ExitStack() as resources:
             cluster = resources.enter_context(open_cluster(self.address, {}, request.deadline))
-            directory = self.checkpoint or Path(
-                resources.enter_context(tempfile.TemporaryDirectory(prefix="conclave-"))
-            )
+            directory = self.checkpoint or Path(resources.enter_context(TemporaryDirectory(prefix="conclave-")))
             checkpoint = open_checkpoint(directory, request.title, properties, native, problem, self.source)
             resources.callback(checkpoint.close)
 

@@ -158,9 +158,8 @@ class Walker:
             "labels": np.empty(native.fanout + 1, np.uint32),
             "path": np.empty(steps, np.uint32),
         }
-        self._walk = RandomWalk.new(
-            step=native.step, checks=self._checks.fields, words=native.words, planned=-1, **self._arrays
-        )
+        self._walk = RandomWalk.new(step=native.step, checks=self._checks.fields, words=native.words, planned=-1)
+        self._walk.set(**self._arrays)
 
     @property
     def length(self) -> int:

@@ -28,14 +28,7 @@ _OPERATORS: dict[type, str] = {
     ast.BitXor: "xor",
     ast.LShift: "shl",
 }
-_COMPARISONS: dict[type, str] = {
-    ast.Eq: "eq",
-    ast.NotEq: "ne",
-    ast.Lt: "lt",
-    ast.LtE: "le",
-    ast.Gt: "gt",
-    ast.GtE: "ge",
-}
+_COMPARISONS = {ast.Eq: "eq", ast.NotEq: "ne", ast.Lt: "lt", ast.LtE: "le", ast.Gt: "gt", ast.GtE: "ge"}
 _CONSTANT_FOLDERS: dict[type, Callable[[int, int], int]] = {
     ast.Add: lambda a, b: a + b,
     ast.Sub: lambda a, b: a - b,
@@ -523,10 +516,8 @@ class _KernelTranslator:
         returned = self.emit(f"call {signature.llvm} @{name}({arguments})", signature.results[0])
         if len(signature.results) == 1:
             return [returned]
-        return [
-            self.emit(f"extractvalue {signature.llvm} {returned.text}, {k}", kind)
-            for k, kind in enumerate(signature.results)
-        ]
+        extract = f"extractvalue {signature.llvm} {returned.text}"
+        return [self.emit(f"{extract}, {k}", kind) for k, kind in enumerate(signature.results)]
 
 
 def _literal(value: int) -> KernelValue:

@@ -113,16 +113,12 @@ class RayWorkers:
     def explore(self, is_next_level: bool) -> None:
         """Start the next exchange. Small levels are relayed, since all-to-all transfers would dominate their time."""
         self._is_direct = self._frontier > _MAX_RELAYED_FRONTIER
+        inputs = zip(self._workers, self._incoming, strict=True)
         if not self._is_direct:
-            self._pending = [
-                worker.explore_relayed.remote(is_next_level, *incoming)
-                for worker, incoming in zip(self._workers, self._incoming, strict=True)
-            ]
+            self._pending = [worker.explore_relayed.remote(is_next_level, *rows) for worker, rows in inputs]
             return
-        results = [
-            worker.explore.options(num_returns=self.size + 1).remote(is_next_level, *incoming)
-            for worker, incoming in zip(self._workers, self._incoming, strict=True)
-        ]
+        outputs = self.size + 1  # the report, and the rows for each partition
+        results = [worker.explore.options(num_returns=outputs).remote(is_next_level, *rows) for worker, rows in inputs]
         self._pending = [result[0] for result in results]
         self._incoming = [[result[index + 1] for result in results] for index in range(self.size)]
 

@@ -201,11 +201,8 @@ def _reject_foreign_files(directory: Path) -> None:
     paths = list(directory.iterdir())
     if any(path.suffix == SUFFIX or (path.name == _MANIFEST and _looks_like_manifest(path)) for path in paths):
         return
-    foreign = [
-        path.name
-        for path in paths
-        if path.name != _LOCK and not (path.name == _NEW_MANIFEST and _looks_like_manifest(path))
-    ]
+    others = [path for path in paths if path.name != _LOCK]
+    foreign = [path.name for path in others if not (path.name == _NEW_MANIFEST and _looks_like_manifest(path))]
     if foreign:
         raise UsageError(
             f"--checkpoint {directory}: there are other things in it ({min(foreign)}): name a directory that is new, "

@@ -363,9 +363,6 @@ class MemorySearch(Search):
 
     def _init_control(self, step: int) -> None:
         libc = ctypes.CDLL(None)
-        sched_yield, clock = (
-            ctypes.cast(function, ctypes.c_void_p).value or 0 for function in (libc.sched_yield, libc.clock_gettime)
-        )
         self.control = structs.Control(reserve(structs.Control.size, np.int64))  # aligned to a cache line
         self.control.set(
             step=step,
@@ -386,8 +383,8 @@ class MemorySearch(Search):
             queue=MIN_QUEUE,
             min_queue=MIN_QUEUE,
             max_queue=MAX_QUEUE,
-            sched_yield=sched_yield,
-            clock=clock,
+            sched_yield=ctypes.cast(libc.sched_yield, ctypes.c_void_p).value or 0,
+            clock=ctypes.cast(libc.clock_gettime, ctypes.c_void_p).value or 0,
             clock_id=time.CLOCK_MONOTONIC,
             threads=1,
             depth=-1,
@@ -460,19 +457,15 @@ class MemorySearch(Search):
     def _continue_maintenance(self, task: Maintenance, end: float) -> None:
         """Run ``task`` until the time ``end``. If an interrupt abandons it, it restarts when it is next needed."""
         self._maintenance = None
-        while True:
-            try:
+        try:
+            next(task)
+            while time.perf_counter() < end:
                 next(task)
-            except StopIteration as outcome:
-                if not outcome.value:
-                    self._status = SearchStatus.OUT_OF_MEMORY
-                return
-            except MemoryError:  # no address space; like an interrupt, this leaves the stored states intact
-                self._status = SearchStatus.OUT_OF_MEMORY
-                return
-            if time.perf_counter() >= end:
-                break
-        self._maintenance = task
+            self._maintenance = task
+        except StopIteration as outcome:
+            self._status = self._status if outcome.value else SearchStatus.OUT_OF_MEMORY
+        except MemoryError:  # no address space; like an interrupt, this leaves the stored states intact
+            self._status = SearchStatus.OUT_OF_MEMORY
 
     def _run_kernels(self) -> int:
         threads = self.useful_threads

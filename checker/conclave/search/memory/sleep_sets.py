@@ -62,14 +62,9 @@ class Footprint:
         """Return a footprint that covers these labels and the following ones of ``other``."""
         no_push = (self.reads | self.writes) & ~self.pushes | (other.reads | other.writes) & ~other.pushes
         no_pop = (self.reads | self.writes) & ~self.pops | (other.reads | other.writes) & ~other.pops
-        return Footprint(
-            self.first,
-            other.first + other.count - self.first,
-            self.reads | other.reads,
-            self.writes | other.writes,
-            (self.pushes | other.pushes) & ~no_push,
-            (self.pops | other.pops) & ~no_pop,
-        )
+        reads, writes = self.reads | other.reads, self.writes | other.writes
+        pushes, pops = (self.pushes | other.pushes) & ~no_push, (self.pops | other.pops) & ~no_pop
+        return Footprint(self.first, other.first + other.count - self.first, reads, writes, pushes, pops)
 
 
 @dataclass(frozen=True)

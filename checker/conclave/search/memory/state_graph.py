@@ -7,6 +7,7 @@ from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
 import numpy as np
@@ -88,13 +89,12 @@ def build_graph(
         offsets, targets, labels = buffers[id(scratch)]
         graph = structs.Graph.new(starts=starts, shifts=shifts)
         graph.set(offsets=offsets, targets=targets, labels=labels, capacity=targets.size)
+        link_range = partial(search.kernels.link, search.control, scratch.fields)
+        if has_log:
+            link_range = partial(search.kernels.link_from_log, search.control)
         results = []
         for chunk in chunks:
-            if (
-                search.kernels.link_from_log(search.control, graph, chunk.level, *chunk.span)
-                if has_log
-                else search.kernels.link(search.control, scratch.fields, graph, chunk.level, *chunk.span)
-            ):
+            if link_range(graph, chunk.level, *chunk.span):
                 raise RuntimeError("the steps of a state differ from those that the search saw")
             ends, edges = chunk.end - chunk.begin + 1, int(offsets[chunk.end - chunk.begin])
             results.append(_EdgeArrays(offsets[:ends], targets[:edges], labels[:edges]))

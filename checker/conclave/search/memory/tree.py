@@ -228,14 +228,8 @@ class CompressionTree:
 
     def _init_struct(self) -> None:
         self._change_masks = self._changes()
-        self.fields = structs.Tree.new(
-            leaves=len(self.shape.leaves),
-            nodes=self._memory,
-            node_count=self.shape.nodes,
-            tops=self._tops,
-            top_count=len(self.shape.tops),
-            changes=self._change_masks,
-        )
+        self.fields = structs.Tree.new(leaves=len(self.shape.leaves), nodes=self._memory, node_count=self.shape.nodes)
+        self.fields.set(tops=self._tops, top_count=len(self.shape.tops), changes=self._change_masks)
 
 
 def _row_bytes(node: structs.TreeNode) -> int:

@@ -102,11 +102,9 @@ class SymmetryProver:
     def maps_to(self, source: Predicate, target: Predicate, permutation: Sequence[int]) -> bool:
         """Return whether ``target`` in the permuted state equals ``source`` in the original, for a proved symmetry."""
         proved, terms = self.proved[tuple(permutation)], self._terms
-        pairs = [
-            (self._normalize(original), terms.rebuild(image, proved.renamed, proved.cache))
-            for original, image in ((source.error, target.error), (source.value, target.value))
-        ]
-        return self._matcher.are_equal(pairs)
+        pairs = (source.error, target.error), (source.value, target.value)
+        renamed = [(self._normalize(a), terms.rebuild(b, proved.renamed, proved.cache)) for a, b in pairs]
+        return self._matcher.are_equal(renamed)
 
     # States.
 

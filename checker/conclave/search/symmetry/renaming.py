@@ -181,10 +181,8 @@ class Renaming:
             slots = [terms.ite(terms.eq(old, none), none, new) for old, new in zip(leaves, filled, strict=True)]
             return _sort_descending(terms, [self._simplify(slot) for slot in slots])
         queue = leaves[0]
-        items = [
-            self._packed(declared, value_type.element_type, terms.item(queue, terms.int(k)))
-            for k in range(value_type.capacity)
-        ]
+        packed = [terms.item(queue, terms.int(k)) for k in range(value_type.capacity)]
+        items = [self._packed(declared, value_type.element_type, item) for item in packed]
         if all(new is old for new, old in items):
             return list(leaves)
         renamed = terms.fifo_empty(value_type.element_type.bits, value_type.capacity)

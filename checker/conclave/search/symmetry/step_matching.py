@@ -102,9 +102,8 @@ class StepMatcher:
         (guard, error, *rest), (b_guard, b_error, *b_rest) = a.observables, b.observables
         no_error = self._terms.not_(error)
         a_cells, b_cells = dict(a.after), dict(b.after)
-        after = [
-            (a_cells.get(cell, renamed[cell]), b_cells.get(cell, renamed[cell])) for cell in {**a_cells, **b_cells}
-        ]
+        cells = {**a_cells, **b_cells}
+        after = [(a_cells.get(cell, renamed[cell]), b_cells.get(cell, renamed[cell])) for cell in cells]
         return (
             self.are_equal([(error, b_error)], condition)
             and self.are_equal([(guard, b_guard)], condition, no_error)
