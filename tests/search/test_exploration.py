@@ -105,7 +105,7 @@ def test_more_states_than_numbers(monkeypatch: pytest.MonkeyPatch) -> None:
     search = exploration.search.all_in_memory
     assert search.status is SearchStatus.OUT_OF_MEMORY and max(shard.states for shard in search.shards) <= 700
     assert search.states > 2000
-    assert "more states than can be numbered after" in stop_reason(exploration)
+    assert "more states than can be numbered after" in stop_reason(exploration).reason
 
 
 def test_an_interrupt_is_unknown_and_reports_progress() -> None:
