@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
 import linecache
 from collections.abc import Sequence
 from itertools import groupby
@@ -91,7 +90,7 @@ def _verdict_row(verdict: Verdict, section_id: str) -> Markup:
 
 
 def _model_summary(run: Run) -> str:
-    return doc_summary(inspect.getdoc(type(run.model)) or "")
+    return doc_summary(type(run.model).__doc__ or "")  # an inherited docstring describes another class
 
 
 def _scope_disclaimer(run: Run) -> str:

@@ -42,3 +42,8 @@ def test_a_parameter_that_bounds_a_fault_besides_is_noted(guard, is_noted):
         self.level[0] = 1
 """
     assert bool(reading_notes(derive(Model, body)())) == is_noted
+
+
+def test_report_does_not_describe_a_model_with_the_docstring_of_its_base():
+    run = check(derive(Model, f"    vote = Var(bool){WAIT}"), engine="explorer")
+    assert Model.__doc__.partition("\n")[0] not in run_report(run)
