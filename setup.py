@@ -10,7 +10,7 @@ from setuptools import setup
 
 TOP = Path(__file__).parent
 
-for name in ("models", "specs", "docs"):
+for name in ("models", "specs", "docs", "examples"):
     link = TOP / "checker" / "conclave" / name
     if not link.is_dir():
         link.unlink(missing_ok=True)

@@ -13,6 +13,8 @@ from pathlib import Path
 
 import pytest
 
+from conclave.base.version import VERSION
+
 TOP = Path(__file__).parent.parent
 OWN = ("models", "specs", "checker")
 """Packages that a user may have, too."""
@@ -46,7 +48,7 @@ def built(how: str, at: Path, has_links: bool = True) -> Path:
     source.mkdir()
     for name in ("pyproject.toml", "setup.py", "README.md"):
         shutil.copy(TOP / name, source)
-    for name in ("checker", "models", "specs", "docs"):
+    for name in ("checker", "models", "specs", "docs", "examples"):
         left_out = shutil.ignore_patterns("__pycache__", "*.egg-info")
         shutil.copytree(TOP / name, source / name, symlinks=True, ignore=left_out)
     for link in [] if has_links else [path for path in source.rglob("*") if path.is_symlink()]:
@@ -102,8 +104,23 @@ def test_a_source_without_links_gives_a_whole_wheel(tmp_path: Path) -> None:
         *TOP.glob("specs/**/*.py"),
         *TOP.glob("specs/**/*.toml"),
         *TOP.glob("docs/*.md"),
+        *TOP.glob("examples/**/*.py"),
     ]
     assert {f"conclave/{path.relative_to(TOP)}" for path in files} - names == set()
+
+
+def test_the_examples_of_the_manual_work_from_a_wheel(tmp_path: Path) -> None:
+    with zipfile.ZipFile(built("build_wheel", tmp_path)) as wheel:
+        wheel.extractall(tmp_path / "installed")
+    assert (tmp_path / "installed" / f"conclave-{VERSION}.dist-info").exists()
+    (work := tmp_path / "work").mkdir()
+    python = ("env", f"PYTHONPATH={tmp_path / 'installed'}", sys.executable)
+    assert str(tmp_path) in call(*python, "-c", "import conclave; print(conclave.__file__)", at=work)
+    suggested = call(*python, "-m", "conclave", "new", "--examples", at=work).splitlines()[-1]
+    manual = "".join(page.read_text() for page in (TOP / "README.md", *TOP.glob("docs/*.md")))
+    named = set(re.findall(r"\bexamples/[\w/]+\.py", manual))
+    assert named and [name for name in named if not (work / name).exists()] == []
+    assert "✓ uniqueness" in call(*python, "-m", *suggested.split(), "--property", "uniqueness", at=work)
 
 
 @pytest.mark.parametrize(

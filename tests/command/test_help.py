@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from conclave.checking.engine import engines
 from conclave.command.common import EXIT_OK, EXIT_USAGE
 from conclave.command.help import find_topic, pages
 from conclave.command.main import main
@@ -42,3 +43,19 @@ def test_a_section_ends_where_the_next_begins() -> None:
 def test_an_unknown_topic(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["help", "glosary"]) == EXIT_USAGE
     assert "did you mean glossary?" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("engine", engines())
+def test_an_engine_has_a_page_and_a_line(
+    engine: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (page,) = find_topic(engine)
+    assert page in pages() and (f"`{engine}`" in page.text or f"--engine {engine}" in page.text)
+    monkeypatch.setenv("COLUMNS", "80")
+    main(["help", "run"])
+    assert f"  {engine:<9}  {engines()[engine].summary}" in capsys.readouterr().out.splitlines()
+
+
+def test_an_unknown_topic_without_a_suggestion(capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["help", "zzzzzz"]) == EXIT_USAGE
+    assert "no topic zzzzzz; conclave help lists" in capsys.readouterr().err

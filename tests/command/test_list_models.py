@@ -7,8 +7,9 @@ import json
 import pytest
 
 from conclave.checking.loading.find_model import shipped_mistakes
-from conclave.command.common import EXIT_FAILED
+from conclave.command.common import EXIT_FAILED, EXIT_USAGE
 from conclave.command.main import main
+from conclave.models.bully import Bully
 
 
 def test_mistakes_are_listed_and_run_by_name(capsys: pytest.CaptureFixture[str]) -> None:
@@ -31,3 +32,13 @@ def test_it_lists_the_models_that_every_n_can_translate(capsys: pytest.CaptureFi
     main(["list", "raft-members", "--every-n"])
     said = capsys.readouterr().out
     assert "models/raft_members.py:" in said and "cannot be translated" in said
+
+
+def test_own_parameters_come_first_and_refused_faults_are_set_apart(capsys: pytest.CaptureFixture[str]) -> None:
+    main(["list", "bully"])
+    text = capsys.readouterr().out
+    listed = [line.split("=")[0].strip() for line in text.split("parameters:\n")[1].split("\n\n")[0].splitlines()]
+    assert listed[0] in vars(Bully) and {"n", "crashes", "losses"} <= {*listed}
+    assert "no effect with these defaults: hangs, pauses, drift\n" in text
+    for name in Bully.declared_parameters.keys() - listed:
+        assert main(["run", "bully", f"{name}=1"]) == EXIT_USAGE

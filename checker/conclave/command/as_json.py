@@ -7,6 +7,7 @@ from typing import Any
 from conclave.base.errors import Position
 from conclave.base.version import VERSION
 from conclave.language.warnings import ModelWarning
+from conclave.runs.election_properties import unclaimed_among
 from conclave.runs.probabilistic_results import Chances, Value, format_exact
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Bound, Cost, Run, Verdict
@@ -49,6 +50,7 @@ def run_as_dict(result: Run) -> dict[str, Any]:
     ]
     data["notes"] = list(result.remarks)
     data["warnings"] = [warning_as_dict(warning) for warning in result.warnings]
+    data["not_claimed"] = unclaimed_among(type(result.model), [*data["properties"]])
     data["version"] = VERSION
     return data
 

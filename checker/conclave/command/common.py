@@ -24,5 +24,5 @@ def add_cluster(command: Any) -> None:
         "--cluster",
         default="",
         metavar="ADDRESS",
-        help="work on all machines of a Ray cluster: auto, or its address (see docs/cluster.md)",
+        help="work on all machines of a Ray cluster: auto, local, or its address (see conclave help cluster)",
     )

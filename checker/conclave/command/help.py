@@ -36,7 +36,7 @@ def add_to(commands: Any) -> None:
         description="Show a page of the documentation, or the section about a topic. Without a topic: list the pages.",
         epilog="Example: conclave help timers",
     )
-    command.add_argument("topic", nargs="*", help="a page, a command, or a word such as fairness")
+    command.add_argument("topic", nargs="*", help="a page, a command, an engine, or a word such as fairness")
     command.set_defaults(action=run)
 
 
@@ -76,22 +76,35 @@ def sections() -> Iterator[HelpSection]:
 
 
 def find_topic(topic: str) -> list[HelpSection]:
-    """Return the page named ``topic``, or the sections with it in their heading, or the one that mentions it most.
+    """Return the page about ``topic``, or the sections with it in their heading, or the one that mentions it most.
 
     Raise ``UsageError`` if it occurs nowhere.
     """
-    exact = [page for page in pages() if page.topic == _MERGED_PAGES.get(topic, topic)]
+    name = _MERGED_PAGES.get(topic, topic.replace(" ", "-"))
+    exact = [page for page in pages() if page.topic == name] or _engine_page(topic)
     stem = re.sub("(ies|y|s)$", "", topic)  # match both "majority" and "majorities"
-    matches = exact or [section for section in sections() if re.search(rf"\b{re.escape(stem)}", section.topic)]
+    pattern = r"\b" + "[- ]".join(map(re.escape, re.split("[- ]", stem)))
+    matches = exact or [section for section in sections() if re.search(pattern, section.topic)]
     if not matches:
-        hits = {section: len(re.findall(rf"\b{re.escape(stem)}", section.text, re.I)) for section in sections()}
+        hits = {section: len(re.findall(pattern, section.text, re.I)) for section in sections()}
         matches = [section for section, count in hits.items() if count and count == max(hits.values())][:1]
     if not matches:
         topics = [*(page.topic for page in pages()), *(section.topic for section in sections())]
         close = difflib.get_close_matches(topic, topics, 1)
-        hint = f"; did you mean {close[0]}?" if close else ""
+        hint = f"; did you mean {close[0]}?" if close else ";"
         raise UsageError(f"the documentation has no topic {topic}{hint} conclave help lists the pages")
     return matches
+
+
+def _engine_page(name: str) -> list[HelpSection]:
+    """Return the page whose first command runs the engine ``name``, or else the overview; nothing for other names."""
+    from conclave.checking.engine import engines
+
+    if name not in engines():
+        return []
+    first_commands = {page: re.search("^(?:[$] )?conclave run .*", page.text, re.M) for page in pages()}
+    dedicated = [page for page, command in first_commands.items() if command and f"--engine {name}" in command[0]]
+    return dedicated[:1] or [page for page in first_commands if page.topic == "engines"]
 
 
 def _without_code(text: str) -> str:

@@ -9,9 +9,13 @@ import sys
 from collections.abc import Mapping
 from typing import Any
 
+from conclave.base.errors import ModelMistake, UsageError
 from conclave.command.common import EXIT_OK
 
 NAME = "list"
+
+_ENVIRONMENT = "conclave.language."
+"""The package of the base classes that declare ``n`` and the faults."""
 
 
 def add_to(commands: Any) -> None:
@@ -93,8 +97,22 @@ def _failing_parameters(mistake: type[Any]) -> dict[str, str]:
     return {name: mistake.declared_parameters[name].show(value) for name, value in values.items()}
 
 
+def _has_no_effect(model: type[Any], name: str) -> bool:
+    """Return whether the model refuses the fault ``name`` if all other parameters have their defaults."""
+    from conclave.language.parameter_text import instantiate, parse_parameters
+
+    if name != "order" and model.declared_parameters[name].default != 0:
+        return False
+    try:
+        instantiate(model, parse_parameters(model, ["order=any" if name == "order" else f"{name}=1"]))
+    except (UsageError, ModelMistake) as refusal:
+        return "no effect" in str(refusal)
+    return False
+
+
 def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
     from conclave.checking.loading.find_model import violated_by_mistake
+    from conclave.command.terminal import reworded
     from conclave.runs.trace_text import printable
 
     print(f"{entry['name']} ({entry['class']} in {entry['file']})\n")
@@ -103,8 +121,14 @@ def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
         where = " ".join(f"{name}={value}" for name, value in _failing_parameters(model).items())
         print(f"\nIt violates {model.shows} where {where}.")
     print("\nparameters:")
-    for parameter in entry["parameters"]:
-        print(f"  {parameter['name']}={parameter['default']}  {printable(parameter['doc'])} ({parameter['takes']})")
+    inherited = {name for base in model.__mro__ if base.__module__.startswith(_ENVIRONMENT) for name in vars(base)}
+    refused = [name for name in model.declared_parameters if name in inherited and _has_no_effect(model, name)]
+    for parameter in sorted(entry["parameters"], key=lambda parameter: parameter["name"] in inherited):
+        if parameter["name"] not in refused:
+            doc = printable(reworded(parameter["doc"]))
+            print(f"  {parameter['name']}={parameter['default']}  {doc} ({parameter['takes']})")
+    if refused:  # other parameters may give them an effect
+        print(f"\nfaults that have no effect with these defaults: {', '.join(refused)}")
     print(f"\nrules: {', '.join(entry['rules'])}")
     for key, label in (("claims", "claims"), ("not claimed", "not claimed"), ("properties", "properties of its own")):
         if entry[key]:

@@ -24,9 +24,20 @@ from conclave.command.defaults import with_defaults
 from conclave.command.streams import prepare_streams
 
 
+class _Formatter(argparse.HelpFormatter):
+    """Wraps each line of a description separately, so that lists and examples keep their layout."""
+
+    def _fill_text(self, text: str, width: int, indent: str) -> str:
+        import textwrap
+
+        lines = text.splitlines()
+        return "\n".join(textwrap.fill(line, width, initial_indent=indent, subsequent_indent=indent) for line in lines)
+
+
 class _Parser(argparse.ArgumentParser):
     def __init__(self, **options: Any) -> None:
-        super().__init__(allow_abbrev=False, **options)  # --n=3 is not short for --no-lemmas
+        # Without abbreviations, --n=3 is not short for --no-lemmas.
+        super().__init__(allow_abbrev=False, formatter_class=_Formatter, **options)
 
     def error(self, message: str) -> None:  # type: ignore[override]
         usage = self.format_usage().rstrip()
@@ -48,17 +59,17 @@ class _Parser(argparse.ArgumentParser):
 
 
 _MODULES = {
-    "check": "check",
     "run": "run",
-    "diff": "diff",
+    "list": "list_models",
     "new": "new",
+    "check": "check",
+    "diff": "diff",
     "mutate": "mutate",
     "serve": "serve",
     "explain": "explain",
     "explore": "explore",
     "chance": "chance",
     "graph": "graph",
-    "list": "list_models",
     "help": "help",
     "verify-certificate": "verify_certificate",
     "completion": "completion",
@@ -70,7 +81,8 @@ def build_parser(command: str = "") -> tuple[argparse.ArgumentParser, dict[str, 
     top = _Parser(
         prog="conclave",
         description="A model checker in plain Python: every interleaving, every fault, and a shortest counterexample.",
-        epilog="Exit status: 0 as expected, 1 not as expected or unknown, 2 error in the command, suite or model, "
+        epilog="Example: conclave run bully n=3 crashes=1 restarts=1\n\n"
+        "Exit status: 0 as expected, 1 not as expected or unknown, 2 error in the command, suite or model, "
         "3 bug in Conclave.",
     )
     top.add_argument("--version", action="version", version=f"conclave {VERSION}")

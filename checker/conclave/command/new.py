@@ -15,6 +15,7 @@ from conclave.command.common import EXIT_OK
 NAME = "new"
 
 _TEMPLATES = Path(__file__).parent / "new_election"
+_EXAMPLES = Path(__file__).parent.parent / "examples"
 
 _FILES = {
     "{}.py": "the algorithm",
@@ -30,11 +31,16 @@ def add_to(commands: Any) -> None:
         description="Write an election that works, its suite and its test into the working directory.",
         epilog="Example: conclave new my_election",
     )
-    command.add_argument("name", metavar="NAME", help="the name of the algorithm, such as my_election")
+    command.add_argument("name", nargs="?", metavar="NAME", help="the name of the algorithm, such as my_election")
+    command.add_argument("--examples", action="store_true", help="write the manual's examples into examples/ instead")
     command.set_defaults(action=run)
 
 
 def run(args: argparse.Namespace) -> int:
+    if args.examples == (args.name is not None):
+        raise UsageError("give either a NAME, as in conclave new my_election, or --examples")
+    if args.examples:
+        return _write_examples(Path("examples"))
     module = _module_name(args.name)
     class_name = "".join(part[:1].upper() + part[1:] for part in module.split("_"))
     texts = {file: (_TEMPLATES / file.format("my_election")).read_text("utf-8") for file in _FILES}
@@ -45,6 +51,22 @@ def run(args: argparse.Namespace) -> int:
     width = max(len(file.format(module)) for file in _FILES)
     print("\n".join(f"{file.format(module):<{width}}  {purpose}" for file, purpose in _FILES.items()))
     print(f"\nTry:\n  conclave run {module}.py n=3 --watch\n  conclave check {module}.toml\n  pytest test_{module}.py")
+    return EXIT_OK
+
+
+def _write_examples(folder: Path) -> int:
+    """Copy the packaged examples into ``folder``, and keep the files that exist there."""
+    for source in sorted(_EXAMPLES.rglob("*")):
+        target = folder / source.relative_to(_EXAMPLES)
+        if source.is_dir() or "__pycache__" in target.parts:
+            continue
+        if target.exists():
+            print(f"{target} exists already, and is kept")
+        else:
+            target.parent.mkdir(parents=True, exist_ok=True)
+            target.write_bytes(source.read_bytes())
+            print(target)
+    print(f"\nTry:\n  conclave run {folder}/classics.py:Bully n=3 crashes=1")
     return EXIT_OK
 
 

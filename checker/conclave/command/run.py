@@ -44,10 +44,9 @@ def add_to(commands: Any) -> None:
     command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds")
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
     command.add_argument("--threads", type=int, metavar="K", help="threads of the search (default: all cores)")
-    command.add_argument(
-        "--engine",
-        choices=tuple(engines()),
-        help="; ".join(f"{name}: {engine.summary}" for name, engine in engines().items()),
+    summaries = "\n".join(f"{name:<9}  {engine.summary}" for name, engine in engines().items())
+    command.add_argument_group("engines", summaries).add_argument(
+        "--engine", choices=tuple(engines()), help="conclave help ENGINE describes one"
     )
     groups: dict[str, Any] = {}
     for option, names in _engine_options().items():
@@ -55,6 +54,14 @@ def add_to(commands: Any) -> None:
         if title not in groups:
             groups[title] = command.add_argument_group(title)
         _add_option(groups[title], option)
+        if option.name == "bounds":
+            groups[title].add_argument(
+                "--count-messages",
+                dest="bounds",
+                action="store_true",
+                default=argparse.SUPPRESS,
+                help="same as --bounds",
+            )
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument(
         "--all", action="store_true", help="print all counterexamples, step by step, and figures for each rule"

@@ -7,11 +7,12 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.base.numerals import format_count, plural
-from conclave.command.terminal import colorize, fits_terminal, terminal_width, wrap_text
+from conclave.command.terminal import colorize, fits_terminal, reworded, terminal_width, wrap_text
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.tables import has_tables
 from conclave.language.warnings import EMPTY_MODEL, ModelWarning
+from conclave.runs.election_properties import unclaimed_among
 from conclave.runs.property_selection import state_properties, temporal_properties
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import printable
@@ -37,7 +38,7 @@ def show_run(result: Run, everything: bool = False, diagram: bool = False, print
         f"{plural(hidden, f'more {noun}')}: add --all to see {'it' if hidden == 1 else 'them'}\n" if hidden else "",
         "add --all to see the run to each state that is reached\n" if witnesses != reached else "",
         _search_summary(result, everything),
-        *(wrap_text(note, "note: ") for note in result.remarks),
+        *(wrap_text(note, "note: ") for note in _notes(result)),
     ]
     parts.append("\n".join(filter(None, footer)))
     if not fits_terminal(PARAGRAPH.join([result.title, *parts])):
@@ -50,6 +51,19 @@ def show_run(result: Run, everything: bool = False, diagram: bool = False, print
 
         print()
         show_chances(result.chances)
+
+
+def _notes(result: Run) -> list[str]:
+    """Return the notes to print, without one that repeats the scope."""
+    scope = result.verdicts[0].scope if result.verdicts else ""
+    names = [verdict.property for verdict in result.verdicts]
+    repeated = {
+        f"{', '.join(names)}: {detail}" for v in result.verdicts for detail in v.extent.details if detail in scope
+    }
+    notes = [reworded(note) for note in result.remarks if note not in repeated]
+    if unclaimed := unclaimed_among(type(result.model), names):
+        notes.insert(0, f"not claimed by the model: {', '.join(unclaimed)}; the algorithm does not promise this")
+    return notes
 
 
 def counterexamples(result: Run, everything: bool, printed: Collection[str]) -> tuple[list[Verdict], list[Verdict]]:
@@ -72,6 +86,8 @@ def verdicts_text(result: Run) -> str:
     lines = [warning_text(w) for w in result.warnings if w.kind == EMPTY_MODEL]
     for verdict in result.verdicts:
         status = colorize("unknown", Outcome.UNKNOWN) if verdict.reason in shared else _status_text(verdict)
+        if type(result.model).__module__.startswith("conclave.models."):  # the user cannot edit a shipped model
+            status = status.replace(" (see is_rightful)", "")
         lines.append(wrap_text(status, f"  {mark(verdict.outcome)} {verdict.property:<{width}}  ", width + 6))
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
     for reason, names in shared.items():
@@ -110,7 +126,7 @@ def _heading(verdict: Verdict) -> str:
     lines = [colorize(f"{verdict.property}: {verdict.outcome.value}", verdict.outcome)]
     lines += [wrap_text(printable(" ".join(verdict.doc.split(PARAGRAPH)[0].split())), "  ")] if verdict.doc else []
     lines += [wrap_text(verdict.reason, "  ")] if verdict.reason else []
-    lines += [wrap_text(verdict.why, "  Why: ")] if verdict.why else []
+    lines += [wrap_text(verdict.why, "  Why: ", piped_width=120)] if verdict.why else []
     return "\n".join(lines)
 
 
@@ -182,7 +198,7 @@ def _status_text(verdict: Verdict) -> str:
     elif verdict.outcome is Outcome.HOLDS and verdict.horizon:
         text += " up to the horizon"
     elif verdict.reason:
-        text += f": {verdict.reason}"
+        text += f": {reworded(verdict.reason)}"
     if verdict.vacuous:
         text += f", but vacuously: {verdict.vacuous}"
     return text

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import sys
 import textwrap
@@ -10,6 +11,22 @@ import textwrap
 from conclave.runs.verdict import Outcome
 
 _ANSI_COLORS = {Outcome.HOLDS: "32", Outcome.VIOLATED: "31", Outcome.UNKNOWN: "33", Outcome.MODEL_ERROR: "35"}
+
+_REWORDINGS = {
+    r"^not checked \((.*)\): (.*)": r"not checked: \2 (\1)",
+    r"^this can be asked for every n:": "to prove it for every n:",
+    r"every step keeps the set of all (.+?) reachable states, in a diagram of [\d\s]+ nodes": (
+        r"inductive invariant: the \1 reachable states"
+    ),
+    r"half of a node hangs in a run while its other half goes on": "one thread of a node hangs in a run",
+}
+"""Texts that ``--json`` keeps as released, since programs may match them, and their wording for people."""
+
+
+def reworded(text: str) -> str:
+    for pattern, replacement in _REWORDINGS.items():
+        text = re.sub(pattern, replacement, text)
+    return text
 
 
 def terminal_width() -> int | None:
@@ -21,9 +38,9 @@ def fits_terminal(text: str) -> bool:
     return not sys.stdout.isatty() or text.count("\n") + 2 <= shutil.get_terminal_size().lines
 
 
-def wrap_text(text: str, start: str = "", hang: int = 2) -> str:
-    """Wrap ``start + text`` to the terminal's width, indenting continuation lines by ``hang``."""
-    width = terminal_width()
+def wrap_text(text: str, start: str = "", hang: int = 2, piped_width: int | None = None) -> str:
+    """Wrap ``start + text`` to the terminal's width or ``piped_width``, indenting continuation lines by ``hang``."""
+    width = terminal_width() or piped_width
     if width is None:
         return start + text
     return textwrap.fill(

@@ -37,7 +37,7 @@ def _hang_budget(model: Clocks) -> int:
     is_overridden = type(model).hang is not Clocks.hang  # An override defines for itself what hangs.
     if model.__has_hangs__ and model.hangs and not is_overridden and not any(rule.may_hang for rule in model.rules):
         raise UsageError(
-            f"hangs have no effect on {type(model).__name__}: mark the steps of the half that may hang with "
+            f"hangs have no effect on {type(model).__name__}: mark the steps of the thread that may hang with "
             "@rule(i=Node, may_hang=True)"
         )
     return max(model.hangs, 0)

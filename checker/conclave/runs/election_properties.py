@@ -56,6 +56,11 @@ def unclaimed_properties(cls: type[Model]) -> list[str]:
     return [name for name in standard if (name in listed) is isinstance(cls.claims, AllBut) or name in inapplicable]
 
 
+def unclaimed_among(cls: type[Model], names: list[str]) -> list[str]:
+    """Return those of the properties ``names`` that ``cls`` does not claim."""
+    return [name for name in unclaimed_properties(cls) if name in names]
+
+
 def normalize_property_name(name: str) -> str:
     return name.replace("_", " ").replace("-", " ")
 

@@ -53,7 +53,7 @@ class AutoEngine(Engine):
     """Runs the portfolio, or the explorer alone if options or resources call for that."""
 
     name = AUTO
-    summary = "the explorer, and bmc, bdd and simulate beside it if that takes long (the default)"
+    summary = "the default: explorer, joined by bmc, bdd and simulate if slow"
     options = ExplorerEngine.options
 
     def check(self, request: Request) -> Run:

@@ -25,9 +25,7 @@ class BddEngine(Engine):
     """Finds an invariant and ranking functions, which Z3 confirms."""
 
     name = BDD
-    summary = (
-        "decision diagrams, with links as sets or exactly: proves properties of states and of runs, without lemmas"
-    )
+    summary = "decision diagrams: proves safety and liveness without lemmas"
     options = (CERTIFICATE,)
     can_prove = True
     role = PortfolioRole(trial_seconds=6, memory_share=0.5, outlasts_search=True) if has_bdd_library() else None

@@ -36,7 +36,7 @@ class EveryNEngine(Engine):
     """Reports "holds" or "unknown". Violations are better found in small instances."""
 
     name = "every-n"
-    summary = "proves properties for every number of nodes (ignores n=); cannot find violations"
+    summary = "proofs for every number of nodes (ignores n=); no violations"
     options = (CERTIFICATE,)
     can_prove = True
 

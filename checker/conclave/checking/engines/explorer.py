@@ -54,7 +54,7 @@ CHECKPOINT_EVERY = Option[float | None](
     float,
     least=0,
 )
-CLUSTER = Option("cluster", "", "search on all machines of a Ray cluster: auto, or its address", "ADDRESS", str)
+CLUSTER = Option("cluster", "", "search on all machines of a Ray cluster: auto, local, or its address", "ADDRESS", str)
 
 
 class ExplorerEngine(Engine):

@@ -189,7 +189,7 @@ class SimulateEngine(Engine):
     """Finds real violations, and never reports that a property holds."""
 
     name = "simulate"
-    summary = "random runs, for models that are too large for the others: finds violations, proves nothing"
+    summary = "random runs of large models: finds violations, proves nothing"
     options = (RUNS, STEPS, SEED)
     role = PortfolioRole(0, 0.125, start_seconds=10, max_idle_seconds=20, options={RUNS.name: 10**12})
 

@@ -37,8 +37,7 @@ if TYPE_CHECKING:
 DEPTH = Option(
     "depth",
     20,
-    "with bmc, the maximum number of rounds, which hold every run of as many steps; the largest k of k-induction "
-    "(default: 20)",
+    "bmc covers all runs of up to K steps, and some longer ones; induction tries k up to K (default: 20)",
     "K",
     int,
     0,
@@ -345,7 +344,7 @@ class BoundedSearchEngine(SymbolicEngine):
     """Bounded model checking in rounds of steps. It finds deep violations, and proofs if all runs end."""
 
     name = BOUNDED
-    summary = "bounded model checking: all runs of up to --depth rounds of steps, with Z3 or CaDiCaL"
+    summary = "bounded model checking up to --depth, with Z3 or CaDiCaL"
     options = (*SymbolicEngine.options, TRY_PROOFS)
     role = PortfolioRole(trial_seconds=15, memory_share=0.25, options={TRY_PROOFS.name: True})
 
@@ -363,7 +362,7 @@ class PdrEngine(SymbolicEngine):
     """Property-directed reachability, alternating with other methods (``smt/portfolio.py``)."""
 
     name = REACHABILITY
-    summary = "property-directed reachability (IC3/PDR) by Z3's Spacer: an inductive invariant, or a violation"
+    summary = "IC3/PDR with Z3's Spacer: an invariant, or a violation"
     can_prove = True
 
 
@@ -371,6 +370,6 @@ class InductionEngine(SymbolicEngine):
     """k-induction, alternating with other methods (``smt/portfolio.py``)."""
 
     name = INDUCTION
-    summary = "k-induction with Z3, helped by the model's lemmas; k is at most --depth"
+    summary = "k-induction with Z3 and the model's lemmas, up to --depth"
     options = (*SymbolicEngine.options, NO_LEMMAS)
     can_prove = True

@@ -138,6 +138,8 @@ def models_in_file(path: Path) -> list[type[Model]]:
     if not path.is_file():
         close = difflib.get_close_matches(path.name, [file.name for file in path.parent.glob("*.py")], n=1)
         hint = f"; did you mean {path.with_name(close[0])}?" if close else ""
+        if not hint and path.parts[:1] == ("examples",):
+            hint = "; conclave new --examples writes the manual's examples"
         raise UsageError(f"there is no file {path}{hint}")
     return _models_in(_load(path.resolve()))
 

@@ -1,0 +1,36 @@
+"""The terminal rewords some texts, and ``--json`` keeps them."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from conclave.command.main import main
+
+
+@pytest.mark.parametrize(
+    ("command", "shown", "kept"),
+    [
+        ("run bully n=2", "not checked: no dead leader", "not checked ("),
+        ("run chang-roberts n=2", "to prove it for every n:", "this can be asked for every n:"),
+        ("run bully n=2 --engine induction --property uniqueness", "inductive invariant: the", "every step keeps"),
+        ("run bully n=2 --engine bdd --property uniqueness", "confirmed by Z3", "uniqueness: by decision diagrams"),
+        ("run randomized n=2 --property validity", "never rules out a leader", "(see is_rightful)"),
+        ("run paxos n=2 --property uniqueness", "note: not claimed by the model: uniqueness", '"not_claimed": ["uniq'),
+    ],
+)
+def test_wording(command: str, shown: str, kept: str, capsys: pytest.CaptureFixture[str]) -> None:
+    main(command.split())
+    text = capsys.readouterr().out
+    assert shown in text and kept not in text
+    main([*command.split(), "--json"])
+    assert kept in json.dumps(json.loads(capsys.readouterr().out))
+
+
+def test_count_messages_is_bounds(capsys: pytest.CaptureFixture[str]) -> None:
+    counts = []
+    for option in ("--bounds", "--count-messages"):
+        main(["run", "chang-roberts", "n=2", option, "--json"])
+        counts.append(json.loads(capsys.readouterr().out)["bounds"])
+    assert counts[0] == counts[1]
