@@ -6,16 +6,34 @@
 from __future__ import annotations
 
 import argparse
+import ast
 import inspect
 import re
 from pathlib import Path
 from typing import Any
 
 import conclave
-from conclave.command import public_names
+from conclave.command import as_json, public_names
 from conclave.command.main import build_parser
 
 PAGE = Path(__file__).parent.parent / "docs" / "reference.md"
+
+TOPICS = {
+    "Base classes": "Model Election Actor Crashes FailureDetector Clocks UnreliableLinks Coordination override",
+    "Parameters and variables": "Param UNLIMITED Var Map Timer Party Among Anything Permutations",
+    "Types": "Bool Range Optional Record Set Bag Fifo Counter",
+    "Networks": "Network Order FIFO ANY",
+    "Steps": "rule receive fault when within initial Uniform Weighted",
+    "Properties": "invariant reachable step_property temporal refines all_but left_out LeftOut",
+    "Formulas of runs (LTL)": "always eventually always_eventually eventually_always leads_to until weak_until release "
+    "next_ implies step atom Formula",
+    "Branching-time formulas (CTL)": "recoverable AG AF AX AU EG EF EX EU",
+    "Hints for proofs": "lemma measure ever",
+    "Checks from Python": "check assert_holds conformance explore replay",
+}
+DECORATORS = {"rule", "receive", "fault", "initial", "invariant", "reachable", "step_property", "temporal", "refines"}
+DECORATORS |= {"lemma", "measure", "override"}
+NOT_CALLED = {"Actor", "Formula", "Order"}
 
 WITHOUT_WORDS = {
     "ANY": "For a network: messages of a link may be reordered.",
@@ -32,27 +50,61 @@ def summary(name: str, value: Any) -> str:
     return re.sub(":+$", ".", " ".join(words.split())).replace("``", "`").replace("|", "\\|")
 
 
+def signature(name: str, value: Any) -> str:
+    """Return the name with its parameters, or alone if it is not called. ``...`` is a default without a public name."""
+    if not callable(value) or name in NOT_CALLED or (inspect.isclass(value) and issubclass(value, conclave.Model)):
+        return name
+    parameters = [
+        parameter.replace(annotation=parameter.empty)
+        for parameter in inspect.signature(value).parameters.values()
+        if parameter.name not in ("bare", "more")  # these only catch a decorator's positional arguments
+    ]
+    text = str(inspect.Signature(parameters)).replace("'", '"')
+    text = re.sub(r"<object .*?>", "...", re.sub(r"<Order\.(\w+).*?>", r"\1", text))
+    return (
+        f"@{name}{text.replace('function=None, ', '').replace('(function)', '').replace('(member)', '')}"
+        if name in DECORATORS
+        else name + text
+    )
+
+
 def page() -> str:
     """The whole page."""
     top, _ = build_parser()
     (commands,) = (one for one in top._actions if isinstance(one, argparse._SubParsersAction))
-    rows = [f"| `conclave {one.dest}` | {one.help} |" for one in commands._choices_actions]
-    names = [f"| `{name}` | {summary(name, getattr(conclave, name))} |" for name in sorted(public_names.__all__)]
-    return "\n".join(
-        [
-            "# All commands and names",
-            "",
-            "`conclave COMMAND --help` lists the options of a command. The [language](language.md) explains the "
-            "names with examples.",
-            "",
-            "## Commands\n\n| command | |\n| --- | --- |",
-            *rows,
-            "",
-            "## Names in `conclave`\n\n| name | |\n| --- | --- |",
-            *names,
-            "",
-        ]
-    )
+    lines = [
+        "# All commands and names",
+        "",
+        "`conclave COMMAND --help` lists the options of a command. All names come from `conclave`; the "
+        "[language](language.md) explains them with examples.",
+        "",
+        "## Commands\n\n| command | |\n| --- | --- |",
+        *(f"| `conclave {action.dest}` | {action.help} |" for action in commands._choices_actions),
+    ]
+    for topic, names in TOPICS.items():
+        lines.append(f"\n## {topic}\n\n| name | |\n| --- | --- |")
+        values = {name: getattr(conclave, name) for name in names.split()}
+        lines += [f"| `{signature(name, value)}` | {summary(name, value)} |" for name, value in values.items()]
+    return "\n".join([*lines, ""])
+
+
+def test_each_name_has_one_topic() -> None:
+    assert sorted(" ".join(TOPICS.values()).split()) == sorted(public_names.__all__)
+
+
+def test_the_keys_of_json_are_documented() -> None:
+    """Compare the tables of output.md with the keys in the source, which include those that few runs have."""
+    text = PAGE.with_name("output.md").read_text()
+    for function, heading in ((as_json.run_as_dict, "Keys of a run"), (as_json.verdict_as_dict, "Keys of a property")):
+        keys = set()
+        for node in ast.walk(ast.parse(inspect.getsource(function))):
+            if isinstance(node, ast.AnnAssign | ast.AugAssign) and isinstance(node.value, ast.Dict):
+                keys |= {key.value for key in node.value.keys}
+            elif isinstance(node, ast.Subscript) and isinstance(node.ctx, ast.Store):
+                keys.add(node.slice.value)
+        table = text.partition(f"### {heading}\n")[2].partition("\n#")[0]
+        first_column = "".join(re.findall(r"^\|([^|]*)\|", table, re.M))
+        assert keys and set(re.findall(r"`(\w+)`", first_column)) == keys
 
 
 def test_the_reference_is_complete() -> None:
