@@ -95,8 +95,9 @@ class InvariantProver:
     def inexact_position(self, gap: ProofGap) -> Position | None:
         """Return a place in the failing step that depends on a count whose exact value the formulas lack."""
         for step in (step for step in self._rules.steps if step.name == gap.step):
-            writes = (write for writes in step.writes.values() for write in writes)
-            for condition, position in (*step.requirements, *((write.condition, write.position) for write in writes)):
+            writes = [w for name, leaf in step.leaves.items() if not leaf.is_network for w in step.writes.get(name, ())]
+            written = [(term, write.position) for write in writes for term in (write.condition, write.value)]
+            for condition, position in (*step.requirements, *written):
                 if has_havoc_values(condition, ignore_determined=True) and not is_built_in(position):
                     return position
         return None
