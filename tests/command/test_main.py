@@ -42,6 +42,8 @@ def test_run_as_json(capsys: pytest.CaptureFixture[str]) -> None:
         "verdict": "holds",
         "scope": found["scope"],
         "engine": "explorer",
+        "cause": None,
+        "extent": found["extent"],
         "trace": None,
     }
 
@@ -268,7 +270,7 @@ def test_an_interrupt_after_all_output_changes_nothing() -> None:
 
 
 def test_a_second_interrupt_during_exit_changes_nothing() -> None:
-    interrupt = "def stop(*_):\n    raise KeyboardInterrupt\nmain.parser = stop"
+    interrupt = "def stop(*_):\n    raise KeyboardInterrupt\nmain.build_parser = stop"
     done = interrupted_at_exit(["list"], interrupt)
     assert (done.returncode, done.stderr) == (1, "conclave: interrupted\n")
 
