@@ -42,7 +42,8 @@ def test_a_suite_is_as_expected_and_recording_only_adds_the_properties(
     before = (kept / "greeting.toml").read_text()
     assert main(["check", "greeting.toml", "--record"]) == EXIT_OK
     assert "\nall as expected\n" in capsys.readouterr().out
-    assert re.sub(r"(?m)^properties = .*\n", "", (kept / "greeting.toml").read_text()) == before
+    after = (kept / "greeting.toml").read_text()
+    assert (after if "\nproperties = " in before else re.sub(r"(?m)^properties = .*\n", "", after)) == before
 
 
 def test_the_tests_of_a_new_project_pass(kept: Path) -> None:
@@ -86,13 +87,16 @@ def test_a_checkpoint_is_resumed(
     kind: str, is_large: bool, kept: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A large one without searching again: so this fails if states are laid out in another way than they were."""
+    names_its_text = "source" in (kept / kind / "manifest.json").read_text()
     if is_large:
         as_if_large_and_begun(10, kept / kind, monkeypatch)
     assert resume(kind) == (EXIT_OK if kind == "memory" else EXIT_FAILED)  # a restart makes two leaders
     found, states = json.loads(capsys.readouterr().out), CHECKPOINTS[kind][1]
     assert (found["states"], found["complete"]) == (states, True)
     assert 0 < found["resumed_at"] < states
-    assert ("taken over" if is_large else "confirmed by a search") in " ".join(found["notes"])
+    notes = " ".join(found["notes"])
+    assert ("confirmed by a search" in notes) == (not is_large)
+    assert ("taken over" in notes) == (is_large and not names_its_text)
 
 
 @pytest.mark.parametrize("kind", CHECKPOINTS)

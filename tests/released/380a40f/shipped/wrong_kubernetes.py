@@ -1,0 +1,18 @@
+"""Mistakes that have been made with Kubernetes' leader election."""
+
+from __future__ import annotations
+
+from conclave.models.kubernetes import Kubernetes
+
+
+class LongDeadline(Kubernetes):
+    """A leader that cannot renew its lease tries for as long as the lease lasts, and others take over before.
+
+    client-go refuses such settings. Kubernetes' own validation let them pass until 2022 (pull request 111758).
+    """
+
+    shows = "uniqueness"
+    where = {"n": 2, "outages": 1}
+
+    def tries_for(self) -> int:
+        return self.lease_duration
