@@ -21,6 +21,8 @@ def test_all_pages_are_listed(capsys: pytest.CaptureFixture[str]) -> None:
     [
         ("verdicts", "# How to read a verdict"),
         ("time", "## Time"),
+        ("diagrams", "# Proofs with decision diagrams"),
+        ("play", "## Elections to play with"),
         ("ci", "## Continuous integration"),
         ("messages", "## How many messages"),
         ("majority", "### Majorities"),

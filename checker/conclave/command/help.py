@@ -16,8 +16,8 @@ from conclave.base.errors import UsageError
 from conclave.command.common import EXIT_OK
 
 NAME = "help"
-_MERGED_PAGES = {"ci": "suites", "messages": "quantities"}
-"""Topics that are part of another page."""
+_PAGE_ALIASES = {"ci": "suites", "diagrams": "bdd", "messages": "quantities", "play": "output"}
+"""Topics whose page has another name."""
 
 
 @dataclass(frozen=True)
@@ -80,7 +80,7 @@ def find_topic(topic: str) -> list[HelpSection]:
 
     Raise ``UsageError`` if it occurs nowhere.
     """
-    name = _MERGED_PAGES.get(topic, topic.replace(" ", "-"))
+    name = _PAGE_ALIASES.get(topic, topic.replace(" ", "-"))
     exact = [page for page in pages() if page.topic == name] or _engine_page(topic)
     stem = re.sub("(ies|y|s)$", "", topic)  # match both "majority" and "majorities"
     pattern = r"\b" + "[- ]".join(map(re.escape, re.split("[- ]", stem)))

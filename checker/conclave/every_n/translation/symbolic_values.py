@@ -13,7 +13,7 @@ from conclave.every_n.translation.signature import Leaf, ScalarKind, Term, as_te
 from conclave.every_n.translation.writes import Keys, Write
 from conclave.frontend import core
 
-REMEDY = 'see "What every-n lacks" in docs/engines.md for what to write, or check n=3 without --engine every-n'
+REMEDY = 'see "What every-n lacks" in docs/proofs.md for what to write, or check n=3 without --engine every-n'
 
 
 class Untranslatable(Exception):
