@@ -30,16 +30,15 @@ def run_of(model: Model, *names: str) -> Trace:
     return replay(model, initial, steps)
 
 
-JUDGE = VerdictBuilder("engine", "scope")
-
-
 def named(model: Model, name: str) -> Property:
     return next(one for one in state_properties(model) if one.name == name)
 
 
 def test_a_run_to_a_violation() -> None:
     model = Greedy(n=2)
-    verdict = confirm_violation(JUDGE, named(model, "uniqueness"), run_of(model, "claim(i=0)", "claim(i=1)"))
+    verdict = confirm_violation(
+        VerdictBuilder("engine", model), named(model, "uniqueness"), run_of(model, "claim(i=0)", "claim(i=1)")
+    )
     assert verdict.outcome is Outcome.VIOLATED
     assert verdict.reason == "After 2 steps (a shortest counterexample): nodes 0 and 1 lead."
     assert verdict.position is not None and verdict.position.file.endswith("coin.py")
@@ -48,19 +47,19 @@ def test_a_run_to_a_violation() -> None:
 def test_a_run_to_a_state_in_which_the_property_holds() -> None:
     model = Greedy(n=2)
     with pytest.raises(ReplayError, match="a violation of uniqueness where the interpreter sees none"):
-        confirm_violation(JUDGE, named(model, "uniqueness"), run_of(model, "claim(i=0)"))
+        confirm_violation(VerdictBuilder("engine", model), named(model, "uniqueness"), run_of(model, "claim(i=0)"))
 
 
 @pytest.mark.parametrize("name", ["agreement", "no stuck state"])
 def test_a_run_to_a_state_outside_the_scope(name: str) -> None:
     model = Greedy(n=2)
     with pytest.raises(ReplayError, match=f"{name} is not asked in a state where claim"):
-        confirm_violation(JUDGE, named(model, name), run_of(model))
+        confirm_violation(VerdictBuilder("engine", model), named(model, name), run_of(model))
 
 
 def test_a_run_to_a_state_in_which_the_property_raises() -> None:
     model = Counter(most=3)
-    verdict = confirm_violation(JUDGE, named(model, "divides"), run_of(model, "up()", "up()"))
+    verdict = confirm_violation(VerdictBuilder("engine", model), named(model, "divides"), run_of(model, "up()", "up()"))
     assert verdict.outcome is Outcome.MODEL_ERROR
     assert "division by zero" in verdict.reason
 

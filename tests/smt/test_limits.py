@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 import z3
 
-from conclave.base.deadline import GaveUp, Interrupted, interruptible
+from conclave.base.deadline import GaveUp, Interrupted, OutOfMemory, OutOfTime, interruptible
 from conclave.smt.limits import Limits
 from conclave.smt.solvers import memory_limit
 
@@ -86,10 +86,10 @@ def test_memory_is_limited_for_a_while() -> None:
 @pytest.mark.parametrize(
     ("reason", "kind", "words"),
     [
-        ("timeout", GaveUp, "out of time"),
+        ("timeout", OutOfTime, "out of time"),
         ("interrupted from keyboard", Interrupted, "interrupted after"),
         ("canceled", Interrupted, "interrupted after"),
-        ("max. memory exceeded", GaveUp, "out of memory"),
+        ("max. memory exceeded", OutOfMemory, "out of memory"),
         ("(sat.giveup something\nelse)", GaveUp, "Z3 gave up: .sat.giveup something$"),
         ("", GaveUp, "does not say why"),
     ],

@@ -91,7 +91,7 @@ def test_formulas_of_random_rules_allow_what_the_interpreter_does() -> None:
     compared = 0
     for seed in range(cases(60)):
         model = model_of(seed, 1).model()
-        vocabulary = Vocabulary(type(model), model.parameters)
+        vocabulary = Vocabulary(type(model), model.parameters, type(model).Node)
         for name, declared in model.declared_variables.items():
             try:
                 vocabulary.variables[name] = variable_of(RuleTranslator(vocabulary), name, declared)
