@@ -14,7 +14,7 @@ import z3
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation.formulas import has_quantifier
 from conclave.every_n.translation.records import RecordValue
-from conclave.every_n.translation.signature import NIL, Leaf, N, Term, as_term
+from conclave.every_n.translation.signature import NIL, Leaf, N, Term, as_term, finite_kind
 from conclave.every_n.translation.transitions import GuardedTransition
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.language import types
@@ -186,6 +186,9 @@ class Instance:
             for one in sorted(value, key=of.element_type.index):
                 found = z3.Store(found, self._term(of.element_type, one), z3.BoolVal(True))
             return found
+        if isinstance(of, types.OptionalType) and isinstance(of.element_type, types.BoolType):
+            members = (None, False, True)
+            return finite_kind(*members).sort.constructor(members.index(value))()
         return z3.substitute(as_term(None if value is None else to_view(of, value)), *self._known)
 
 

@@ -177,12 +177,12 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
             names += [p.name for p, formula in request.selection.temporal if p.name in may_hold and is_ltl(formula)]
     if not names:
         return result
-    from conclave.checking.engines.every_n import translation_error
+    # Translating takes a second or two, and every shipped model that has lemmas passes.
+    if type(request.model).__module__.rpartition(".")[0] != "conclave.models":
+        from conclave.checking.engines.every_n import translation_error
 
-    # Translating takes a second. It is left out for shipped models that extend no other one, which all pass.
-    shipped = [cls for cls in type(request.model).__mro__ if cls.__module__.startswith("conclave.models.")]
-    if shipped != [type(request.model)] and translation_error(request.model) is not None:
-        return result
+        if translation_error(request.model) is not None:
+            return result
     hint = f"this can be asked for every n: --engine every-n --property {shlex.quote(names[0])}"
     return replace(result, notes=(*result.notes, hint))
 
