@@ -186,9 +186,9 @@ class Instance:
             for one in sorted(value, key=of.element_type.index):
                 found = z3.Store(found, self._term(of.element_type, one), z3.BoolVal(True))
             return found
-        if isinstance(of, types.OptionalType) and isinstance(of.element_type, types.BoolType):
-            members = (None, False, True)
-            return finite_kind(*members).sort.constructor(members.index(value))()
+        if isinstance(of, types.OptionalType) and isinstance(of.element_type, types.BoolType | types.EnumType):
+            members = (None, *(to_view(of.element_type, member) for member in of.element_type.values()))
+            return finite_kind(*members).sort.constructor(members.index(to_view(of, value)))()
         return z3.substitute(as_term(None if value is None else to_view(of, value)), *self._known)
 
 
