@@ -189,8 +189,10 @@ def parts_of(kind: AnyKind, value: Any) -> tuple[Term, ...]:
         for case, row in zip(cases, rows[:-1], strict=False):
             inner = tuple(if_then_else(case.condition, a, b) for a, b in zip(row, inner, strict=True))
     elif isinstance(value, RecordValue) and not is_object(value) and list(value.kind.fields) == list(kind.fields):
-        is_some = value.is_some
-        inner = tuple(part for name, field in kind.fields.items() for part in parts_of(field, value.field(name)))
+        is_some, inner = value.is_some, tuple(value.field_parts)
+        # Converting a field that needs no conversion would add conditionals, which hide terms from Z3's patterns.
+        if _layout(value.kind) != _layout(kind) or any(map(is_object, map(value.field, kind.fields))):
+            inner = tuple(part for name, field in kind.fields.items() for part in parts_of(field, value.field(name)))
     else:
         raise KindMismatch
     if not kind.is_optional:
@@ -198,6 +200,11 @@ def parts_of(kind: AnyKind, value: Any) -> tuple[Term, ...]:
     if signature.as_bool(is_some) is True:
         return (TRUE, *inner)
     return (is_some, *(z3.If(is_some, x, d) for x, d in zip(inner, kind.default_parts[1:], strict=True)))
+
+
+def _layout(kind: RecordKind) -> list[tuple[str, Any]]:
+    """Return the name and the sort of each scalar part, without the flag of an optional record."""
+    return [(name, part.sort) for name, part in zip(kind.bare.names, kind.bare.parts, strict=True)]
 
 
 def _pack(kind: RecordKind, case: Alternative) -> tuple[Term, ...]:
