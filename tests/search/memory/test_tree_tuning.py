@@ -163,8 +163,15 @@ def test_roots_get_shorter(monkeypatch: pytest.MonkeyPatch, threads: int) -> Non
     monkeypatch.setattr(module, "WASTE", 1e9)
     monkeypatch.setattr(module, "_SLICE", 1e-6)
     monkeypatch.setattr(tree_migration, "ROOT_GROWTH", 1)
-    monkeypatch.setattr(tree_migration, "row_headroom", lambda search: 0)
     monkeypatch.setattr(module, "PARALLEL_FROM", 0)
+    narrow = tree_migration.narrow_roots
+
+    def without_headroom(search: MemorySearch) -> None:
+        with monkeypatch.context() as patch:  # for this call alone: a round cannot begin without headroom
+            patch.setattr(tree_migration, "row_headroom", lambda search: 0)
+            narrow(search)
+
+    monkeypatch.setattr(tree_migration, "narrow_roots", without_headroom)
     renamed = []
     rename = tree_migration._repack_roots
 
