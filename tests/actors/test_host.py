@@ -4,12 +4,17 @@ import asyncio
 import enum
 import json
 import logging
+import operator
 import socket
 import subprocess
 import sys
 import time
-from collections import deque
-from dataclasses import dataclass
+import types
+from collections import Counter, OrderedDict, defaultdict, deque
+from contextlib import suppress
+from copy import deepcopy
+from dataclasses import dataclass, field
+from http import HTTPStatus
 from pathlib import Path
 from typing import NamedTuple
 
@@ -17,9 +22,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave import Actor, Party
-from conclave.actors.host import MAX_MESSAGE_BYTES
+from conclave import Actor, Party, check
+from conclave.actors.host import MAX_MESSAGE_BYTES, _reject_self_connection
 from conclave.actors.serve import serve
+from conclave.actors.snapshot import Snapshot
 from conclave.actors.wire import Codec, Malformed
 from conclave.errors import UsageError
 
@@ -77,6 +83,29 @@ class Vote:
 class Pair(NamedTuple):
     a: object
     b: object
+
+
+class Role(enum.Flag):
+    VOTER = 1
+    CANDIDATE = 2
+
+
+class Bits(enum.IntFlag):
+    LOW = 1
+
+
+class Ballot:
+    def __init__(self, term):
+        self.term = term
+
+
+@dataclass
+class Entry:
+    value: object
+    version: int = field(default=0, init=False)
+
+    def __post_init__(self):
+        self.first = self.value
 
 
 class Store(Actor):
@@ -147,29 +176,107 @@ def test_bad_arguments(tmp_path, given, words):
         asyncio.run(serve(Client, **{"me": 0, "disk": tmp_path / "disk"} | given))
 
 
-LEAVES = (
-    st.none() | st.booleans() | st.integers() | st.text("a$\n", max_size=3) | st.binary(max_size=3) | st.just(Color.RED)
+LEAVES = st.one_of(
+    *(st.none(), st.booleans(), st.integers(), st.text("a$\n", max_size=3), st.binary(max_size=3)),
+    *(
+        st.floats(allow_nan=False),
+        st.uuids(),
+        st.datetimes().map(lambda at: at.replace(fold=0)),
+        st.dates(),
+        st.timedeltas(),
+        st.decimals(0, 9),
+    ),
+    st.sampled_from([Color.RED, HTTPStatus.OK, range(1, 7, 2), 1j]),
+    st.builds(Role, st.integers(0, 3)),
+    st.builds(Bits, st.integers(0, 9)),
 )
+SEQUENCES = [list, tuple, deque, lambda items: deque(items, 2), lambda items: items * 2]
+MAPPINGS = [dict, OrderedDict, Counter, lambda items: defaultdict(set, items)]
+RECORDS = [Vote, Ballot, Entry, lambda item: Pair(item, 1), lambda item: types.SimpleNamespace(item=item)]
 VALUES = st.recursive(
-    LEAVES,
+    LEAVES | st.builds(bytearray, st.binary(max_size=2)),
     lambda inner: st.one_of(
-        st.lists(inner, max_size=3).flatmap(lambda items: st.sampled_from([items, tuple(items), deque(items)])),
-        st.dictionaries(LEAVES, inner, max_size=3),
-        st.frozensets(LEAVES, max_size=1),
-        st.builds(Vote, inner),
-        st.builds(Pair, inner, inner),
+        st.builds(operator.call, st.sampled_from(SEQUENCES), st.lists(inner, max_size=3)),
+        st.builds(operator.call, st.sampled_from(MAPPINGS), st.dictionaries(LEAVES, inner, max_size=3)),
+        st.builds(operator.call, st.sampled_from([set, frozenset]), st.lists(LEAVES, max_size=2)),
+        st.builds(operator.call, st.sampled_from(RECORDS), inner),
     ),
     max_leaves=6,
 )
 
 
-@settings(derandomize=True, deadline=None, max_examples=30)
+@settings(derandomize=True, deadline=None, max_examples=300)
 @given(VALUES, st.integers(0, 99))
-def test_encoding_round_trips_and_truncation_is_no_crash(value, at):
+def test_a_value_comes_back_as_the_checker_copies_it_and_truncation_is_no_crash(value, at):
     codec = Codec([Client])
     line = codec.encode(value)
-    assert repr(codec.decode(line)) == repr(value) and line.count(b"\n") == 1
-    try:
+    assert Snapshot({}).freeze(codec.decode(line)) == Snapshot({}).freeze(deepcopy(value)) and line.count(b"\n") == 1
+    with suppress(Malformed):
         codec.decode(line[:at] + line[at + 2 :])
-    except Malformed:
-        return
+
+
+def test_a_disk_of_the_released_version_opens():
+    stored = b"""{"$dict":[["f",[{"$Role":"VOTER"},{"$Role":"VOTER|CANDIDATE"},{"$Role":null}]],
+        [1,{"$tuple":[{"$deque":[{"$bytes":"YQ=="}]},{"$Vote":{"term":{"$set":[{"$Color":"RED"}]}}},
+        {"$Pair":{"a":1,"b":{"$Entry":{"value":2,"version":0}}}}]}]]}"""
+    flags = [Role.VOTER, Role.VOTER | Role.CANDIDATE, Role(0)]
+    assert Codec([Client]).decode(stored) == {"f": flags, 1: (deque([b"a"]), Vote({Color.RED}), Pair(1, Entry(2)))}
+
+
+class Text(str):
+    pass
+
+
+def cycle():
+    items = []
+    items.append(items)
+    return items
+
+
+@pytest.mark.parametrize(
+    ("make", "words"),
+    [
+        (lambda: Ballot(deque([Role(3)], 1)), None),
+        (lambda: Text("a"), "an object of the class Text"),
+        (lambda: defaultdict(cycle), "a defaultdict whose factory"),
+        (cycle, "a value that contains itself"),
+        (lambda: "\ud83d\ude00", "would not come back the same"),
+    ],
+)
+def test_run_says_what_serve_cannot_send_or_store(make, words):
+    class Node(Actor):
+        claims = ()
+
+        def on_start(self):
+            self.send(0, make())
+
+        def on_message(self, sender, message):
+            self.disk["last"] = message
+
+    notes = [note for note in check(Node, n=1).notes if "serve" in note]
+    assert [note.split()[3] for note in notes if words in note] == (["send", "store"] if words else [])
+
+
+def test_serve_drops_such_a_message_and_stops_at_such_a_disk(tmp_path, caplog):
+    class Node(Actor):
+        def on_start(self):
+            self.send(0, Text("a"))
+            self.disk["last"] = Text("a")
+
+    with pytest.raises(UsageError, match="the disk cannot store an object of the class Text"):
+        asyncio.run(serve(Node, 0, disk=tmp_path / "disk", addresses=free_addresses(1), n=1))
+    assert "dropped a message to node 0: it holds an object of the class Text" in caplog.text
+
+
+def test_a_connection_to_itself_gives_the_port_back():
+    async def main():
+        with socket.socket() as own:
+            own.bind(("127.0.0.1", 0))
+            own.connect(address := own.getsockname())
+            _, writer = await asyncio.open_connection(sock=own)
+            with pytest.raises(ConnectionRefusedError):
+                _reject_self_connection(writer)
+            await writer.wait_closed()
+        socket.create_server(address).close()
+
+    asyncio.run(main())

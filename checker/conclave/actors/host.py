@@ -10,6 +10,8 @@ import asyncio
 import logging
 import os
 import random
+import socket
+import struct
 from collections.abc import Callable, Hashable, Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -17,7 +19,7 @@ from typing import Any
 
 from conclave.actors.config import ActorConfig
 from conclave.actors.runtime import Runtime
-from conclave.actors.wire import Codec, Malformed
+from conclave.actors.wire import Codec, Malformed, Unencodable
 from conclave.base.errors import UsageError
 
 Address = tuple[str, int]
@@ -37,7 +39,7 @@ class Host(Runtime):
     def __init__(
         self, config: ActorConfig, me: int, addresses: Sequence[Address], file: Path, tick: float, patience: float
     ) -> None:
-        self._codec, self._file = Codec(set(config.classes)), file
+        self._codec, self._file = Codec(dict.fromkeys(config.classes)), file
         self._addresses, self._tick, self._patience = addresses, tick, patience
         super().__init__(config, me, self._load())
         self._timers: dict[Hashable, asyncio.TimerHandle] = {}
@@ -115,7 +117,10 @@ class Host(Runtime):
         return disk
 
     def _save(self) -> None:
-        data = self._codec.encode(self.disk)
+        try:
+            data = self._codec.encode(self.disk)
+        except Unencodable as error:
+            raise UsageError(f"the disk cannot store {error}: keep plain data there") from None
         if data == self._saved:
             return
         new = self._file.with_name(f"{self._file.name}.new")
@@ -134,8 +139,13 @@ class Host(Runtime):
     # Network. Each line is [sender, message], or [sender] as a heartbeat.
 
     def send(self, target: int, message: Any) -> None:
-        line, name = self._codec.encode([self.me, message]), self.config.names[target]
+        name = self.config.names[target]
         self._save()
+        try:
+            line = self._codec.encode([self.me, message])
+        except Unencodable as error:
+            log.warning("dropped a message to %s: it holds %s", name, error)
+            return
         if len(line) > MAX_MESSAGE_BYTES:
             log.warning("dropped a message to %s: it has more than %d bytes", name, MAX_MESSAGE_BYTES)
         elif self._outboxes[target].full():
@@ -150,6 +160,7 @@ class Host(Runtime):
             with suppress(OSError):
                 async with asyncio.timeout(max(_SUSPICION_TICKS * self._tick, 1)):
                     reader, writer = await asyncio.open_connection(*self._addresses[target])
+                _reject_self_connection(writer)
                 self._connected[target].set()
                 try:
                     while not reader.at_eof():
@@ -223,3 +234,11 @@ class Host(Runtime):
 
     def end_request(self, is_answered: bool) -> None:
         self.request_number = random.SystemRandom().getrandbits(52)
+
+
+def _reject_self_connection(writer: asyncio.StreamWriter) -> None:
+    """TCP can connect a socket to itself while the peer is down, which takes the peer's port. Reset it and raise."""
+    if writer.get_extra_info("sockname") == writer.get_extra_info("peername"):
+        writer.get_extra_info("socket").setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        writer.transport.abort()
+        raise ConnectionRefusedError

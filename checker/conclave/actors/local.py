@@ -26,6 +26,7 @@ from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, Event
 from conclave.actors.sandbox import CallMonitor, call_sandboxed, capture_output, user_position
 from conclave.actors.shared_data import SharedData
 from conclave.actors.snapshot import Snapshot, attributes_of
+from conclave.actors.wire import Portability
 from conclave.base.errors import ModelFault, ModelMistake, Position
 from conclave.language.source_positions import class_position, is_checker_file, position_of
 from conclave.language.tables import ROW_LOCK
@@ -109,6 +110,7 @@ class Behavior:
         self.shared = SharedData(set(config.classes))
         self.monitor = CallMonitor(self.shared, dict.fromkeys(config.classes))
         self.tracer = LineTracer(set(config.classes))
+        self.portability = Portability(dict.fromkeys(config.classes))
         self.states: dict[Hashable, LocalState] = {}
         self.work = 0
         """Number of objects snapshotted so far, a machine-independent measure of effort."""
@@ -297,6 +299,7 @@ class Behavior:
             depth, size = 0 if parent is None else parent.depth + 1, self.work - work
             local = LocalState(process.me, key, parent, move, depth, size, actor is not None, {**process.timers}, *view)
             self.states[key] = local
+            self.portability.check("store", process.disk)
         return local
 
     def _intern_message(self, value: Any, sender: int) -> InternedMessage:

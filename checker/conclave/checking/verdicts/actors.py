@@ -75,6 +75,9 @@ def check_actors(request: Request, engine: str) -> Run:
     if engine == EXPLORER and result.figures is not None and result.figures.complete:
         has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0
         result = replace(result, unreached=unreached_lines(behavior, has_faults))
+    for message in model._tables.numbering.messages:
+        behavior.portability.check("send", [0, message.value])
+    result = replace(result, notes=(*result.notes, *behavior.portability.notes()))
     return _reword_reasons(_audit(request, result))
 
 
