@@ -217,6 +217,14 @@ def test_leaders_of_raft_have_all_that_is_committed() -> None:
     assert isinstance(proof, dict)
 
 
+def test_guessing_ends_at_its_limit_with_a_state_to_rule_out(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("conclave.every_n.invariants.proof.MAX_CTIS", 1)
+    prover = InvariantProver(ChangRoberts())
+    gap = prover.prove(uniqueness)
+    assert isinstance(gap, ProofGap)
+    assert prover.describe_cti(uniqueness, gap)
+
+
 def test_a_proof_uses_the_stated_lemmas() -> None:
     prover = InvariantProver(small.Promoted())
     proof = prover.prove(uniqueness)

@@ -24,6 +24,9 @@ from conclave.every_n.translation.writes import mentions
 Rows = NDArray[np.uint64]
 """Truth values of all predicates, one bit each, for each state and assignment of the variables."""
 
+MAX_CTIS = 50
+"""Lemmas are guessed for this many CTIs per property. Each slows the next query; Raft with logs needs 33."""
+
 
 @dataclass(frozen=True, eq=False)
 class Lemma:
@@ -97,6 +100,7 @@ class CandidateLemmas:
         self._keep_alive: list[Lemma] = []
         self.trusted: Sequence[Lemma] = ()
         """Lemmas that are inductive in smaller instances. They are proposed first."""
+        self.remaining_ctis = MAX_CTIS
 
     def holds_in_samples(self, lemma: Lemma) -> bool:
         return all(_holds(lemma, sample) for sample in self._samples)
@@ -107,6 +111,9 @@ class CandidateLemmas:
         A clause that mentions state variables which no lemma mentions yet is ranked as if it had one more literal.
         """
         yield from (lemma for lemma in self.trusted if lemma not in lemmas and not _holds(lemma, cti))
+        self.remaining_ctis -= 1
+        if self.remaining_ctis < 0:
+            return
         groups = self._predicate_sets
         mentioned = {name for lemma in lemmas for name in _leaves_in(lemma.formula, cti)}
         novel = [_mask(group, lambda atom: not _leaves_in(atom, cti) <= mentioned) for group in groups]

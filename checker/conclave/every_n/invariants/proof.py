@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from itertools import islice
 
 from conclave.every_n.invariants.lemma_selection import LemmaSelector
-from conclave.every_n.invariants.lemmas import CandidateLemmas, Lemma, clause
+from conclave.every_n.invariants.lemmas import MAX_CTIS, CandidateLemmas, Lemma, clause
 from conclave.every_n.invariants.predicates import voting_clauses
 from conclave.every_n.invariants.small_instance import SmallInstance
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
@@ -37,7 +37,7 @@ Proof = dict[Lemma, dict[GuardedTransition, Sequence[Lemma]]]
 def infer_invariant(rules: TranslatedRules, goal: Lemma, candidates: CandidateLemmas, nodes: int) -> Proof | ProofGap:
     """Infer lemmas that make ``goal`` inductive for every n, starting with the instance that has ``nodes`` nodes."""
     lemmas, nodes = [goal], max(nodes, rules.vocabulary.min_nodes)
-    has_majorities = rules.vocabulary.has_majorities
+    has_majorities, candidates.remaining_ctis = rules.vocabulary.has_majorities, MAX_CTIS
     result: Proof | ProofGap | None = None
     for n in (nodes, nodes + 2) if has_majorities else range(nodes, nodes + MAX_INSTANCES):
         instance = SmallInstance(rules, n)
