@@ -266,7 +266,9 @@ def _types(tables: Tables) -> dict[str, NumberedType]:
         **{kind.name: hidden(shape.max_outcomes[kind]) for kind in LookupKind},
         **{f"{kind.name} draws": hidden(shape.draws[kind]) for kind in LookupKind},
         "members": NumberedType(0, config.size - 1, lambda i: str(i) if i < config.n else config.names[i]),
-        "states": NumberedType(0, shape.states - 1, state, changes),
+        "states": NumberedType(
+            0, shape.states - 1, state, changes, lambda k: (parts(k), numbering.states[k].is_running)
+        ),
         "messages": NumberedType(0, shape.messages - 1, message),
         "timers": NumberedType(0, shape.timers - 1, timer),
     }

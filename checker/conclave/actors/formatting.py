@@ -31,7 +31,7 @@ def format_value(value: Any, depth: int = _MAX_DEPTH) -> str:
         return str(value.name)
     if callable(value) and hasattr(value, "__qualname__"):
         return str(value.__qualname__)
-    is_record = _is_plain_object(value) or dataclasses.is_dataclass(cls)
+    is_record = _is_record(value)
     is_collection = isinstance(value, tuple | list | deque | set | frozenset | dict) and not hasattr(cls, "_fields")
     if not is_record and not is_collection:
         try:
@@ -75,10 +75,23 @@ def _flatten(prefix: str, values: dict[str, Any], depth: int, seen: set[int]) ->
     for name, value in values.items():
         if id(value) in seen:
             continue
-        if depth and _is_plain_object(value):
-            yield from _flatten(f"{prefix}{_unmangle(name)}.", user_attributes(value), depth - 1, seen | {id(value)})
+        path, inner = f"{prefix}{_unmangle(name)}", seen | {id(value)}
+        if depth and (_is_plain_object(value) or (name.startswith("[") and _is_record(value))):
+            yield from _flatten(f"{path}.", user_attributes(value), depth - 1, inner)
+        elif depth and _is_table(value):
+            yield from _flatten(path, {f"[{format_value(key)}]": item for key, item in value.items()}, depth, inner)
         else:
-            yield f"{prefix}{_unmangle(name)}", format_value(value, 3)
+            yield path, format_value(value, 3)
+
+
+def _is_record(value: Any) -> bool:
+    return _is_plain_object(value) or dataclasses.is_dataclass(type(value))
+
+
+def _is_table(value: Any) -> bool:
+    """Return whether a value is a dict of records or dicts, which is too long for one line."""
+    items = value.values() if isinstance(value, dict) else ()
+    return bool(items) and all(isinstance(item, dict) or (_is_record(item) and user_attributes(item)) for item in items)
 
 
 def _suspended_frames(runtime: Runtime) -> Iterator[tuple[str, str]]:

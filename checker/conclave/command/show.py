@@ -133,15 +133,21 @@ def _heading(verdict: Verdict) -> str:
 def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: bool) -> str:
     """Format a counterexample as a sequence diagram, a list of steps, or both."""
     has_text = _explains_itself(verdict.property, trace.model)
-    views = []
+    views, folded = [], frozenset[int]()
+    if has_tables(trace.model) and not everything:
+        from conclave.reports.flow import message_flow
+        from conclave.reports.routine_steps import routine_steps
+
+        folded = routine_steps(message_flow(trace))
     if everything or not has_text or has_tables(trace.model):  # only the list shows actors' data
         from conclave.reports.text import trace_text
 
-        views.append(trace_text(trace, terminal_width()))
-    if has_text or diagram or everything:
+        views.append(trace_text(trace, terminal_width(), folded))
+    if has_text or diagram or everything or folded:
         from conclave.reports.sequence.text import diagram_text
 
-        views.append(diagram_text(replace(trace, remark="") if views else trace, terminal_width() or 100))
+        views.append(diagram_text(replace(trace, remark="") if views else trace, terminal_width() or 100, folded))
+    views += [f"{plural(len(folded), 'routine step')} folded (⋮): add --all to see every step"] if folded else []
     return PARAGRAPH.join(views)
 
 

@@ -98,11 +98,13 @@ class NumberedType(IntType):
 
     describe: formats one object.
     changes: lists each attribute in which two objects differ, with both values.
+    parts: returns the attributes of an object by name, and whether it is running.
     is_shown: whether reports show the value as a step argument.
     """
 
     describe: Callable[[int], str] = field(compare=False)
     changes: Callable[[int, int], list[tuple[str, str, str]]] | None = field(default=None, compare=False)
+    parts: Callable[[int], tuple[dict[str, str], bool]] | None = field(default=None, compare=False)
     is_shown: bool = field(default=True, compare=False)
 
     def show(self, value: Plain) -> str:

@@ -7,6 +7,7 @@ from typing import NamedTuple
 from conclave.reports.flow import MessageFlow, idle_steps, message_flow
 from conclave.reports.markup import EMPTY, Markup, element, embedded_json, join
 from conclave.reports.page import paragraph
+from conclave.reports.routine_steps import routine_steps
 from conclave.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH
 from conclave.reports.sequence.svg import draw_sequence
 from conclave.reports.standalone.embedded_explorer import EmbeddedExplorer
@@ -124,9 +125,10 @@ def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExp
     """Return the diagram and state panel of a trace. The trace's JSON is embedded under the id ``data_id``."""
     flow = message_flow(trace)
     is_violation = caption.startswith("✗")
-    idle = idle_steps(flow) | trace.aside
+    routine = routine_steps(flow)
+    idle = routine or idle_steps(flow) | trace.aside
     can_fold = len(idle) >= _MIN_FOLDED_STEPS
-    is_folded = can_fold and bool(trace.aside) and len(trace) > _AUTO_FOLD_STEPS
+    is_folded = can_fold and bool(trace.aside or routine) and len(trace) > _AUTO_FOLD_STEPS
     pictures = []
     for folded, name in [(frozenset[int](), "whole"), (idle, "short")][: 1 + can_fold]:
         for width, device in ((DESKTOP_WIDTH, "desk"), (PHONE_WIDTH, "phone")):
@@ -134,7 +136,7 @@ def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExp
             is_hidden = is_folded != (name == "short")
             pictures.append(element("div", drawing.head, drawing.body, class_=f"{name} {device}", hidden=is_hidden))
     diagram = element("div", *pictures, class_="diagram", tabindex=0)
-    checkbox = _fold_checkbox(len(idle), is_folded) if can_fold else ""
+    checkbox = _fold_checkbox(len(idle), is_folded, bool(routine)) if can_fold else ""
     pale = paragraph(f"Pale: {describe_irrelevant_steps(trace)}." if trace.aside else "", "muted")
     figure = element("div", diagram, checkbox, _legend(flow), pale, paragraph(trace.remark, "muted"))
     player = element("div", figure, element("div", class_="panel"), class_="player", data_source=data_id)
@@ -144,9 +146,10 @@ def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExp
     return element("div", player, printable, embedded_json(data_id, data))
 
 
-def _fold_checkbox(steps: int, is_folded: bool) -> Markup:
+def _fold_checkbox(steps: int, is_folded: bool, is_routine: bool) -> Markup:
     box = element("input", type="checkbox", class_="fold-box", checked=is_folded)
-    return element("label", box, f" fold the {steps} steps that change nothing or have no part in this", class_="fold")
+    which = "routine steps" if is_routine else "steps that change nothing or have no part in this"
+    return element("label", box, f" fold the {steps} {which}", class_="fold")
 
 
 def _legend(flow: MessageFlow) -> Markup:

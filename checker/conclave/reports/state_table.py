@@ -1,21 +1,26 @@
 """Lays out the states of a trace as tables, with a row per variable and a column per node.
 
-A nested map gets its own table. If it holds records, that table has a column per field.
+A nested map gets its own table. If it holds records, that table has a column per field. Actors get a row for each
+attribute that changes.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from conclave.language.model import Model, State
+from conclave.language.tables import NumberedType
 from conclave.language.types import BoolType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.runs.parties import node_type
 from conclave.runs.trace_text import budget_names, format_variable, printable, short_node_name
 
 _MAX_COLUMNS = 12
 """A map with more keys is shown in a single cell."""
+
+_MAX_CONSTANT_ROWS = 8
+"""An actor with more attributes gets rows only for those that change."""
 
 _ABSENT = object()
 """The value of a field of an optional record that is None."""
@@ -57,9 +62,9 @@ class TableRow:
 
 
 class StateTable:
-    """The table layout for the states of a model."""
+    """The table layout for the states of a model. The states of a ``run`` determine the rows of actors."""
 
-    def __init__(self, model: Model) -> None:
+    def __init__(self, model: Model, run: Sequence[State] = ()) -> None:
         nodes = node_type(model)
         self.columns = tuple(short_node_name(model, node) for node in ([] if nodes is None else nodes.values()))
         self.first: State = tuple(value_type.first for value_type in model.variables.values())
@@ -69,7 +74,8 @@ class StateTable:
             if name not in model.networks and value_type.size > 1:
                 cell = TableCell(printable(name), value_type, _item_getter(number))
                 is_per_node, is_algorithm = _is_keyed_by(value_type, nodes), _is_algorithm_variable(model, name)
-                for row in _per_node_rows(cell, self.columns) if is_per_node else _global_rows(cell):
+                plain = _per_node_rows(cell, self.columns) if is_per_node else _global_rows(cell)
+                for row in list(_attribute_rows(cell, self.columns, run)) or plain:
                     rows.append(replace(row, is_budget=name in budgets, is_algorithm=is_algorithm))
         self.rows = sorted(rows, key=lambda row: (row.is_nested, row.is_budget, not row.headings))
 
@@ -90,7 +96,9 @@ class StateTable:
         shown = [
             row
             for row in self.rows
-            if (is_whole and row.is_algorithm) or any(row.texts(state) != row.texts(self.first) for state in states)
+            if (is_whole and row.is_algorithm)
+            or any(row.texts(state) != row.texts(self.first) for state in states)
+            or isinstance(row.cells[0].value_type, NumberedType)
         ]
         for state in states:
             cells = [text for row in shown for text in row.texts(state)]
@@ -121,6 +129,32 @@ def _per_node_rows(parent: TableCell, columns: tuple[str, ...]) -> Iterator[Tabl
         else:
             name = parent.path + parts[0].path.removeprefix(elements[0].path)
             yield TableRow(name, columns, parts)
+
+
+def _attribute_rows(parent: TableCell, columns: tuple[str, ...], run: Sequence[State]) -> Iterator[TableRow]:
+    """Yield the rows of a map of actors: those of the nodes, then those of each party."""
+    typ = parent.value_type
+    if not (run and isinstance(typ, MapType) and isinstance(typ.element_type, NumberedType)):
+        return
+    actors, numbered, parts = list(_elements(parent)), typ.element_type, typ.element_type.parts
+    assert parts is not None
+
+    def attribute(actor: TableCell, name: str) -> TableCell:
+        text = replace(numbered, describe=lambda number: parts(number)[0].get(name, ""))
+        return TableCell(f"{actor.path}.{name}", text, actor.read)
+
+    def names(group: list[TableCell]) -> list[str]:
+        histories = [[parts(actor.read(state)) for state in run] for actor in group]
+        every = list({name: None for history in histories for values, _ in history for name in values})
+        running = [[values for values, is_running in history if is_running] for history in histories]
+        changing = [name for name in every if any(len({v.get(name) for v in past}) > 1 for past in running)]
+        return every if len(every) <= _MAX_CONSTANT_ROWS else changing
+
+    for name in names(nodes := actors[: len(columns)]):
+        yield TableRow(printable(name), columns, tuple(attribute(actor, name) for actor in nodes))
+    for number, actor in list(enumerate(actors))[len(columns) :]:
+        for name in names([actor]):
+            yield TableRow(printable(f"{typ.domain.show(number)}: {name}"), (), (attribute(actor, name),))
 
 
 def _global_rows(parent: TableCell) -> Iterator[TableRow]:

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from conclave.language.rules import Timing
 from conclave.reports.partitions import partition_spans, partition_variables
+from conclave.reports.routine_steps import describe_fold
 from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.trace_text import (
     budget_names,
@@ -20,12 +21,15 @@ from conclave.runs.trace_text import (
 )
 
 
-def trace_text(trace: Trace, width: int | None = None) -> str:
-    """Format a trace, wrapped at ``width`` columns unless that is None. Changes of fault budgets are omitted."""
-    return "\n".join(line for text, hanging_indent in _lines(trace) for line in _wrap(text, hanging_indent, width))
+def trace_text(trace: Trace, width: int | None = None, folded: frozenset[int] = frozenset()) -> str:
+    """Format a trace, wrapped at ``width`` columns unless that is None. Changes of fault budgets are omitted.
+
+    folded: the steps that are only counted.
+    """
+    return "\n".join(line for text, hang in _lines(trace, folded) for line in _wrap(text, hang, width))
 
 
-def _lines(trace: Trace) -> Iterator[tuple[str, int]]:
+def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
     """Yield each line with the indentation of its continuation lines."""
     partitions = _partition_changes(trace)
     lines = [(name, value) for name, value in initial_lines(trace) if name not in partition_variables(trace.model)]
@@ -38,12 +42,15 @@ def _lines(trace: Trace) -> Iterator[tuple[str, int]]:
     for step in trace:
         if trace.loop_start == step.number - 1:
             yield "loop:", 0
-        yield from _step_lines(trace, step, margin)
+        if step.number not in folded:
+            yield from _step_lines(trace, step, margin)
+        elif stretch := describe_fold(trace, step.number, folded):
+            yield f"{'⋮':>{margin}}  {stretch}", 0
         if step.number in partitions:
             yield f"{'':{margin + 6}}cut off: {partitions[step.number]}", margin + 8
     if trace.loop_start is not None:
         yield describe_loop(trace), 0
-    if trace.aside:
+    if trace.aside and not folded:
         yield describe_irrelevant_steps(trace), 0
     if trace.fault is not None:
         location = f"{trace.fault.position}: " if trace.fault.position else ""

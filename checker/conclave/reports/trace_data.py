@@ -35,7 +35,7 @@ def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:
         steps.append(_step_data(flow, step) | {"source": source})
     return {
         "steps": steps,
-        "table": StateTable(model).as_data(trace.states, is_whole),
+        "table": StateTable(model, () if is_whole else trace.states).as_data(trace.states, is_whole),
         "messages": [
             {
                 "from": short_node_name(model, arrow.message.source),

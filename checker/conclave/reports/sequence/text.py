@@ -15,6 +15,7 @@ from rich.cells import cell_len
 from conclave.language.types import Plain
 from conclave.reports.flow import MessageFlow, final_statuses, message_flow
 from conclave.reports.partitions import PartitionSpan, partition_spans, wrap_partition_labels
+from conclave.reports.routine_steps import describe_fold
 from conclave.reports.sequence.frame import box_text
 from conclave.reports.text import trace_text
 from conclave.runs.arrows import Arrow, MessageOutcome
@@ -24,7 +25,7 @@ from conclave.runs.trace_text import describe_loop, format_content, format_step,
 _MIN_LANE_WIDTH, _MAX_LANE_WIDTH = 7, 30
 
 
-def diagram_text(trace: Trace, width: int = 80) -> str:
+def diagram_text(trace: Trace, width: int = 80, folded: frozenset[int] = frozenset()) -> str:
     """Draw the diagram in ``width`` columns, falling back to a list of steps if the lanes do not fit."""
     flow = message_flow(trace)
     gutter = len(str(len(trace))) + 4
@@ -33,8 +34,8 @@ def diagram_text(trace: Trace, width: int = 80) -> str:
     lane_width = min((width - gutter - max(side_width, 7 * bool(partitions))) // len(flow.lanes), _MAX_LANE_WIDTH)
     names = [_lane_name(flow, node) for node in flow.lanes]
     if lane_width < max(_MIN_LANE_WIDTH, *(cell_len(word) for name in names for word in name.split())):
-        return trace_text(trace, width)
-    return "\n".join(_TextDiagram(flow, gutter, lane_width, partitions).lines())
+        return trace_text(trace, width, folded)
+    return "\n".join(_TextDiagram(flow, gutter, lane_width, partitions).lines(folded))
 
 
 def _lane_name(flow: MessageFlow, node: Plain | None) -> str:
@@ -54,12 +55,16 @@ class _TextDiagram:
         self.pending_labels = {span: iter(lines) for span, lines in partitions.items()}
         self.model = flow.trace.model
 
-    def lines(self) -> Iterator[str]:
+    def lines(self, folded: frozenset[int]) -> Iterator[str]:
         trace = self.flow.trace
         yield from self._header()
         yield self._join(self._blank_line(0))
         for step in trace:
-            for line in self._step_lines(step):
+            if step.number not in folded:
+                yield from map(self._join, self._step_lines(step))
+            elif stretch := describe_fold(trace, step.number, folded):
+                line = self._with_gutter(self._blank_line(step.number), step, is_first=False)
+                self._put(line, self.gutter - 3, f"⋮ {stretch}")
                 yield self._join(line)
         yield self._join(self._blank_line(len(trace.states) - 1))
         yield self._footer()
