@@ -182,15 +182,15 @@ class Conclave:
     def version(self) -> str:
         return f"{self.name} with {run([self._python, '--version'], ROOT).text.strip()}"
 
-    def invoke(self, arguments: Sequence[str]) -> tuple[dict[str, Any], ProcessResult]:
+    def invoke(self, arguments: Sequence[str], directory: Path = ROOT) -> tuple[dict[str, Any], ProcessResult]:
         """Run ``conclave run`` with these arguments. Return its JSON report and the finished process."""
         command = [self._python, "-m", "conclave.command.main", "run", *arguments, "--json", *self._threads]
-        process = run(command, ROOT, allowed=(0, 1))
+        process = run(command, directory, allowed=(0, 1))
         return json.JSONDecoder().raw_decode(process.text, process.text.index("{\n"))[0], process
 
     def check(self, benchmark: Benchmark, directory: Path) -> Measurement:
         """Measure Conclave. No peer uses symmetry reduction, so the counts differ if it removes states."""
-        report, process = self.invoke([*benchmark.conclave, "--exhaustive"])
+        report, process = self.invoke([*benchmark.conclave, "--exhaustive"], directory)
         wrong = (
             ("violated", "unknown") if benchmark.is_temporal else ("unknown",)
         )  # Ring with a restart has two leaders

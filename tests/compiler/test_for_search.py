@@ -13,6 +13,7 @@ from conclave.base.errors import ModelMistake
 from conclave.compiler import compile as compiler
 from conclave.compiler import pruning
 from conclave.compiler.compile import compile_model
+from conclave.models.bully import Bully
 from conclave.runs.request import Request
 from conclave.search import exploration
 from tests.compiler.comparing import system_differs
@@ -125,3 +126,12 @@ def test_a_mistake_in_dead_code_does_not_depend_on_the_time(monkeypatch: pytest.
     monkeypatch.setattr(compiler, "_SLOW_SECONDS", -1)
     dead = "    @rule\n    def last(self):\n        when(self.box[2])\n        self.x = {1}\n"
     assert compile_model(load(CHOICE + dead), for_search=True).instances
+
+
+@pytest.mark.parametrize("faults", [{}, {"wrong_suspicions": 1}, {"crashes": 1, "restarts": 1}], ids=str)
+def test_faults_that_are_turned_off_are_skipped_as_a_whole(faults: dict[str, int]) -> None:
+    exact, pruned = (compile_model(Bully(n=4, **faults), [], for_search=flag) for flag in (False, True))
+    assert [(step.rule, step.arguments) for step in pruned.instances] == [
+        (step.rule, step.arguments) for step in exact.instances
+    ]
+    assert len(pruned.executions) < len(exact.executions) - 25

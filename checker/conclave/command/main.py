@@ -20,6 +20,7 @@ from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
 from conclave.base.version import VERSION
 from conclave.command.common import EXIT_BUG, EXIT_FAILED, EXIT_USAGE
+from conclave.command.dataclass_cache import cache_dataclass_methods
 from conclave.command.defaults import with_defaults
 from conclave.command.streams import prepare_streams
 
@@ -103,6 +104,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         from conclave.command.completion import complete
 
         complete(*build_parser())
+    cache_dataclass_methods()
     prepare_streams()
     handle_sigterm()
     status = _run(sys.argv[1:], _ignore_interrupts)

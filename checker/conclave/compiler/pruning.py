@@ -14,9 +14,10 @@ from functools import cache
 from conclave.language.model import Rule
 from conclave.language.steps import Argument
 from conclave.language.types import ScalarLeaf
+from conclave.runs.scope_text import belongs_to_environment
 
 MIN_INSTANCES = 1000
-"""A rule with fewer instances is not pruned."""
+"""A rule with fewer instances is not divided into groups."""
 
 MIN_GROUP = 16
 """Executing a group costs about as much as executing this many instances."""
@@ -49,7 +50,12 @@ class Pruner:
     def add_rule(self, number: int, rule: Rule, instances: dict[int, Sequence[Argument]]) -> None:
         """Divide the instances of a rule into groups. ``instances`` maps their indices to their arguments."""
         is_scalar = all(isinstance(leaf, ScalarLeaf) for parameter in rule.parameters for leaf in parameter.type.leaves)
-        if len(instances) < MIN_INSTANCES or rule.network is not None or not is_scalar:
+        if rule.network is not None or not is_scalar:
+            return
+        if len(instances) >= MIN_GROUP and belongs_to_environment(rule):  # most faults are turned off as a whole
+            whole = _Group(number, (), next(iter(instances)))
+            self._groups.update({index: [whole] for index in instances})
+        if len(instances) < MIN_INSTANCES:
             return
         splits = [cache(parameter.type.split) for parameter in rule.parameters]
         leaves = {

@@ -17,7 +17,7 @@ from conclave.base.errors import ModelMistake, Position
 from conclave.base.stack import raise_recursion_limit
 from conclave.language.domains import Domain
 from conclave.language.shipped_additions import GUARDED_TREE
-from conclave.language.source_positions import LIBRARY_DIRS, SHIPPED_DIRS, is_checker_file
+from conclave.language.source_positions import LIBRARY_DIRS, SHIPPED_DIRS, is_checker_file, is_environment_file
 
 CODE_LOCK = threading.RLock()
 """Held while the interpreter swaps the code of functions, which all threads would see."""
@@ -171,7 +171,8 @@ def source_of(function: Callable[..., Any]) -> FunctionSource:
         raise ModelMistake(problem, "keep the model in a file", position)
     try:
         trees = _trees(text, file, code.co_name == "<lambda>").get(code.co_firstlineno, [])
-        codes = _codes(text, file).get(code.co_firstlineno, [])
+        # Compiling the text again is slow, and needless for the files that come with Conclave and all models share.
+        codes = [code] if is_environment_file(file) else _codes(text, file).get(code.co_firstlineno, [])
     except SyntaxError:
         trees, codes = [], []
     matches = [tree for tree in trees if _is_tree_of(tree, code)]

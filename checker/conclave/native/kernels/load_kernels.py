@@ -10,6 +10,7 @@ import ctypes
 import hashlib
 import time
 from collections.abc import Callable
+from glob import glob
 from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -140,8 +141,8 @@ def compile_kernels(processor: Processor | None = None, optimized: bool = True) 
 
 
 def _kernel_files() -> list[Path]:
-    folders = ("search", "liveness", "probability")
-    return sorted(path for folder in folders for path in (_PACKAGE / folder).rglob("kernels_*.py"))
+    folders = ("search/*", "liveness/*", "probability")
+    return sorted(_PACKAGE / name for folder in folders for name in glob(f"{folder}/kernels_*.py", root_dir=_PACKAGE))
 
 
 def compile_object(assembly: str, processor: Processor | None = None, optimized: bool = True) -> bytes:

@@ -10,7 +10,6 @@ from xml.etree import ElementTree
 
 from conclave.reports.output import OutputFormat
 from conclave.reports.suite_rows import SuiteRow, blame_position, group_by_model
-from conclave.reports.text import trace_text
 from conclave.runs.trace_text import printable
 from conclave.runs.verdict import Verdict
 
@@ -61,6 +60,8 @@ def _add_case(suite: ElementTree.Element, row: SuiteRow, name: str, seconds: flo
 
 
 def _failure_details(row: SuiteRow, verdict: Verdict) -> str:
+    from conclave.reports.text import trace_text
+
     assert row.run is not None
     position = blame_position(verdict, row.run)
     lines = [

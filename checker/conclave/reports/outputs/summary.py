@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import html
 import re
 from collections.abc import Sequence
 
@@ -15,7 +14,6 @@ from conclave.reports.suite_rows import (
     suite_summary,
     suite_warnings,
 )
-from conclave.reports.text import trace_text
 from conclave.runs.trace_text import printable
 from conclave.runs.verdict import Outcome, Verdict
 
@@ -59,6 +57,8 @@ def _reason(row: SuiteRow, verdict: Verdict) -> str:
 
 
 def _collapsed_trace(verdict: Verdict) -> str:
+    from conclave.reports.text import trace_text
+
     assert verdict.trace is not None
     lines = trace_text(verdict.trace, None).splitlines()
     if len(lines) > _MAX_TRACE_LINES:
@@ -97,6 +97,8 @@ def _cell(row: SuiteRow, verdict: Verdict | None) -> str:
 
 def _escape(text: str) -> str:
     """Escape text for Markdown and collapse it to one line."""
+    import html
+
     safe = html.escape(" ".join(printable(text).split()), quote=False)
     return re.sub(r"([\\`*_\[\]|~#!])", r"\\\1", safe)
 
