@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict, deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import closing
 from itertools import accumulate, takewhile
 from random import Random
@@ -20,17 +20,23 @@ from conclave.language.tables import ROW_LOCK
 _PROBE_WORK = 300_000
 _MIN_RECORDS = 5
 """A number counts as growing once it has reached this many new maxima in one history, or n more if in doubt."""
+_ENDLESS_RECORDS = 16
 
 
-def probe_growth(behavior: Behavior, initial: Sequence[LocalState]) -> str:
-    """Say what keeps growing in a few long random runs, or return ""."""
-    end, walks = behavior.work + _PROBE_WORK, (ActorWalk(behavior, initial, Random(seed)) for seed in range(12))
-    states = takewhile(lambda _: behavior.work < end, (local for walk in walks for local, _ in walk.steps(3000)))
-    return describe_growth(behavior, max([*initial, *states], key=lambda local: local.depth), is_certain=False)
+def probe_growth(searched: Behavior, is_endless: bool = False) -> str:
+    """Say what keeps growing in a few long random runs, or return "". For ``is_endless``, see ``describe_growth``."""
+    behavior = Behavior(searched.config, searched.may_crash)  # long histories would count against the search's limits
+    steps = (step for seed in range(12) for step in ActorWalk(behavior, behavior.unstarted, Random(seed)).steps(3000))
+    states = takewhile(lambda _: behavior.work < _PROBE_WORK, (local for local, _ in steps))
+    deepest = max([*behavior.unstarted, *states], key=lambda local: local.depth)
+    return describe_growth(behavior, deepest, is_certain=False, is_endless=is_endless)
 
 
-def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = True) -> str:
-    """Say what grows in the history of a state. Unless growth ``is_certain``, return "" if no number grows."""
+def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = True, is_endless: bool = False) -> str:
+    """Say what grows in the history of a state. Unless growth ``is_certain``, return "" if no number grows.
+
+    is_endless: count only numbers that grow often, and until the end.
+    """
     series, steps = defaultdict[tuple[str, str], list[int]](list), 0
     with ROW_LOCK, capture_output(), closing(behavior.replay(local, [])) as process:
         for move in local.history():
@@ -44,6 +50,9 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
     varied = next((name for name, _ in Counter(name for name, _ in sorted(values)).most_common(1)), "its state")
     problem, bound = f"an actor gets into ever new states, in which {varied} takes the most values", "..."
     threshold = _MIN_RECORDS + (0 if is_certain else behavior.config.n)
+    if is_endless:
+        late = [key for key, numbers in series.items() if numbers.index(max(numbers)) > 0.8 * len(numbers)]
+        records, threshold = {key: records[key] for key in late}, max(threshold, _ENDLESS_RECORDS)
     if growing := [key for key, maxima in records.items() if len(maxima) > threshold]:
         name, bound = key = max(growing, key=lambda key: (varied in key[0], len(records[key])))
         problem, bound = f"{name} keeps growing, to {records[key][-1]} so far", bound.replace("#", str(records[key][3]))

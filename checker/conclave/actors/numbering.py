@@ -93,6 +93,8 @@ class Numbering:
         self.numbers: dict[LocalState | InternedMessage, int] = {}
         self.unbounded_reason = ""
         """The error text if an actor's state space counts as infinite."""
+        self.has_limits = True
+        """False during random runs, whose length bounds them."""
         no_bursts = ((0,) * size,) * size
         self._needs = TableShape(1, 1, frozenset(), frozenset(), 1, (0,) * len(LookupKind), no_bursts, False)
         self._sends: dict[tuple[int, int, InternedMessage], None] = {}
@@ -230,7 +232,7 @@ class Numbering:
 
     def exceeds_limits(self, local: LocalState) -> bool:
         factor = _BOUNDED_FACTOR if overrides(self.behavior.config.classes[local.me], "is_within") else 1
-        return local.depth > MAX_DEPTH * factor or self.numbers[local] > MAX_STATES * factor
+        return self.has_limits and (local.depth > MAX_DEPTH * factor or self.numbers[local] > MAX_STATES * factor)
 
     # Sizes
 
@@ -261,6 +263,8 @@ class Numbering:
                 states = last.states if states <= last.states else 8 * states
                 messages = last.messages if messages <= last.messages else 3 * messages
                 bursts = last.bursts if _covers(last.bursts, bursts) else _spread(bursts, len(self._shapes) > 1)
+            if not self.has_limits:  # random runs would outgrow one generation after another
+                states, messages = max(states, 1 << 17), max(messages, 1 << 13)
             states, messages = _next_power_of_two(states), _next_power_of_two(messages)
             ticks = _next_power_of_two(needs.ticks + 1) - 1
             self._shapes[generation] = replace(needs, bursts=bursts, states=states, messages=messages, ticks=ticks)

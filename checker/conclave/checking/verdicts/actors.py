@@ -8,6 +8,7 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
+from functools import partial
 from types import FrameType
 from typing import Any
 
@@ -27,6 +28,7 @@ from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
 from conclave.checking.engine import AUTO, EXPLORER
 from conclave.checking.sizes.sizing import check_with_sizing
+from conclave.checking.verdicts.endless_actors import search_or_simulate
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.warnings import warn
@@ -52,15 +54,16 @@ _INTERRUPT_GRACE_SECONDS = 1.0
 
 def check_actors(request: Request, engine: str) -> Run:
     """Check an actor system. Raise ``UsageError`` if the engine cannot call Python."""
+    search = partial(search_or_simulate, search=_search) if engine == AUTO else partial(_search, engine=engine)
     engine = EXPLORER if engine == AUTO else engine
     _reject_unsupported(request, engine)
     model = request.model
     assert isinstance(model, ActorSystem)
     known_states = len(model._tables.numbering.numbers)
-    result = _search(request, engine)
+    result = search(request)
     if _should_rerun(request, result) and len(model._tables.numbering.numbers) > known_states:
         # Threads number new states in any order, which affects the counterexample. One thread makes it reproducible.
-        rerun = _search(replace(request, model=rebind(model), threads=1, on_verdict=None), engine)
+        rerun = search(replace(request, model=rebind(model), threads=1, on_verdict=None))
         result = rerun if [v.outcome for v in rerun.verdicts] == [v.outcome for v in result.verdicts] else result
     result = _check_eventual_agreement(request, result)
     for verdict in result.verdicts:
@@ -171,7 +174,8 @@ def _should_rerun(request: Request, result: Run) -> bool:
     has_threads = request.threads != 1 and result.figures is not None and result.figures.states >= _MIN_PARALLEL_STATES
     remaining = request.deadline.remaining
     has_time = not result.interrupted and (remaining is None or remaining > 2 * request.deadline.elapsed)
-    return has_threads and has_time and not request.has_company and any(v.trace is not None for v in result.verdicts)
+    is_found = any(v.trace is not None and v.engine == EXPLORER for v in result.verdicts)
+    return has_threads and has_time and not request.has_company and is_found
 
 
 def _audit(request: Request, result: Run) -> Run:
@@ -214,7 +218,7 @@ def explain_growth(result: Run) -> Run:
     assert isinstance(result.model, ActorSystem)
     numbering, causes = result.model._tables.numbering, {v.cause for v in result.verdicts} & {Cause.TIME, Cause.MEMORY}
     is_finite = result.figures is not None and result.figures.complete
-    if not causes or is_finite or not (growth := probe_growth(numbering.behavior, numbering.initial)):
+    if not causes or is_finite or not (growth := probe_growth(numbering.behavior)):
         return result
     reasons = {cause: f"out of {cause.value}: {growth}" for cause in causes if cause}
     verdicts = (replace(v, reason=reasons[v.cause]) if v.cause in reasons else v for v in result.verdicts)

@@ -1,0 +1,72 @@
+"""If the states of actors do not end, the default goes on with random runs."""
+
+import pytest
+
+from conclave import Actor, Param, check
+from conclave.checking.verdicts import actors, endless_actors
+from conclave.checking.verdicts.unknown import all_unknown, out_of_time
+from conclave.runs.progress import Progress
+
+
+class Counting(Actor):
+    """Node 1 usurps at its count ``late``. A stumble changes nothing that matters, so shrinking must remove it."""
+
+    late = Param(110)
+    most = Param(10**9)
+    claims = ("uniqueness",)
+
+    def on_start(self):
+        self.leader, self.count, self.foot = 0, 0, 0
+        if self.me == 1:
+            self.set_timer("count")
+            self.set_timer("stumble")
+
+    def on_timeout(self, timer):
+        self.set_timer(timer)
+        if timer == "stumble":
+            self.foot = 1 - self.foot
+        else:
+            self.count = min(self.count + 1, self.most)
+            self.leader = int(self.count == self.late)
+
+
+@pytest.fixture(autouse=True)
+def few_runs(monkeypatch):
+    monkeypatch.setattr(endless_actors, "_BATCHES", ((2, 20), (1, 300)))
+    monkeypatch.setattr(endless_actors, "_BATCH_SECONDS", 600)
+
+
+def test_a_violation_beyond_the_limits_of_the_search_is_found_and_shrunk():
+    assert not check(Counting, n=2, engine="explorer").violated
+    run = check(Counting, n=2)
+    assert len(run.violated["uniqueness"].trace) == 110 and run.violated["uniqueness"].engine == "simulate"
+    assert "self.count keeps growing" in run.verdict("no model error").reason
+    assert any("2 random runs of up to 20 steps and 1 random run of up to 300 steps" in note for note in run.notes)
+
+
+@pytest.mark.parametrize(
+    ("given", "outcome", "engine"),
+    [({}, "violated", "simulate"), ({"late": 999}, "unknown", "explorer"), ({"most": 30}, "holds", "explorer")],
+)
+def test_a_long_search_is_stopped_only_if_a_number_grows_to_the_end(monkeypatch, given, outcome, engine):
+    def slow_search(request, name):
+        request.on_progress and request.on_progress(Progress("", 1, 1, 1, 1, 0, 0, 0.0, 0.0))
+        return search(request, name)
+
+    search = actors._search
+    monkeypatch.setattr(actors, "_search", slow_search)
+    monkeypatch.setattr(endless_actors, "_PATIENCE_SECONDS", 0)
+    verdict = check(Counting, n=2, **given).verdict("uniqueness")
+    assert (verdict.outcome.value, verdict.engine) == (outcome, engine)
+    assert ("keeps growing" in verdict.reason) == (outcome == "unknown")
+
+
+def test_the_search_resumes_if_random_runs_find_nothing(monkeypatch):
+    monkeypatch.setattr(endless_actors, "_search_until_endless", lambda request, search: (stopped(request), "grows"))
+    monkeypatch.setattr(endless_actors, "_BATCHES", ((1, 5),))
+    verdict = check(Counting, n=2, late=9).violated["uniqueness"]
+    assert (len(verdict.trace), verdict.engine) == (9, "explorer")
+
+
+def stopped(request):
+    return all_unknown(request, "explorer", out_of_time(request.deadline))
