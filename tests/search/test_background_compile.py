@@ -10,6 +10,8 @@ from conclave.compiler.compile import compile_model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.ring import Ring
 from conclave.native.compiled import NativeSystem, compile_native
+from conclave.runs.forecast import Budget
+from conclave.runs.progress import Progress
 from conclave.search.background_compile import BackgroundCompile
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
@@ -29,6 +31,10 @@ def search_of(native: NativeSystem) -> MemorySearch:
     )
 
 
+def rich(expected_seconds: float = 1000.0) -> Budget:
+    return Budget(explorer=Progress("", 1, 0, 0, 0, 0, 1, 0, 0, expected_seconds=expected_seconds))
+
+
 def finish(better: BackgroundCompile) -> None:
     """Wait for the code that is being made, if any is, and have it used."""
     if better._compilation is not None:
@@ -40,7 +46,7 @@ def test_a_long_search_gets_better_code() -> None:
     native = compile_native(compile_model(ChangRoberts(n=5)), optimized=False)
     quick = native.step
     search = search_of(native)
-    better = BackgroundCompile(native, search)
+    better = BackgroundCompile(native, search, rich())
     search.advance(0.0001)
     better.poll(0.0)
     assert better._compilation is None
@@ -54,7 +60,7 @@ def test_a_long_search_gets_better_code() -> None:
 
 def test_well_compiled_code_stays() -> None:
     native = compile_native(compile_model(ChangRoberts(n=3)), optimized=True)
-    better = BackgroundCompile(native, search_of(native))
+    better = BackgroundCompile(native, search_of(native), rich())
     better.poll(10.0)
     assert better._compilation is None
 
@@ -63,8 +69,8 @@ def test_optimization_starts_later_on_shared_cores() -> None:
     """With a core to spare it is made early; where it would keep others from their work, only for a long search."""
     native = compile_native(compile_model(ChangRoberts(n=3)), optimized=False)
     alone, in_company = (
-        BackgroundCompile(native, search_of(native)),
-        BackgroundCompile(native, search_of(native), shares_cores=True),
+        BackgroundCompile(native, search_of(native), rich()),
+        BackgroundCompile(native, search_of(native), rich(), shares_cores=True),
     )
     in_company.poll(native.optimization_seconds)
     assert in_company._compilation is None
@@ -77,9 +83,21 @@ def test_optimization_starts_later_on_shared_cores() -> None:
 
 def test_a_search_that_is_over_waits_for_no_code() -> None:
     native = compile_native(compile_model(Ring(n=3, crashes=1)), optimized=False)
-    better = BackgroundCompile(native, search_of(native))
+    better = BackgroundCompile(native, search_of(native), rich())
     better.poll(10.0)
     assert better._compilation is not None
     better.stop()
     assert better._compilation._process.returncode == -signal.SIGKILL
     assert not native.is_optimized
+
+
+def test_optimization_waits_for_credit_and_is_paid_from_the_budget() -> None:
+    native, budget = compile_native(compile_model(ChangRoberts(n=3)), optimized=False), rich(100.0)
+    better = BackgroundCompile(native, search_of(native), budget)
+    budget.spent = 25.0
+    better.poll(10.0)
+    assert better._compilation is None
+    budget.spent = 20.0
+    better.poll(10.0)
+    better.stop()
+    assert better._compilation is not None and budget.spent > 20.0

@@ -4,13 +4,13 @@ Level sizes usually follow a bell curve. The squared growth rate then falls line
 states found, and the search ends roughly where a least-squares fit reaches 0. Most searches have a longer tail, so the
 estimate tends to be low.
 
-The forecast sets the budget of all speculative work: other engines, and the detection of symmetry.
+The forecast sets the budget of all speculative work: other engines, detecting symmetry and optimizing the code.
 """
 
 from __future__ import annotations
 
 import math
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from conclave.runs.progress import Progress
 
@@ -23,11 +23,28 @@ _GRAPH_FACTOR = 3
 """Temporal properties multiply the time of a search by about this."""
 _MAX_STATE_BYTES = 25
 """Memory per forecast state. A state takes 10 to 16 bytes, and the forecast is too low by at least half."""
+_SPECULATION_SHARE = 0.25
+"""The share of its expected time by which speculative work may delay a search."""
+SLOWDOWN = 1 / 3
+"""Seconds that the explorer loses for each second in which another process shares its cores."""
 
 
-def speculation_budget(expected_seconds: float, share: float = 0.25) -> float:
-    """Return the seconds by which speculative work may delay a search that is expected to take so long."""
-    return share * expected_seconds
+def speculation_credit(explorer: Progress, spent: float) -> float:
+    """Return the seconds of delay that speculation may still cause. If the states will not fit, it is the only hope."""
+    return _SPECULATION_SHARE * explorer.expected_seconds - spent if explorer.will_fit else math.inf
+
+
+@dataclass
+class Budget:
+    """The account from which all speculation of one check is paid, through all its searches and rounds of sizes."""
+
+    spent: float = 0.0
+    explorer: Progress | None = None
+    """The explorer's latest report."""
+
+    @property
+    def credit(self) -> float:
+        return 0.0 if self.explorer is None else speculation_credit(self.explorer, self.spent)
 
 
 class Forecast:

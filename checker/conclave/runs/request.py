@@ -11,6 +11,7 @@ from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.language.model import Model
 from conclave.language.parameter_text import title_of
+from conclave.runs.forecast import Budget
 from conclave.runs.memory_limit import default_memory
 from conclave.runs.progress import ProgressCallback
 from conclave.runs.property_selection import PropertySelection, select_properties
@@ -87,6 +88,7 @@ class Request:
     """Whether to enlarge an open size and retry after an overflow, rather than report a model error."""
     max_states: int | None = None
     """Approximate number of states after which the explorer stops."""
+    budget: Budget = field(default_factory=Budget, compare=False)
 
     def __post_init__(self) -> None:
         if self.threads is not None and not (isinstance(self.threads, int) and self.threads >= 1):

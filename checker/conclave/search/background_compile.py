@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from conclave.runs.forecast import SLOWDOWN, Budget
+
 if TYPE_CHECKING:
     from conclave.native.compiled import NativeSystem
     from conclave.native.jit import SubprocessJitModule
@@ -20,22 +22,19 @@ delay is longer if the compiler takes a core from another search.
 class BackgroundCompile:
     """Starts the optimizing compiler in a subprocess and switches the search to its code."""
 
-    def __init__(
-        self,
-        native: NativeSystem,
-        search: SearchDriver,
-        shares_cores: bool = False,
-    ) -> None:
-        self._native, self._search = native, search
+    def __init__(self, native: NativeSystem, search: SearchDriver, budget: Budget, shares_cores: bool = False) -> None:
+        self._native, self._search, self._budget = native, search, budget
         self._delay = (_DELAY_IF_SHARING if shares_cores else _DELAY_IF_ALONE) * native.optimization_seconds
         self._compilation: SubprocessJitModule | None = None
 
     def poll(self, seconds: float) -> None:
-        """Start compiling once the search has run for long enough, and switch to the code when it is ready."""
+        """Start compiling once the search is long enough to pay for it, and switch to the code when it is ready."""
         if self._native.is_optimized:
             return
         if self._compilation is None:
-            if seconds >= self._delay:
+            cost = SLOWDOWN * self._native.optimization_seconds
+            if seconds >= self._delay and cost <= self._budget.credit:
+                self._budget.spent += cost
                 self._compilation = self._native.compile_optimized()
         elif self._compilation.is_ready:
             self._native.switch_to(self._compilation)

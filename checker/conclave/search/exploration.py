@@ -187,17 +187,17 @@ def explore(
     decided_after = _MIN_TRANSITIONS if stop_when_decided else None
     driver: SearchDriver
     persistent: PersistentSearch | None = None
-    reduction: SymmetryReduction | None = None
     if persistence is not None:
         driver = persistent = persistence.begin(request, properties, native, problem, footprints, decided_after)
     else:
         new_search = partial(problem.search, request.memory, request.threads, footprints, decided_after, for_graph)
         if may_reduce:
-            reduction = SymmetryReduction(request, native, problem, new_search, decided_after, for_graph)
-        driver = reduction or new_search()
+            driver = SymmetryReduction(request, native, problem, new_search, decided_after, for_graph)
+        else:
+            driver = new_search()
     exploration = Exploration(request, system, native, driver.current, tuple(properties), persistent=persistent)
     started = time.perf_counter()
-    optimizer = BackgroundCompile(native, driver, has_company)
+    optimizer = BackgroundCompile(native, driver, request.budget, has_company)
     violated: list[str] = []
     witnesses = {prop.name for prop in properties if prop.is_witness}
     forecast, search_seconds = Forecast(deadline.elapsed, for_graph), 0.0
@@ -218,10 +218,8 @@ def explore(
             counts = search.states, search.transitions, search.depth, search.frontier, search.memory, request.memory
             speed, refuted = rate.update(now, search.transitions), tuple(n for n in violated if n not in witnesses)
             progress = Progress(request.title, *counts, speed, deadline.elapsed, search.is_resizing, refuted)
-            progress = forecast.added_to(progress, search_seconds)
+            progress = request.budget.explorer = forecast.added_to(progress, search_seconds)
             optimizer.poll(now - started)
-            if reduction is not None:
-                reduction.expected_seconds = progress.expected_seconds
             if request.on_progress is not None:
                 request.on_progress(progress)
             last = time.perf_counter()

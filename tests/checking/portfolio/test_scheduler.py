@@ -9,8 +9,8 @@ import numpy as np
 import pytest
 
 from conclave.checking.engine import PortfolioRole, engines
-from conclave.checking.portfolio.scheduler import SLOWDOWN, EngineStatus, Schedule, advanced, schedule
-from conclave.runs.forecast import Forecast
+from conclave.checking.portfolio.scheduler import EngineStatus, Schedule, advanced, schedule
+from conclave.runs.forecast import SLOWDOWN, Forecast
 from conclave.runs.progress import Progress
 
 TICK, MEMORY = 0.1, 16 << 30

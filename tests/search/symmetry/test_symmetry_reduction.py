@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from conclave import Map, Model, Optional, Param, Range, Var, check, rule, when
-from conclave.base.deadline import check_deadlines
+from conclave.base.deadline import GaveUp
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
@@ -40,19 +40,33 @@ def test_a_long_search_restarts_on_the_quotient(monkeypatch: pytest.MonkeyPatch)
     assert whole.transitions > 10_000, "the first search had begun"
 
 
-def test_slow_detection_is_retried_later(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(("factor", "is_retried"), [(1, True), (10**9, False)])
+def test_slow_detection_is_retried_only_with_more_time(factor, is_retried, at_once, monkeypatch) -> None:
     asked = []
 
     def is_symmetry(self: SymmetryProver, to: tuple[int, ...]) -> bool:
         asked.append(to)
-        while True:
-            check_deadlines()
+        raise GaveUp("out of time")
 
     monkeypatch.setattr(SymmetryProver, "is_symmetry", is_symmetry)
-    monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 1000)
-    monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 0.0)
+    monkeypatch.setattr(symmetry_reduction, "RETRY_FACTOR", factor)
+    monkeypatch.setattr("conclave.search.exploration._SLICE", 1e-3)
+    monkeypatch.setattr(memory_search, "_MAX_SLICE", 1e-3)
     assert isinstance(search_of(ChangRoberts(n=6)), MemorySearch)
-    assert len(asked) > 1
+    assert (len(asked) > 1) == is_retried
+
+
+def test_no_proof_starts_that_the_budget_cannot_finish(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delattr(SymmetryProver, "is_symmetry")
+    monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
+    monkeypatch.setattr(symmetry_reduction, "PROOF_SECONDS_PER_TERM", 1.0)
+    assert isinstance(search_of(RaftElection(n=3)), MemorySearch)
+
+
+def test_detection_is_paid_from_the_budget(at_once: None) -> None:
+    request = Request(RaftElection(n=3), memory=256 << 20)
+    assert explore(request, may_reduce=True).is_reduced
+    assert request.budget.spent > 0
 
 
 class Broadcast(Model):

@@ -126,7 +126,10 @@ class Portfolio:
             seconds = self._deadline.elapsed
             expected = max(self._progress.expected_seconds, _MIN_EXPECTED_FACTOR * seconds)
             explorer = replace(self._progress, seconds=seconds, expected_seconds=expected)
-            self._apply(schedule(explorer, self._statuses, self._schedule, interval))
+            budget = self._request.budget
+            old = replace(self._schedule, delay=budget.spent)  # the explorer pays from it too
+            self._apply(schedule(explorer, self._statuses, old, interval))
+            budget.spent += self._schedule.delay - old.delay
             self._stop_if_decided()
 
     def _apply(self, new: Schedule) -> None:

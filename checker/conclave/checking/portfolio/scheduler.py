@@ -11,15 +11,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
 from conclave.checking.engine import PortfolioRole
-from conclave.runs.forecast import speculation_budget
+from conclave.runs.forecast import SLOWDOWN, speculation_credit
 from conclave.runs.progress import Progress
 
 MIN_REMAINING_SECONDS = 6.0
 """No engine starts or resumes if the explorer is expected to end sooner than this."""
 MIN_SLICE_SECONDS = 1.0
 """No engine starts or resumes for less than this."""
-SLOWDOWN = 1 / 3
-"""Seconds that the explorer loses for each second in which another engine shares its cores."""
 LATER_SHARE = 0.1
 """After its trial, an engine without progress works for this share of the elapsed time."""
 
@@ -51,7 +49,7 @@ class Schedule:
 def schedule(explorer: Progress, engines: Mapping[str, EngineStatus], last: Schedule, interval: float) -> Schedule:
     """Return the schedule for the next moment, given the ``last`` one, which was in force for ``interval`` seconds."""
     delay = last.delay + interval * (1.0 if last.explorer_waits else SLOWDOWN * len(last.running))
-    credit = speculation_budget(explorer.expected_seconds) - delay if explorer.will_fit else float("inf")
+    credit = speculation_credit(explorer, delay)
     live = {name: status for name, status in engines.items() if not status.is_finished and name not in last.stopped}
     crowded = {name for name, status in live.items() if _is_in_the_way(explorer, status.role)}
     promising = frozenset(name for name, status in live.items() if status.is_promising)

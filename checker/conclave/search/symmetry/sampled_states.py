@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from functools import cached_property
 from random import Random
 from typing import Any
 
@@ -19,26 +18,27 @@ from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.symmetry.group import Permutation
 from conclave.search.symmetry.renaming import Renaming
 
-SAMPLE_SIZE = 30
+MIN_SAMPLE, MAX_SAMPLE, TERMS_PER_STATE = 25, 100, 150
+"""The more ``terms`` a proof would compare, the larger the sample: a tie between nodes may show in few states."""
 
 
 class SampledStates:
     """Tests on sampled states whether a permutation commutes with the steps and preserves the predicates."""
 
-    def __init__(self, native: NativeSystem, node: Domain[Any], search: MemorySearch) -> None:
+    def __init__(self, native: NativeSystem, node: Domain[Any], search: MemorySearch, terms: int = 0) -> None:
         self._native, self._node, self._search = native, node, search
         self._rule_start = np.array(native.system.rule_start)
         self._predicates = [expr for pred in native.system.predicates for expr in (pred.value, pred.error)]
-        self._numbers = Random(0).sample(range(search.states), min(SAMPLE_SIZE, search.states))
-
-    @cached_property
-    def _states(self) -> list[Words]:
-        return [self._search.state(number) for number in self._numbers]
+        size = min(max(MIN_SAMPLE, terms // TERMS_PER_STATE), MAX_SAMPLE, search.states)
+        self._states = [search.state(number) for number in Random(0).sample(range(search.states), size)]
 
     def refutes(self, permutation: Permutation) -> bool:
         """Return whether some state shows that ``permutation`` is no symmetry. May raise ``UnsupportedType``."""
         renaming = Renaming(Terms(), self._node, permutation)
-        return any(self._differs(renaming, state) for state in self._states)
+        if any(self._differs(renaming, state) for state in self._states):
+            return True
+        del self._states[MIN_SAMPLE:]  # a model with one symmetry rarely hides an asymmetry
+        return False
 
     def _differs(self, renaming: Renaming, state: Words) -> bool:
         permuted = self._renamed(renaming, state)

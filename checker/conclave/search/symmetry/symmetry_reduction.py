@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
+from conclave.compiler.expr import subterms
 from conclave.language.domains import Domain
 from conclave.language.formula import is_ctl
-from conclave.runs.forecast import speculation_budget
 
 if TYPE_CHECKING:
     from conclave.language.model import Model
@@ -26,8 +27,9 @@ POSTPONE_FACTOR = 10
 """Detection is postponed by this factor if LTL properties will need all states anyway."""
 
 MIN_DETECTION_SECONDS = 0.2
-BUDGET_SHARE = 0.12
-"""An attempt may take this share of the expected time of the search, but not much more than the search so far."""
+"""An attempt has this long, or more from the budget of speculation, but not much more than the search so far."""
+PROOF_SECONDS_PER_TERM = 6e-5
+"""Twice the usual time of a proof, per subexpression and node. No attempt starts with less."""
 RETRY_FACTOR = 3
 """After an attempt has run out of time, the next one waits until it can have this many times as long."""
 
@@ -35,7 +37,6 @@ RETRY_FACTOR = 3
 class SymmetryReduction:
     """A ``SearchDriver`` that switches an in-memory search to orbit representatives.
 
-    expected_seconds: the forecast of the search, which the caller keeps up to date.
     new_search: starts an unreduced search, which takes over again if canonicalization costs more than it saves.
     """
 
@@ -51,7 +52,7 @@ class SymmetryReduction:
         self._request, self._native, self._problem = request, native, problem
         self._decided_after, self._for_graph = decided_after, for_graph
         self._should_detect = True
-        self._last_limit = self.expected_seconds = 0.0
+        self._last_limit = self._spent = 0.0
         formulas = request.selection.temporal if native.system.model.counting else ()
         self._detect_after = DETECT_AFTER * (
             POSTPONE_FACTOR if any(not is_ctl(formula) for _, formula in formulas) else 1
@@ -61,23 +62,8 @@ class SymmetryReduction:
         self.current: Search = new_search()
 
     def advance(self, seconds: float) -> SearchStatus:
-        deadline = self._request.deadline
-        budget = min(speculation_budget(self.expected_seconds, BUDGET_SHARE), RETRY_FACTOR * deadline.elapsed)
-        limit = max(MIN_DETECTION_SECONDS, budget)
-        is_due = self.current.transitions >= self._detect_after and limit >= RETRY_FACTOR * self._last_limit
-        if self._should_detect and is_due:
-            self._should_detect, self._last_limit = False, limit
-            limit = limit if deadline.remaining is None else min(limit, deadline.remaining / 2)  # time to report
-            try:
-                with interruptible(Deadline(limit)):
-                    self._reduced = self._quotient()
-                self.current = self._reduced or self.current
-            except Interrupted:
-                raise KeyboardInterrupt from None
-            except GaveUp:
-                self._should_detect = True
-            except MemoryError:  # continue without reduction
-                pass
+        if self._should_detect and self.current.transitions >= self._detect_after:
+            self._detect_if_affordable()
         if self._reduced is not None and self._reduced.costs_more_than_it_saves:
             self.current, self._reduced = self._reduced.before or self._new_search(), None
             self.current.replace_code(self._problem.step, self._problem.check)
@@ -87,20 +73,45 @@ class SymmetryReduction:
         self._problem = replace(self._problem, step=step, check=check)
         self.current.replace_code(step, check)
 
-    def _quotient(self) -> QuotientSearch | None:
+    @cached_property
+    def _terms(self) -> int:
+        steps = self._native.system.instances
+        return len(subterms([expr for step in steps for expr in (step.guard, step.error, *step.updates.values())]))
+
+    def _detect_if_affordable(self) -> None:
+        model, deadline, budget = self._native.system.model, self._request.deadline, self._request.budget
+        node, started = node_domain(model), deadline.elapsed
+        if node is None:
+            return
+        nodes = node.resolve(model.parameters, model).size
+        limit = max(MIN_DETECTION_SECONDS, min(budget.credit, RETRY_FACTOR * (started - self._spent)))
+        if limit < max(PROOF_SECONDS_PER_TERM * self._terms * (nodes - 1), RETRY_FACTOR * self._last_limit):
+            return
+        self._should_detect, self._last_limit = False, limit
+        limit = limit if deadline.remaining is None else min(limit, deadline.remaining / 2)  # time to report
+        try:
+            with interruptible(Deadline(limit)):
+                self._reduced = self._quotient(node, nodes)
+            self.current = self._reduced or self.current
+        except Interrupted:
+            raise KeyboardInterrupt from None
+        except GaveUp:
+            self._should_detect = True
+        except MemoryError:  # continue without reduction
+            pass
+        cost = deadline.elapsed - started
+        self._spent, budget.spent = self._spent + cost, budget.spent + cost
+
+    def _quotient(self, node: Domain[Any], nodes: int) -> QuotientSearch | None:
         """Start a search of representatives, or return None if the symmetry group is trivial."""
         from conclave.search.symmetry.group import find_group
         from conclave.search.symmetry.proof import SymmetryProver
         from conclave.search.symmetry.sampled_states import SampledStates
 
-        system, request = self._native.system, self._request
-        node = node_domain(system.model)
-        if node is None:
-            return None
-        unreduced = self.current.unreduced
-        samples = None if unreduced is None else SampledStates(self._native, node, unreduced)
+        system, request, unreduced = self._native.system, self._request, self.current.unreduced
+        samples = None if unreduced is None else SampledStates(self._native, node, unreduced, self._terms)
         prover = SymmetryProver(system, node, lambda permutation: samples is not None and samples.refutes(permutation))
-        group = find_group(node.resolve(system.model.parameters, system.model).size, prover.is_symmetry)
+        group = find_group(nodes, prover.is_symmetry)
         if group.size == 1:
             return None
         import numpy as np
