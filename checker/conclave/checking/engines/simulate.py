@@ -71,10 +71,13 @@ class Simulation:
     def simulate(self, runs: int | None) -> None:
         """Perform ``runs`` runs (None: no limit), or fewer if all requested properties are decided."""
         requested = {prop for prop in self.properties if prop.name not in self.left_out}
-        if self.request.selection.errors or not requested:
-            requested.add(NO_MODEL_ERROR)
         # After an overflow of an open size, the runs start again with more capacity.
-        while self.runs != runs and requested - self.violations.keys() and not self._has_overflowed():
+        while self.runs != runs and not self._has_overflowed():
+            if requested <= self.violations.keys():
+                # If the stated properties are violated, looking for a model error is not worth all the time.
+                is_enough = runs is None and self.runs >= DEFAULT_RUNS
+                if NO_MODEL_ERROR in self.violations or (requested and (is_enough or not self.request.selection.errors)):
+                    return
             self._run_once()
 
     def _has_overflowed(self) -> bool:
