@@ -8,7 +8,7 @@ from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.engine import EXPLORER, engines
-from conclave.checking.verdicts.unknown import all_unknown
+from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.sizes import open_sizes
 from conclave.language.tables import has_tables
@@ -37,9 +37,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
         with time_limit(request.deadline):
             result = _add_missing_verdicts(request, name, call_on_large_stack(lambda: dispatch(request, name)))
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
-        result = all_unknown(
-            request, name, Stop(problem.cause, f"{problem}; give more with --seconds"), partial_results
-        )
+        result = all_unknown(request, name, stop_with_remedy(problem.cause, problem), partial_results)
     if has_tables(result.model):
         from conclave.checking.verdicts.actors import explain_growth
 

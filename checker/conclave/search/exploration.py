@@ -5,8 +5,9 @@ from __future__ import annotations
 import sys
 import time
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
-from functools import cache, partial
+from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import interruptible
@@ -32,6 +33,8 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from conclave.native.compiled import NativeSystem
+    from conclave.search.memory.memory_search import MemorySearch
+    from conclave.search.memory.search_problem import SearchProblem
     from conclave.search.persistence import OnCluster, Persistence
 
 _FIRST_SLICE = 0.02
@@ -39,6 +42,7 @@ _SLICE = 0.1
 """Seconds between progress reports."""
 
 _QUIET_COMPILE_SECONDS = 1.0
+_SAMPLE_BYTES, _SAMPLE_TRANSITIONS = 32 << 20, 200_000
 
 _MIN_TRANSITIONS = 1_000_000
 """A smaller search continues after all properties are violated, since exact counts then cost little."""
@@ -51,6 +55,7 @@ class Exploration:
     request: Request
     system: TransitionSystem
     native: NativeSystem
+    problem: SearchProblem
     search: Search
     properties: tuple[Property, ...]
     interrupted: bool = False
@@ -89,6 +94,18 @@ class Exploration:
         except MemoryError:
             return False
         return True
+
+    @cached_property
+    def sample_search(self) -> MemorySearch | None:
+        """A search to draw states from: this one, or its first levels again if it is on disk or on a cluster."""
+        with suppress(MemoryError):
+            if self.has_random_access:
+                return self.search.all_in_memory
+            search = self.problem.search(_SAMPLE_BYTES, threads=1)
+            while search.transitions < _SAMPLE_TRANSITIONS and search.advance(_FIRST_SLICE) is SearchStatus.RUNNING:
+                pass
+            return search
+        return None
 
     def state(self, number: int) -> State:
         return self.system.decode(self.native.layout.unpack(self.search.state(number)))
@@ -195,7 +212,7 @@ def explore(
             driver = SymmetryReduction(request, native, problem, new_search, decided_after, for_graph)
         else:
             driver = new_search()
-    exploration = Exploration(request, system, native, driver.current, tuple(properties), persistent=persistent)
+    exploration = Exploration(request, system, native, problem, driver.current, (*properties,), persistent=persistent)
     started = time.perf_counter()
     optimizer = BackgroundCompile(native, driver, request.budget, has_company)
     violated: list[str] = []

@@ -27,11 +27,6 @@ def complete_levels(search: MemorySearch) -> Iterator[Iterator[Words]]:
     return (level_blocks(search, level) for level in range(search.depth + 1))
 
 
-def level_sizes(search: MemorySearch) -> list[int]:
-    """Return the number of states in each complete level."""
-    return [int(size) for size in np.diff(search.numbering().starts.sum(axis=1))[: search.depth + 1]]
-
-
 def restore_levels(search: MemorySearch, levels: Sequence[RowFile], progress: LevelStart) -> None:
     """Advance a new search to the point at which ``levels`` and ``progress`` were saved.
 

@@ -14,7 +14,7 @@ from conclave.search.disk.checkpoint import Checkpoint
 from conclave.search.disk.disk_search import DiskSearch
 from conclave.search.disk.files import FileStore, RowFile
 from conclave.search.disk.level_start import LevelStart, level_start_of
-from conclave.search.handover import complete_levels, level_blocks, level_sizes, restore_levels
+from conclave.search.handover import complete_levels, level_blocks, restore_levels
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.search import Search, SearchStatus
@@ -168,10 +168,8 @@ class ResumableSearch:
 
     def _confirm(self, checkpoint: Checkpoint, status: SearchStatus) -> None:
         """Compare level sizes with an unconfirmed checkpoint. Raises ``UsageError`` if they differ."""
-        search = self.current
-        sizes = search.level_sizes if isinstance(search, DiskSearch) else level_sizes(search.all_in_memory)
         try:
-            self.resumed = checkpoint.confirm(sizes, status is SearchStatus.DONE)
+            self.resumed = checkpoint.confirm(self.current.level_sizes, status is SearchStatus.DONE)
         except UsageError:
             self.close(is_done=False)
             raise

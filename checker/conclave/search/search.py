@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from enum import Enum
+from itertools import pairwise
 from typing import TYPE_CHECKING, Protocol
 
 if TYPE_CHECKING:
@@ -89,6 +90,12 @@ class Search(ABC):
     def all_in_memory(self) -> MemorySearch:
         """The in-memory search that holds all states or representatives. Raises ``MemoryError`` if there is none."""
         raise MemoryError("the states are on disk, and what runs do is decided in memory only")
+
+    @property
+    def level_sizes(self) -> list[int]:
+        """The number of stored states in each complete level."""
+        starts = self.all_in_memory.numbering().starts.sum(axis=1).tolist()
+        return [end - start for start, end in pairwise(starts[: self.depth + 2])]
 
     @property
     def unreduced(self) -> MemorySearch | None:

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from conclave import Anything, Bool, Map, Model, Permutations, Range, Var, fault, invariant, rule, when
+from conclave import Anything, Bool, Map, Model, Permutations, Range, Var, check, fault, invariant, rule, when
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.run_engine import run_engine
@@ -278,3 +278,22 @@ class Drunk(Model):
 def test_long_runs_are_made_short() -> None:
     trace = simulated(Drunk(), "near", steps=200_000).verdict("near").trace
     assert trace is not None and len(trace) == 100
+
+
+class Climb(Model):
+    x = Var(int)
+
+    @rule
+    def up(self) -> None:
+        when(self.x < 10)
+        self.x += 1
+
+    @invariant
+    def small(self) -> bool:
+        return self.x < 6
+
+
+def test_time_that_is_left_after_all_violations_is_not_used() -> None:
+    run = check(Climb, engine="simulate", seconds=1000)
+    assert len(run.verdict("small").trace) == 6
+    assert any(note.startswith("10 000 random runs") for note in run.notes)

@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import re
+from itertools import accumulate
 from random import Random
 
 import pytest
 
 from conclave import check
+from conclave.checking.hints import unfinished_search
 from conclave.checking.hints.unfinished_search import advice_on
 from conclave.checking.loading.find_model import find_model
 from conclave.language.sizes import resized
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
+from conclave.search.persistence import Persistence
 from tests.random_models import RandomModel
 
 TEMPLATE = """
@@ -79,3 +82,19 @@ def test_a_bounded_number_is_not_said_to_grow(seed: int) -> None:
 def test_the_reason_for_unknown_has_the_advice() -> None:
     run = check(find_model("bully"), n=4, crashes=1, properties="uniqueness", engine="explorer", memory="20M")
     assert re.search(r"^out of memory .* are in net .* try n=3", run.verdict("uniqueness").reason)
+
+
+def test_a_search_on_disk_gets_advice_too(tmp_path) -> None:
+    request = Request(find_model("bully")(n=5), memory=16 << 20, threads=1, max_states=1_000_000)
+    exploration = explore(request, persistence=Persistence(tmp_path, None))
+    assert exploration.search.on_disk
+    assert re.search(r"are in net .*; give more, or try n=3", advice_on(exploration, "give more"))
+    exploration.persistent.close(False)
+
+
+@pytest.mark.parametrize(("name", "n", "largest"), [("bully", 5, 3), ("lamport", 6, 3), ("chang-roberts", 6, 5)])
+def test_the_suggested_size_is_the_largest_with_as_few_states(name: str, n: int, largest: int) -> None:
+    """Bully has 862 and 7 484 974 states, Lamport's 5 125 and 1 381 262, Chang and Roberts' 29 410 and 541 992."""
+    exploration = explore(Request(find_model(name)(n=n), max_states=200_000))
+    totals = [total for total in accumulate(exploration.search.level_sizes) if total < 200_000]
+    assert unfinished_search._suggest_smaller(exploration.model, totals).startswith(f"try n={largest}")

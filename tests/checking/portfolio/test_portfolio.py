@@ -83,7 +83,8 @@ def test_it_stops_if_open_properties_need_more_states_than_will_fit(monkeypatch)
     monkeypatch.setattr(auto, "PortfolioWorker", silent_on_errors)
     run = run_engine(request([]), "auto")
     assert run.verdict("ends").outcome is Outcome.HOLDS
-    assert (run.verdict("no model error").cause, run.verdict("no model error").reason) == auto.TOO_MANY_STATES
+    assert run.verdict("no model error").cause is auto.TOO_MANY_STATES.cause
+    assert run.verdict("no model error").reason.startswith(auto.WILL_NOT_FIT)
 
 
 def test_no_graph_is_built_for_properties_that_others_have_refuted() -> None:

@@ -22,7 +22,7 @@ from conclave.checking.engines.symbolic import TRY_PROOFS, BoundedSearchEngine
 from conclave.checking.portfolio.scheduler import EngineStatus, Schedule, advanced, schedule
 from conclave.checking.portfolio.worker import MIN_WORKER_BYTES, PortfolioWorker, WorkerVerdict, decode, has_spare_core
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.unknown import STOPPED_AT_ERROR, all_unknown, out_of_time
+from conclave.checking.verdicts.unknown import SEARCH_ON, STOPPED_AT_ERROR, WILL_NOT_FIT, all_unknown, out_of_time
 from conclave.compiler.size_limits import too_many_initial
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.runs.progress import Progress
@@ -33,14 +33,8 @@ from conclave.smt.effort import BOUNDED, INDUCTION
 
 SOLVER_SECONDS = 60.0
 """The default time limit of the solvers if the model has too many initial states for the explorer."""
-ALL_DECIDED = Stop(
-    Cause.NOT_NEEDED, "the search ended when all that was asked was decided; add --exhaustive to search on"
-)
-TOO_MANY_STATES = Stop(
-    Cause.MEMORY,
-    "it needs all states, and these will probably not fit into memory; add --exhaustive to search on, with --disk DIR "
-    "if need be",
-)
+ALL_DECIDED = Stop(Cause.NOT_NEEDED, f"the search ended when all that was asked was decided; {SEARCH_ON}")
+TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
 GIVE_UP_SECONDS = 120.0
 """After this time, the other engines are not expected to decide an open temporal property."""
 _MIN_EXPECTED_FACTOR = 1.5
@@ -223,8 +217,13 @@ class Portfolio:
         if not decided and self._stop is ALL_DECIDED:
             return result
         has_error = NO_MODEL_ERROR.name in decided and best[NO_MODEL_ERROR.name].trace is not None
-        stop = (STOPPED_AT_ERROR if has_error else self._stop)._asdict() if self._deadline.is_cancelled else {}
-        verdicts = [v if v.is_final else best.get(v.property, replace(v, **stop)) for v in result.verdicts]
+        stop = STOPPED_AT_ERROR if has_error else self._stop
+
+        def stopped(verdict: Verdict) -> Verdict:  # the explorer's reason for too many states has more advice
+            is_kept = not self._deadline.is_cancelled or verdict.cause is stop.cause is Cause.MEMORY
+            return verdict if is_kept else replace(verdict, **stop._asdict())
+
+        verdicts = [v if v.is_final else best.get(v.property, stopped(v)) for v in result.verdicts]
         requested = [v for v in verdicts if v.property != NO_MODEL_ERROR.name]
         is_proved = all(v.outcome is Outcome.HOLDS for v in requested) and any(v.engine == BDD for v in requested)
         if is_proved and not self._request.selection.errors:  # then an unknown about model errors is no failure

@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, GaveUp, NoProcessor, cancel_alarm, uninterrupted
 from conclave.base.errors import UsageError
 from conclave.checking.engine import EXPLORER, Engine
-from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped
+from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.language.tables import has_tables
-from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space, memory_remedy
+from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space
 from conclave.runs.request import Option, Request
-from conclave.runs.verdict import Run, Stop
+from conclave.runs.verdict import Run
 from conclave.search.persistence import CHECKPOINT_SECONDS, Persistence, SourceInfo
 
 if TYPE_CHECKING:
@@ -88,14 +88,12 @@ class ExplorerEngine(Engine):
                 for_graph=bool(chosen.temporal or bounds or chances),
             )
         except NoProcessor as problem:
-            reason = f"{problem}; give more with --seconds, or leave --cluster out"
-            return all_unknown(request, self.name, Stop(Cause.TIME, reason))
+            return all_unknown(request, self.name, stop_with_remedy(Cause.TIME, problem, "leave --cluster out"))
         except GaveUp as problem:
             return compilation_stopped(request, self.name, problem)
         except MemoryError as problem:
-            remedy = f"{memory_remedy()}, go on with --disk DIR, or choose smaller parameters"
-            reason = f"out of memory before the search could begin: {problem}; {remedy}"
-            return all_unknown(request, self.name, Stop(Cause.MEMORY, reason))
+            text, remedy = f"out of memory before the search could begin: {problem}", "go on with --disk DIR"
+            return all_unknown(request, self.name, stop_with_remedy(Cause.MEMORY, text, f"{remedy}, or {SMALLER}"))
         from conclave.audit.by_coverage import audit_search
 
         is_done = False

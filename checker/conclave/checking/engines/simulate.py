@@ -73,11 +73,11 @@ class Simulation:
         requested = {prop for prop in self.properties if prop.name not in self.left_out}
         # After an overflow of an open size, the runs start again with more capacity.
         while self.runs != runs and not self._has_overflowed():
-            if requested <= self.violations.keys():
-                # If the stated properties are violated, looking for a model error is not worth all the time.
-                is_enough = runs is None and self.runs >= DEFAULT_RUNS
-                if NO_MODEL_ERROR in self.violations or (requested and (is_enough or not self.request.selection.errors)):
-                    return
+            # Once the stated properties are violated, a model error is not worth all the time that is left.
+            seeks_error = self.request.selection.errors and (runs is not None or self.runs < DEFAULT_RUNS)
+            is_open = NO_MODEL_ERROR not in self.violations and (seeks_error or not requested)
+            if requested <= self.violations.keys() and not is_open:
+                return
             self._run_once()
 
     def _has_overflowed(self) -> bool:

@@ -6,11 +6,13 @@ import math
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from itertools import accumulate
 from random import Random
 from typing import TYPE_CHECKING
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.sizes.growth_text import ELEMENT_PREFIX, bound_for
+from conclave.checking.verdicts.unknown import SMALLER
 from conclave.language.model import Model, State
 from conclave.language.parameter_text import instantiate
 from conclave.language.tables import has_tables
@@ -32,16 +34,16 @@ _FORECAST_MARGIN = 16
 """Factor on the forecast number of states, which tends to be low."""
 _USUAL_N = 3
 """The fewest nodes to suggest, unless the model has no more. Two nodes show few bugs."""
-_NO_ESTIMATE = "choose smaller parameters"
 
 
-def advice_on(exploration: Exploration, more: str) -> str:
+def advice_on(exploration: Exploration, more: str = "") -> str:
     """Return what makes the state space large, and the remedy. ``more`` says how to get more time or memory."""
-    model, is_cancelled = exploration.model, exploration.request.deadline.is_cancelled  # then no advice is shown
-    if is_cancelled or has_tables(model) or not exploration.has_random_access or exploration.search.depth < 3:
-        return f"{more}, or {_NO_ESTIMATE}"
-    search, layout, system = exploration.search.all_in_memory, exploration.native.layout, exploration.system
-    starts = search.numbering().starts.sum(axis=1).tolist()[:-1]  # the last level is incomplete
+    model, layout, system = exploration.model, exploration.native.layout, exploration.system
+    more = more and f"{more}, or "
+    search = None if has_tables(model) else exploration.sample_search
+    if search is None or search.depth < 3:
+        return more + SMALLER
+    starts = [0, *accumulate(search.level_sizes)]
     size = max(10, min(_MAX_SAMPLE, _MAX_SAMPLED_CELLS // len(system.cells)))
 
     def sample(depth: int) -> list[State]:
@@ -55,7 +57,7 @@ def advice_on(exploration: Exploration, more: str) -> str:
     states = [state for level in samples.values() for state in level]
     counts = {name: len({state[k] for state in states}) for k, name in enumerate(model.variables)}
     largest = [f"{name} ({counts[name]})" for name in sorted(counts, key=lambda name: -counts[name])[:3]]
-    remedy = f"{more}, or {_suggest_smaller(model, starts[1:])}"
+    remedy = more + _suggest_smaller(model, [*accumulate(exploration.search.level_sizes)])
     return f"the most different values in {len(states)} sampled states are in {', '.join(largest)}; {remedy}"
 
 
@@ -104,7 +106,8 @@ def _may_reach(value_type: Type, extent: int) -> bool:
 def _suggest_smaller(model: Model, totals: Sequence[int]) -> str:
     """Suggest the largest valid smaller ``n`` whose states would probably all have been explored.
 
-    The number of states is assumed to be exponential in ``n``. If it grows faster, the result is on the safe side.
+    The logarithm of the number of states is assumed to grow like ``n``, or with links like ``n ** 1.5``, which fits
+    most shipped models. The search is called likely to end only if the first assumption suggests about the same.
 
     totals: the number of states up to each complete level.
     """
@@ -115,11 +118,12 @@ def _suggest_smaller(model: Model, totals: Sequence[int]) -> str:
             expanded, found = (int(a * (b / a) ** (eighths / 8)) for a, b in ((low, middle), (middle, high)))
             forecast.record(Progress("", found, 0, level, found - expanded, 0, 0, 0, 0))
     if not isinstance(n, int) or not forecast.states:
-        return _NO_ESTIMATE
-    fitting = int(n * math.log(totals[-1]) / math.log(_FORECAST_MARGIN * forecast.states))
+        return SMALLER
+    ratio = math.log(totals[-1]) / math.log(_FORECAST_MARGIN * forecast.states)
+    fitting = int(n * ratio ** (1 / 1.5 if model.networks else 1))
     given = {name: model.parameters[name] for name in model.__given__}
     for smaller in range(min(max(fitting, _USUAL_N), n - 1), 1, -1):
         with suppress(UsageError, ModelMistake):
             instantiate(type(model), {**given, "n": smaller})
-            return f"try n={smaller}{', which is likely to end' * (smaller <= fitting)}"
-    return _NO_ESTIMATE
+            return f"try n={smaller}{', which is likely to end' * (smaller <= min(fitting, round(n * ratio)))}"
+    return SMALLER

@@ -16,6 +16,7 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking.engine import AUTO, BDD, EXPLORER, engines
 from conclave.checking.sizes.growth_text import describe_growth
+from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.frontend.source import body_of, node_position
 from conclave.language.domains import Domain, is_unbounded
 from conclave.language.model import Model
@@ -110,9 +111,7 @@ class _SizeSearch:
         try:
             return self._enlarge_until_enough(result)
         except GaveUp as problem:
-            return self._unknown(
-                result, Stop(problem.cause, f"{problem}, while sizes were being found; give more with --seconds")
-            )
+            return self._unknown(result, stop_with_remedy(problem.cause, f"{problem}, while sizes were being found"))
 
     def describe_needed(self, failed: Verdict) -> str:
         """Describe the sizes that the model should declare. ``failed`` is the verdict of the first overflow."""
@@ -168,8 +167,7 @@ class _SizeSearch:
                 reason = f"{too_big}: {mistake.problem}; use a Range, or bound it with within(...)"
                 return self._unknown(result, Stop(Cause.UNBOUNDED, reason), size.name)
         if failed is not None:
-            reason = "interrupted while sizes were being found; run it again to finish"
-            return self._unknown(result, Stop(Cause.INTERRUPT, reason))
+            return self._unknown(result, stop_with_remedy(Cause.INTERRUPT, "interrupted while sizes were being found"))
         return self._with_violations(result)
 
     def _search_larger(self, model: Model, needed: Mapping[str, int], overflowed: Size) -> Run:

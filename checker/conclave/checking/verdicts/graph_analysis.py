@@ -11,9 +11,9 @@ from conclave.base.deadline import Cause, GaveUp, cancel_alarm
 from conclave.base.errors import ModelFault
 from conclave.checking.verdicts.states import stop_reason, verdict_builder_for
 from conclave.checking.verdicts.temporal import evaluate_all, temporal_verdict, unreached_goal_note
+from conclave.checking.verdicts.unknown import SMALLER, stop_with_remedy
 from conclave.language.model import Model
 from conclave.liveness.run_graph import RunGraph, memory_after_graph
-from conclave.runs.memory_limit import memory_remedy
 from conclave.runs.probabilistic_results import Unfinished
 from conclave.runs.verdict import Cost, Outcome, Run, Stop, Verdict, VerdictBuilder
 from conclave.search.exploration import Exploration, explore
@@ -144,9 +144,9 @@ def _has_lasso(verdict: Verdict) -> bool:
 
 def _stop_reason(exploration: Exploration) -> Stop:
     if exploration.is_out_of_time:
-        return Stop(Cause.TIME, "out of time after all states were found; give more with --seconds")
-    return Stop(Cause.INTERRUPT, "interrupted after all states were found; run it again to finish")
+        return stop_with_remedy(Cause.TIME, "out of time after all states were found")
+    return stop_with_remedy(Cause.INTERRUPT, "interrupted after all states were found")
 
 
 def _out_of_memory(problem: MemoryError) -> Stop:
-    return Stop(Cause.MEMORY, f"out of memory: {problem}; {memory_remedy()}, or choose smaller parameters")
+    return stop_with_remedy(Cause.MEMORY, f"out of memory: {problem}", SMALLER)

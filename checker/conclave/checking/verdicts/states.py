@@ -10,14 +10,13 @@ from conclave.checking.engine import EXPLORER
 from conclave.checking.hints.lints import lint_model
 from conclave.checking.hints.reading_notes import reading_notes
 from conclave.checking.hints.unfinished_search import advice_on
-from conclave.checking.verdicts.unknown import STOPPED_AT_ERROR
+from conclave.checking.verdicts.unknown import SEARCH_ON, SMALLER, STOPPED_AT_ERROR, WILL_NOT_FIT, remedy_for
 from conclave.compiler.system import TransitionSystem
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.rules import RuleKind
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.interpreter import Interpreter
-from conclave.runs.memory_limit import memory_remedy
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.scope_text import Extent, Method, belongs_to_environment
@@ -104,29 +103,33 @@ def stop_reason(exploration: Exploration) -> Stop | None:
     if search.status is SearchStatus.MODEL_ERROR:
         return STOPPED_AT_ERROR
     if search.status is SearchStatus.DECIDED:
-        return Stop(
-            Cause.NOT_NEEDED, f"no violation within {plural(search.depth, 'step')}; add --exhaustive to search on"
-        )
+        return Stop(Cause.NOT_NEEDED, f"no violation within {plural(search.depth, 'step')}; {SEARCH_ON}")
     extent = (
         f"after {format_count(search.states)} states, complete up to depth {max(search.depth - 1, 0)}, "
         f"with {format_count(search.frontier)} states in the frontier"
     )
     long = exploration.persistent
-    again = "run it again to finish"
+    cause = Cause.TIME if exploration.is_out_of_time else Cause.INTERRUPT
+    again = remedy_for(cause)
     if long is not None and long.has_checkpoint:
         again = f"the same command goes on from the checkpoint in {long.directory}"
     if long is not None and long.disk_error:
-        return Stop(Cause.DISK, f"disk error {extent}: {long.disk_error}; free some space, then {again}")
+        advice = advice_on(exploration, f"free some space, then {again}")
+        return Stop(Cause.DISK, f"disk error {extent}: {long.disk_error}; {advice}")
     if search.is_out_of_numbers:
-        return Stop(Cause.MEMORY, f"more states than can be numbered {extent}; choose smaller parameters")
+        return Stop(Cause.MEMORY, f"more states than can be numbered {extent}; {advice_on(exploration)}")
     if search.status is SearchStatus.OUT_OF_MEMORY:
         further = "add machines" if search.is_remote else "go on with --disk DIR"
-        advice = advice_on(exploration, f"{memory_remedy()}, {further}")
+        advice = advice_on(exploration, f"{remedy_for(Cause.MEMORY)}, {further}")
         return Stop(Cause.MEMORY, f"out of memory {extent}; {advice}")
-    if exploration.is_out_of_time:
-        remedy = again if long is not None and long.has_checkpoint else "give more with --seconds"
-        return Stop(Cause.TIME, f"out of time {extent}; {advice_on(exploration, remedy)}")
-    return Stop(Cause.INTERRUPT, f"interrupted {extent}; {again}, or choose smaller parameters")
+    if exploration.request.deadline.is_cancelled:  # by the default engine, which replaces all reasons but the next
+        if (report := exploration.request.budget.explorer) is None or report.will_fit:
+            return Stop(Cause.NOT_NEEDED, f"the search ended {extent}")
+        advice = advice_on(exploration, f"{SEARCH_ON}, with --disk DIR if need be")
+        return Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {advice}")
+    if cause is Cause.TIME:
+        return Stop(cause, f"out of time {extent}; {advice_on(exploration, again)}")
+    return Stop(cause, f"interrupted {extent}; {again}, or {SMALLER}")
 
 
 def _rule_statistics(exploration: Exploration) -> tuple[RuleStatistics, ...]:

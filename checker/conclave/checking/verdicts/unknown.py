@@ -1,4 +1,4 @@
-"""Results in which every property is unknown."""
+"""The reasons for *unknown*, each with what to do about it, and results in which every property is unknown."""
 
 from __future__ import annotations
 
@@ -8,14 +8,29 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
+from conclave.runs.memory_limit import memory_remedy
 from conclave.runs.request import Request
 from conclave.runs.verdict import Run, Stop, VerdictBuilder
 
 STOPPED_AT_ERROR = Stop(Cause.MODEL_ERROR, "the search stopped at a model error; fix it first")
+SMALLER = "choose smaller parameters"
+WILL_NOT_FIT = "it needs all states, and these will probably not fit into memory"
+SEARCH_ON = "add --exhaustive to search on"
+
+
+def remedy_for(cause: Cause) -> str:
+    """Return how to go on after the time or the memory has ended, or after an interrupt."""
+    if cause is Cause.MEMORY:
+        return memory_remedy()
+    return "run it again to finish" if cause is Cause.INTERRUPT else "give more with --seconds"
+
+
+def stop_with_remedy(cause: Cause, problem: object, alternative: str = "") -> Stop:
+    return Stop(cause, f"{problem}; {remedy_for(cause)}{alternative and f', or {alternative}'}")
 
 
 def out_of_time(deadline: Deadline) -> Stop:
-    return Stop(Cause.TIME, f"{OutOfTime.after(deadline)}; give more with --seconds")
+    return stop_with_remedy(Cause.TIME, OutOfTime.after(deadline))
 
 
 def stopped_by(problem: GaveUp, deadline: Deadline) -> Stop:
@@ -43,6 +58,5 @@ def compilation_stopped(request: Request, engine: str, problem: GaveUp) -> Run:
     """Return the result for a model whose compilation timed out or was interrupted."""
     if request.deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
         problem = OutOfTime.after(request.deadline)
-    remedy = "run it again to finish" if problem.cause is Cause.INTERRUPT else "give more with --seconds"
-    reason = f"{problem}, while the model was being compiled; {remedy}, or choose smaller parameters"
-    return all_unknown(request, engine, Stop(problem.cause, reason))
+    stop = stop_with_remedy(problem.cause, f"{problem}, while the model was being compiled", SMALLER)
+    return all_unknown(request, engine, stop)

@@ -69,7 +69,7 @@ class ClusterSearch(ExternalSearch):
         self._resumed_from = progress or LevelStart(0, Counts(0, 0, 0, *np.zeros((3, rules), np.int64)))
         self._status = SearchStatus.RUNNING
         self._reports: list[PartitionReport] = []
-        self.level_sizes: dict[int, int] = {}
+        self._level_sizes: dict[int, int] = {}
         self._paths: list[tuple[Words, NDArray[np.uint32]]] = []
         self._is_exploring = self._is_next_level = False
         for level in levels[1:]:
@@ -109,6 +109,10 @@ class ClusterSearch(ExternalSearch):
     @property
     def states(self) -> int:
         return sum(report.states for report in self._reports)
+
+    @property
+    def level_sizes(self) -> list[int]:
+        return [*self._level_sizes.values()]
 
     @property
     def transitions(self) -> int:
@@ -174,7 +178,7 @@ class ClusterSearch(ExternalSearch):
     def _merge_reports(self, reports: list[PartitionReport]) -> None:
         self._reports = reports
         if size := sum(report.level_size for report in reports):
-            self.level_sizes[reports[0].progress.depth] = size
+            self._level_sizes[reports[0].progress.depth] = size
         progress = _combine([self._resumed_from, *(report.progress for report in reports)])
         self._counts = progress.counts
         for prop, state in progress.violations.items():

@@ -121,7 +121,7 @@ class FaultTolerantSearch:
     def _confirm(self, status: SearchStatus) -> None:
         """Compare level sizes with an unconfirmed checkpoint. Raises ``UsageError`` if they differ."""
         try:
-            self.resumed = self._checkpoint.confirm([*self.current.level_sizes.values()], status is SearchStatus.DONE)
+            self.resumed = self._checkpoint.confirm(self.current.level_sizes, status is SearchStatus.DONE)
         except UsageError:
             self.close(is_done=False)
             raise
