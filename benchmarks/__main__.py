@@ -1,7 +1,7 @@
 """Compare Conclave with SPIN, Rumur and TLC: ``python -m benchmarks`` prints the first tables of ``README.md``.
 
 Each checker is timed from model source to verdict. The checkers alternate, and the tables show medians. All must report
-the same numbers of states and transitions, except under SPIN's partial-order reduction.
+the same numbers of states and transitions, except under partial-order reduction.
 """
 
 from __future__ import annotations
@@ -33,6 +33,8 @@ def main() -> int:
     """Run the selected benchmarks. Return 1 if any counts differ."""
     args = _parse_arguments()
     conclaves = [Conclave(threads=args.threads)]
+    if not args.guard:
+        conclaves.append(Conclave("Conclave reduced", threads=args.threads, reduces=True))
     if args.beside:
         conclaves.append(Conclave("other Conclave", args.beside, args.threads))
     checkers: list[Checker] = []
@@ -43,7 +45,7 @@ def main() -> int:
             checkers.append(checker)
     cases = [case for case in BENCHMARKS if args.only in case.name and (not args.guard or case.name in RECORDED_RATIOS)]
     try:
-        for conclave in (conclave for conclave in conclaves if conclave in checkers):
+        for conclave in (conclave for conclave in conclaves if conclave in checkers and not conclave.reduces):
             conclave.invoke(WARM_UP)
         print(f"{page.machine()}. {'; '.join(dict.fromkeys(checker.version() for checker in checkers))}.\n")
         print(page.head("model", *(checker.name for checker in checkers)), flush=True)
@@ -54,11 +56,14 @@ def main() -> int:
     except Failed as failure:
         print(failure, file=sys.stderr)
         return 1
-    print("\n" + page.head("model", "states", "transitions", "states, SPIN reduced", "memory, Conclave", "SPIN"))
+    reducers = ("Conclave reduced", "SPIN reduced")
+    columns = "states", "transitions", *(f"states, {name}" for name in reducers), "memory, Conclave", "SPIN"
+    print("\n" + page.head("model", *columns))
     for case, result in zip(cases, results, strict=True):
-        reduced = page.count(result["SPIN reduced"].states) if "SPIN reduced" in result else "–"
+        counts = ["–" if case.needs_reduction else page.count(count) for count in (case.states, case.transitions)]
+        counts += [page.count(result[name].states) if name in result else "–" for name in reducers]
         memory = [page.megabytes(result[name].memory) if name in result else "–" for name in ("Conclave", "SPIN")]
-        print(page.row(case.name, page.count(case.states), page.count(case.transitions), reduced, *memory))
+        print(page.row(case.name, *counts, *memory))
     return 1 if args.guard and any(map(_is_slow, cases, results)) else 0
 
 
@@ -86,7 +91,7 @@ def _parse_arguments() -> argparse.Namespace:
 def _measure(case: Benchmark, checkers: Sequence[Checker], rounds: int) -> Results:
     samples: dict[str, list[Measurement]] = {}
     for _ in range(rounds):
-        for checker in checkers:
+        for checker in (checker for checker in checkers if checker.reduces or not case.needs_reduction):
             if sum(sample.seconds for sample in samples.get(checker.name, ())) < TIME_BUDGET_SECONDS:
                 with tempfile.TemporaryDirectory() as directory:
                     if (measured := checker.check(case, Path(directory))) is not None:
@@ -100,12 +105,13 @@ def _median(samples: Sequence[Measurement]) -> Measurement:
 
 
 def _format_times(name: str, results: Results) -> str:
-    """Format wall-clock and processor time: in seconds for Conclave, and also as multiples of those for a peer."""
+    """Format wall-clock and processor time. A peer's are also multiples of Conclave's, reduced if the peer is."""
     if name not in results:
         return "–"
-    baseline, measured = results["Conclave"], results[name]
-    if measured is baseline:
-        return f"{page.seconds(baseline.seconds)} ({page.seconds(baseline.cpu_time)})"
+    is_reduced = name.endswith("reduced") and "Conclave reduced" in results
+    baseline, measured = results.get("Conclave reduced" if is_reduced else "Conclave"), results[name]
+    if baseline is None or measured is baseline:
+        return f"{page.seconds(measured.seconds)} ({page.seconds(measured.cpu_time)})"
     ratios = page.rounded(measured.seconds / baseline.seconds), page.rounded(measured.cpu_time / baseline.cpu_time)
     return f"{page.seconds(measured.seconds)}, {ratios[0]}x ({ratios[1]}x)"
 

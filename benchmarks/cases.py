@@ -8,8 +8,10 @@ from functools import partial
 
 from benchmarks import chang_roberts as cr
 from benchmarks.bully import Bully
+from benchmarks.kraft import KRaft
 from benchmarks.paxos import Paxos
 from benchmarks.ring import Ring
+from benchmarks.viewstamped import Viewstamped
 
 
 @dataclass(frozen=True)
@@ -19,6 +21,7 @@ class Benchmark:
     promela: generates the model as one process or, given True, as one process per node.
     extra: the states and transitions that the first step adds to the single-process Promela.
     reduced: the approximate number of transitions under SPIN's partial-order reduction, if fewer. Only tunes SPIN.
+    needs_reduction: whether there are too many states to list. The counts are then estimates for the reduced SPIN.
     """
 
     name: str
@@ -31,6 +34,7 @@ class Benchmark:
     extra: tuple[int, int] = (0, 0)
     reduced: int | None = None
     is_temporal: bool = False
+    needs_reduction: bool = False
 
 
 def chang_roberts(name: str, orders: cr.Orders, states: int, transitions: int, reduced: int | None = None) -> Benchmark:
@@ -51,8 +55,10 @@ def termination(name: str, orders: cr.Orders, states: int, transitions: int, red
     )
 
 
-def benchmark_of(name: str, model: Bully | Ring | Paxos, states: int, transitions: int) -> Benchmark:
-    generators = () if isinstance(model, Paxos) else (model.murphi, model.tla)
+def benchmark_of(
+    name: str, model: Bully | Ring | Paxos | KRaft | Viewstamped, states: int, transitions: int
+) -> Benchmark:
+    generators = (model.murphi, model.tla) if isinstance(model, Bully | Ring) else ()
     return Benchmark(name, states, transitions, model.conclave(), model.promela, *generators)
 
 
@@ -63,10 +69,13 @@ BENCHMARKS = [
     chang_roberts("Chang-Roberts n=10", cr.one_order(10), 32_935, 215_015, 5_000),
     chang_roberts("Chang-Roberts n=14", cr.one_order(14), 1_479_101, 14_061_803, 94_000),
     termination("Chang-Roberts n=14, termination", cr.one_order(14), 1_479_101, 14_061_803, 94_000),
+    replace(chang_roberts("Chang-Roberts n=20", cr.one_order(20), 3_700_000, 0, 5_800_000), needs_reduction=True),
     chang_roberts("Chang-Roberts n=6, all orders", cr.all_orders(6), 541_992, 2_057_160, 288_000),
     benchmark_of("Bully n=4, leader crashes, one restart", Bully(4, 1, 1, True, 10), 1_079_528, 5_536_948),
     benchmark_of("Bully n=3, four crashes, four restarts", Bully(3, 4, 4, False, 18), 9_820_617, 41_852_917),
     benchmark_of("Ring n=3, one crash", Ring(3, 1, 0, False, 8), 166_472, 409_310),
     benchmark_of("Ring n=3, one crash, one restart", Ring(3, 1, 1, False, 12), 6_575_682, 18_279_479),
     benchmark_of("Paxos n=3, three proposers", Paxos(3, 3), 688_883, 2_326_331),
+    benchmark_of("KRaft draft n=3, one crash", KRaft(3, 1), 369_668, 2_106_819),
+    benchmark_of("VR draft n=4, one crash, one wrong suspicion", Viewstamped(4, 1, 1), 939_018, 6_053_800),
 ]

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from benchmarks import page
-from benchmarks.process import run
+from benchmarks.process import ROOT, run
 from conclave.checking.loading.find_model import shipped_models
 
 MIN_SECONDS, MAX_SECONDS = 2, 60
@@ -23,6 +23,7 @@ MAX_SLOWDOWN = 1.3
 """The default may take this many times as long as the plain explorer."""
 PLAIN = ("--engine", "explorer", "--no-symmetry")
 OTHERS = (("--engine", "explorer"), ("--engine", "bdd"), ("--engine", "bmc", "--try-proofs"))
+DRAFTS = sorted((ROOT / "benchmarks/drafts").glob("[a-z]*.py"))
 GUARDED = (("bully", "n=4", "--property", "uniqueness"), ("ring", "n=3", "crashes=1", "restarts=1"))
 GUARD_SLACK = 1.3
 """The guard allows this much more, since single runs on a shared machine vary."""
@@ -74,13 +75,13 @@ def rows_of(model: str) -> Iterator[Row]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("models", nargs="*", help="names or files (default: all shipped models)")
+    parser.add_argument("models", nargs="*", help="names or files (default: all shipped models and drafts)")
     parser.add_argument("--guard", action="store_true", help="two fixed rows; fail if the default is too slow")
     args = parser.parse_args()
     if args.guard:
         rows = [measure(arguments, others=()) for arguments in GUARDED]
     else:
-        rows = [row for model in args.models or shipped_models() for row in rows_of(model)]
+        rows = [row for model in args.models or [*shipped_models(), *map(str, DRAFTS)] for row in rows_of(model)]
     print(f"{page.machine()}\n\n{page.head('`conclave run`', 'default', 'plain explorer', 'best', 'of the target')}")
     for row in sorted(rows, key=lambda row: -row.excess):
         times = (page.seconds(time) if time < math.inf else "–" for time in (row.default, row.plain, row.best))

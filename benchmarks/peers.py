@@ -15,6 +15,7 @@ from typing import Any, Protocol
 
 from benchmarks.cases import Benchmark
 from benchmarks.process import ROOT, Failed, ProcessResult, run
+from conclave.checking.engine import engines
 
 
 @dataclass(frozen=True)
@@ -31,6 +32,7 @@ class Checker(Protocol):
     """A model checker in the comparison."""
 
     name: str
+    reduces: bool
 
     def missing(self) -> str:
         """Return the names of the required programs that are not installed, or an empty string."""
@@ -50,7 +52,7 @@ class Spin:
 
     def __init__(self, reduces: bool) -> None:
         self.name = "SPIN reduced" if reduces else "SPIN"
-        self._reduces = reduces
+        self.reduces = reduces
 
     def missing(self) -> str:
         return _missing("spin", "gcc")
@@ -61,13 +63,13 @@ class Spin:
 
     def check(self, benchmark: Benchmark, directory: Path) -> Measurement:
         """Measure SPIN with the hash table and optimization level tuned to the search, which a user would guess."""
-        size = (self._reduces and benchmark.reduced) or benchmark.transitions
-        flags = [*_optimization(size), *([] if self._reduces else ["-DNOREDUCE"])]
+        size = (self.reduces and benchmark.reduced) or benchmark.transitions
+        flags = [*_optimization(size), *([] if self.reduces else ["-DNOREDUCE"])]
         steps = pan(
-            benchmark.promela(self._reduces), directory, flags, min(size, benchmark.states), benchmark.is_temporal
+            benchmark.promela(self.reduces), directory, flags, min(size, benchmark.states), benchmark.is_temporal
         )
         states, transitions = counts_of_pan(steps[-1])
-        if not self._reduces or benchmark.reduced is None:
+        if not self.reduces or benchmark.reduced is None:
             # the nested search for a cycle takes transitions again
             counted = benchmark.transitions if benchmark.is_temporal else transitions - benchmark.extra[1]
             _expect(self.name, benchmark, states - benchmark.extra[0], counted)
@@ -104,7 +106,7 @@ def counts_of_pan(process: ProcessResult) -> tuple[int, int]:
 class Rumur:
     """Rumur, which compiles Murphi to C, with one thread per core."""
 
-    name = "Rumur"
+    name, reduces = "Rumur", False
 
     def missing(self) -> str:
         return _missing("rumur", "gcc")
@@ -129,7 +131,7 @@ class Rumur:
 class Tlc:
     """TLC, with one worker per core. It distinguishes states by 64-bit fingerprints, not exactly."""
 
-    name = "TLC"
+    name, reduces = "TLC", False
 
     def missing(self) -> str:
         return _missing("java") or ("" if _tlc_jar() else "tla2tools.jar, which TLA2TOOLS is to name,")
@@ -169,18 +171,20 @@ PEERS: tuple[Checker, ...] = (Spin(reduces=False), Spin(reduces=True), Rumur(), 
 
 
 class Conclave:
-    """The Conclave installed for a Python interpreter, run as a subprocess."""
+    """The Conclave of a Python interpreter, run as a subprocess. If it ``reduces``, the engine is ``por``."""
 
-    def __init__(self, name: str = "Conclave", python: str = sys.executable, threads: int | None = None) -> None:
-        self.name = name
+    def __init__(
+        self, name: str = "Conclave", python: str = sys.executable, threads: int | None = None, reduces: bool = False
+    ) -> None:
+        self.name, self.reduces = name, reduces
         self._python = os.path.abspath(shutil.which(python) or python)
         self._threads = [] if threads is None else ["--threads", str(threads)]
 
     def missing(self) -> str:
-        return _missing(self._python)
+        return _missing(self._python) or ("the engine por" if self.reduces and "por" not in engines() else "")
 
     def version(self) -> str:
-        return f"{self.name} with {run([self._python, '--version'], ROOT).text.strip()}"
+        return f"{self.name.removesuffix(' reduced')} with {run([self._python, '--version'], ROOT).text.strip()}"
 
     def invoke(self, arguments: Sequence[str], directory: Path = ROOT) -> tuple[dict[str, Any], ProcessResult]:
         """Run ``conclave run`` with these arguments. Return its JSON report and the finished process."""
@@ -190,12 +194,15 @@ class Conclave:
 
     def check(self, benchmark: Benchmark, directory: Path) -> Measurement:
         """Measure Conclave. No peer uses symmetry reduction, so the counts differ if it removes states."""
-        report, process = self.invoke([*benchmark.conclave, "--exhaustive"], directory)
+        choice = ["--engine", "por"] if self.reduces else ["--exhaustive"]
+        report, process = self.invoke([*benchmark.conclave, *choice], directory)
         wrong = (
             ("violated", "unknown") if benchmark.is_temporal else ("unknown",)
         )  # Ring with a restart has two leaders
         if any(verdict["verdict"] in wrong for verdict in report["properties"].values()):
             raise Failed(f"{self.name} does not find that all holds:\n{process.text[:2000]}")
+        if self.reduces:
+            return _total_cost(report["states"], [process])
         _expect(self.name, benchmark, report.get("representatives") or report["states"], report["transitions"])
         return _total_cost(benchmark.states, [process])
 

@@ -11,10 +11,12 @@ import pytest
 from benchmarks import cases, process
 from benchmarks import chang_roberts as cr
 from benchmarks.bully import Bully
+from benchmarks.kraft import KRaft
 from benchmarks.paxos import Paxos
 from benchmarks.peers import Conclave, Spin, counts_of_pan, pan
 from benchmarks.process import Failed
 from benchmarks.ring import Ring
+from benchmarks.viewstamped import Viewstamped
 
 pytestmark = pytest.mark.skipif(not (shutil.which("spin") and shutil.which("gcc")), reason="needs SPIN and gcc")
 
@@ -38,6 +40,8 @@ def with_mistake(line: cases.Benchmark, right: str, wrong: str) -> cases.Benchma
     "model",
     [
         Paxos(3, 2),
+        KRaft(3, 1, max_epoch=1),
+        Viewstamped(3, 1, 1),
         *(
             pytest.param(one, marks=pytest.mark.full)
             for one in (Paxos(2, 2, 4), Paxos(3, 3, 1, 1), Bully(3, 1, 1, True, 10), Ring(3, 1, 0, True, 8))
@@ -45,7 +49,9 @@ def with_mistake(line: cases.Benchmark, right: str, wrong: str) -> cases.Benchma
     ],
     ids=str,
 )
-def test_both_forms_have_the_counts_of_conclave(model: Bully | Ring | Paxos, tmp_path: Path) -> None:
+def test_both_forms_have_the_counts_of_conclave(
+    model: Bully | Ring | Paxos | KRaft | Viewstamped, tmp_path: Path
+) -> None:
     line = counted(cases.benchmark_of("", model, 0, 0))
     for reduces in (False, True):
         assert Spin(reduces).check(line, tmp_path).states == line.states
@@ -73,8 +79,9 @@ def test_termination_fails_if_larger_identities_are_discarded(reduces: bool, tmp
     [
         (cases.chang_roberts("", cr.one_order(4), 0, 0), ":: c > ", ":: c != "),
         (cases.benchmark_of("", Paxos(3, 2), 0, 0), "latest[i] % P : i", "i : i"),
+        (cases.benchmark_of("", KRaft(3, 0, 1), 0, 0), "(voted[me] == N || voted[me] == sender)", "true"),
     ],
-    ids=["all identities are forwarded", "votes are ignored"],
+    ids=["all identities are forwarded", "votes are ignored", "nodes vote twice"],
 )
 def test_the_reduction_keeps_a_violated_invariant(
     line: cases.Benchmark, right: str, wrong: str, tmp_path: Path
