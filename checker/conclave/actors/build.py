@@ -5,17 +5,19 @@ from __future__ import annotations
 import inspect
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import lru_cache, partial
 from typing import Any, NamedTuple
 
 from conclave.actors.actor import Actor, has_local_is_rightful, overrides
-from conclave.actors.config import ActorConfig, config_of, declarations
+from conclave.actors.config import ActorConfig, config_of, declarations, is_program
 from conclave.actors.formatting import format_message
 from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.model import ActorSystem
 from conclave.actors.numbering import LookupKind, Numbering
 from conclave.actors.predicates import predicate_mistakes
+from conclave.actors.sandbox import Retuned
 from conclave.actors.tables import TABLES, GlobalPredicate, Tables, predicate_of, rightful
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.language.binding import MAX_LEAVES, parameter_values
@@ -35,15 +37,18 @@ from conclave.language.witnesses import NEGATION
 _STEP_KINDS = {
     "on_start": LookupKind.START,
     "on_message": LookupKind.MESSAGE,
+    "on_segment": LookupKind.MESSAGE,
     "on_timed": LookupKind.TIMEOUT,
     "on_untimed": LookupKind.TIMEOUT,
     "crash_in_start": LookupKind.CUT_START,
     "crash_in_message": LookupKind.CUT_MESSAGE,
+    "crash_in_segment": LookupKind.CUT_MESSAGE,
     "crash_in_timeout": LookupKind.CUT_TIMEOUT,
 }
 """The kind of step that each rule of ``ActorSystem`` looks up."""
 _MAX_NODES = math.isqrt(MAX_LEAVES)
 """Each pair of nodes has a link, which is part of the state."""
+_PROTOCOLS = {"net": "udp", "tcp": "tcp"}
 _UNSET = "unset"
 _MAX_SHOWN_ATTRIBUTES = 10
 _FAULT_KINDS = {"crash": LookupKind.CRASH, "restart": LookupKind.RESTART}
@@ -64,7 +69,7 @@ class _ActorModelMeta(type):
         values = _parameter_values(cls, parameters)
         old: Tables | None = getattr(cls, "_tables", None)
         is_same = old is not None and values == cls._values
-        numbering = old.numbering if old and is_same else Numbering(_new_behavior(cls, values))
+        numbering = old.numbering if old and is_same else _numbering_of(_new_behavior(cls, values))
         return _bind(cls._root, numbering, values, given, parameters.get(SIZES))
 
 
@@ -82,15 +87,18 @@ def model_class(cls: type[Actor]) -> type[Model]:
     properties = list(_properties(cls, [item for item in declared.values() if isinstance(item, Parties)]))
     attrs: Any = {name: _without_position(d) if isinstance(d, Parties) else d for name, d in declared.items()}
     attrs |= {prop.name: _property_method(k, prop) for k, prop in enumerate(properties, 1)}
+    system = ActorSystem
+    if any(map(is_program, [cls, *(item.actor for item in declared.values() if isinstance(item, Parties))])):
+        from conclave.actors.programs.model import ProgramSystem as system
     for name, attr in attrs.items():
-        if hasattr(ActorSystem, name) and not (isinstance(attr, Parameter) and name in ActorSystem.declared_parameters):
+        if hasattr(system, name) and not (isinstance(attr, Parameter) and name in system.declared_parameters):
             place = declared[name].position if name in declared else class_position(cls)
             raise ModelMistake(f"the name {name} belongs to Conclave", "choose another", place)
         if isinstance(party := declared.get(name), Parties):
             party.check_name(name)
     if cls.claims is not None or (properties and not _mentions_leader(cls)):
         body["claims"] = cls.claims or ()
-    model: Any = _ActorModelMeta(cls.__name__, (ActorSystem,), body | attrs)
+    model: Any = _ActorModelMeta(cls.__name__, (system,), body | attrs)
     model._root, model._actor_class, model._predicates = model, cls, [prop.predicate for prop in properties]
     return model  # type: ignore[no-any-return]
 
@@ -103,10 +111,17 @@ def _without_position(party: Parties) -> Parties:
 
 
 def rebind(model: ActorSystem) -> ActorSystem:
-    """Bind the same configuration with a new numbering, reusing the steps that were already executed."""
+    """Bind the same configuration with a new numbering, reusing the executed steps that are still valid."""
     model_type: Any = type(model)
     given = {name: model.parameters[name] for name in model.__given__}
-    return _bind(model_type._root, Numbering(model._tables.behavior), model_type._values, given, None)
+    return _bind(model_type._root, _numbering_of(model._tables.behavior), model_type._values, given, None)
+
+
+def _numbering_of(behavior: Any) -> Numbering:
+    while True:
+        behavior = behavior.renewed() if behavior.config.world else behavior
+        with suppress(Retuned):
+            return Numbering(behavior)
 
 
 def _properties(cls: type[Actor], parties: Iterable[Parties]) -> Iterator[_Property]:
@@ -171,7 +186,10 @@ def _parameter_values(model_type: Any, parameters: Mapping[str, Any]) -> dict[st
 def _new_behavior(model_type: Any, values: dict[str, Any]) -> Behavior:
     config = config_of(model_type._actor_class, values, predicate_mistakes)
     party_may_crash = [bool(limit) for _, limit in _party_crash_limits(config)]
-    return Behavior(config, [bool(values["crashes"])] * config.n + party_may_crash)
+    kind = Behavior
+    if any(map(is_program, config.classes)):
+        from conclave.actors.programs.behavior import ProgramBehavior as kind
+    return kind(config, [bool(values["crashes"])] * config.n + party_may_crash)
 
 
 def _party_crash_limits(config: ActorConfig) -> list[tuple[int, int]]:
@@ -185,8 +203,9 @@ def _party_crash_limits(config: ActorConfig) -> list[tuple[int, int]]:
 
 def _bind(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[str, Any], sizes: Any) -> ActorSystem:
     sizes = dict(sizes or {})
-    sizes.setdefault("net", _initial_capacity(numbering, values))
     config, cls = numbering.behavior.config, root._actor_class
+    for network in _networks(config):
+        sizes.setdefault(network, _initial_capacity(numbering, values))
     predicates = [(partial(rightful, config.n), config.n), *((predicate, 1) for predicate in root._predicates)]
     tables = Tables(numbering, sizes.get(TABLES.name, INITIAL_SIZE), predicates)
     shape = tables.shape
@@ -210,6 +229,10 @@ def _bind(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[s
         "party_kinds": tuple(k for k, _ in _party_crash_limits(config)),
         "party_crashes": tuple(limit for _, limit in _party_crash_limits(config)),
     }
+    if config.world:
+        from conclave.actors.programs.model import constants_of
+
+        constants |= constants_of(tables)
     body = {f"_{name}": value for name, value in constants.items()}
     body |= {name: getattr(root, name) for name in ("__module__", "__doc__", "__qualname__")}
     body["__conclave_output__"] = output_of
@@ -217,6 +240,15 @@ def _bind(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[s
     open_size(model, TABLES.name, INITIAL_SIZE)
     vars(model)["rules"] = tuple(filter(None, (_specialize(rule, model) for rule in model.rules)))
     return model
+
+
+def _networks(config: ActorConfig) -> list[str]:
+    """Return the networks that are in use."""
+    return (
+        [name for name, protocol in _PROTOCOLS.items() if protocol in config.world.features]
+        if config.world
+        else ["net"]
+    )
 
 
 def _initial_capacity(numbering: Numbering, values: Mapping[str, Any]) -> int:
@@ -277,6 +309,8 @@ def _types(tables: Tables) -> dict[str, NumberedType]:
 def _specialize(rule: Rule, model: ActorSystem) -> Rule | None:
     """Adapt a rule of ``ActorSystem`` to these actors and to the user's source. Return None if it is unused."""
     step_kind, shape = _STEP_KINDS.get(rule.name), model._tables.shape
+    if rule.network is not None and rule.network not in _networks(model._tables.behavior.config):
+        return None
     if step_kind is None:
         return None if rule.name == "delay" and not model.delays else rule
     timers = {"on_timed": shape.timed, "on_untimed": shape.untimed}

@@ -9,6 +9,7 @@ from types import SimpleNamespace
 from typing import Any
 
 from conclave.actors.actor import HANDLERS, Actor, DeclaredAttribute
+from conclave.actors.programs.program import Program
 from conclave.base.errors import ModelMistake
 from conclave.language.mistakes import raise_all
 from conclave.language.params import Parameter, PerNodeParameter
@@ -27,6 +28,8 @@ class ActorConfig:
     names: tuple[str, ...]
     values: Mapping[str, Any]
     parties: Mapping[str, Parties]
+    world: Any = None
+    """The ``programs.world.World``, if there are programs."""
 
     @property
     def size(self) -> int:
@@ -42,6 +45,10 @@ class ActorConfig:
         if not isinstance(number, int) or not 0 <= number < len(self.classes):
             raise ValueError(f"{number!r} is not the number of a node or a party (0 to {len(self.classes) - 1})")
         return int(number)
+
+
+def is_program(cls: type) -> bool:
+    return issubclass(cls, Program)
 
 
 def declarations(cls: type[Actor]) -> dict[str, Parameter | Parties]:

@@ -13,7 +13,7 @@ from typing import Any
 from conclave.actors.actor import Actor, overrides
 from conclave.actors.formatting import format_value, user_attributes
 from conclave.actors.local import Behavior, LocalState
-from conclave.actors.sandbox import capture_output
+from conclave.actors.sandbox import Retuned, capture_output
 from conclave.actors.walks import ActorWalk
 from conclave.language.tables import ROW_LOCK
 
@@ -25,10 +25,13 @@ _ENDLESS_RECORDS = 16
 
 def probe_growth(searched: Behavior, is_endless: bool = False) -> str:
     """Say what keeps growing in a few long random runs, or return "". For ``is_endless``, see ``describe_growth``."""
-    behavior = Behavior(searched.config, searched.may_crash)  # long histories would count against the search's limits
+    behavior = searched.anew()  # long histories would count against the search's limits
     steps = (step for seed in range(12) for step in ActorWalk(behavior, behavior.unstarted, Random(seed)).steps(3000))
     states = takewhile(lambda _: behavior.work < _PROBE_WORK, (local for local, _ in steps))
-    deepest = max([*behavior.unstarted, *states], key=lambda local: local.depth)
+    try:
+        deepest = max([*behavior.unstarted, *states], key=lambda local: local.depth)
+    except Retuned:
+        return ""
     return describe_growth(behavior, deepest, is_certain=False, is_endless=is_endless)
 
 

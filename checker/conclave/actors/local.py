@@ -16,13 +16,13 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from conclave.actors.actor import Actor, election_view, overrides, state_of
-from conclave.actors.config import ActorConfig
+from conclave.actors.config import ActorConfig, is_program
 from conclave.actors.dead_handlers import record_dropped_coroutines
 from conclave.actors.formatting import format_state, format_value
 from conclave.actors.frames import UnreadableState
 from conclave.actors.line_tracer import LineTracer, SourceLine
 from conclave.actors.predicates import truth_of
-from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage, disk_snapshot
+from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage, MachineView
 from conclave.actors.sandbox import CallMonitor, call_sandboxed, capture_output, user_position
 from conclave.actors.shared_data import SharedData
 from conclave.actors.snapshot import Snapshot, attributes_of
@@ -53,6 +53,7 @@ class LocalState:
     size: int
     is_running: bool
     timers: dict[Hashable, bool]
+    machine: MachineView
     leader: int | None
     term: int
     is_rightful: bool
@@ -105,10 +106,15 @@ class EventOutcomes(NamedTuple):
 class Behavior:
     """The local states and steps found so far. ``may_crash`` says for each actor whether it can crash mid-step."""
 
+    depth_factor = 1
+    """Multiplies the length of the histories beyond which the states count as endless."""
+
     def __init__(self, config: ActorConfig, may_crash: Sequence[bool]) -> None:
         self.config, self.may_crash = config, may_crash
-        self.shared = SharedData(set(config.classes))
-        self.monitor = CallMonitor(self.shared, dict.fromkeys(config.classes))
+        self.last_tick, self.no_message = config.values["last_tick"], InternedMessage(None)
+        sandboxed = [cls for cls in dict.fromkeys(config.classes) if not is_program(cls)]
+        self.shared = SharedData(set(sandboxed))
+        self.monitor = CallMonitor(self.shared, sandboxed)
         self.tracer = LineTracer(set(config.classes))
         self.portability = Portability(dict.fromkeys(config.classes))
         self.states: dict[Hashable, LocalState] = {}
@@ -123,14 +129,21 @@ class Behavior:
         self._parts: dict[LocalState, dict[str, str]] = {}
         self._awaits: dict[Hashable, bool] = {}
         self._steps = self._checked_at = 0
-        self.unstarted = [self._intern_state(CheckedProcess(config, me), None, None) for me in range(config.size)]
+        self.unstarted = [self._intern_state(self.new_process(me), None, None) for me in range(config.size)]
         weakref.finalize(self, _close_all, self._live)
+
+    def anew(self) -> Behavior:
+        """Return a behavior of the same actors without any steps."""
+        return Behavior(self.config, self.may_crash)
+
+    def new_process(self, me: int) -> CheckedProcess:
+        return CheckedProcess(self.config, me)
 
     def step(self, local: LocalState, event: ActorEvent) -> EventOutcomes:
         """Return the outcomes of an event. Raise ``ModelMistake`` if the code does something uncheckable."""
-        if event.now > self.config.values["last_tick"]:
+        if event.now > self.last_tick:
             return EventOutcomes((MoveOutcome(None, None),), (), False, True)
-        plain = event._replace(suspected=0, now=0)
+        plain = self._without_environment(event)
         outcomes = local.steps.get(plain)
         if outcomes is None or outcomes.reads_environment:
             outcomes = local.steps.get(event)
@@ -140,16 +153,29 @@ class Behavior:
             local.steps[event if outcomes.reads_environment else plain] = outcomes
         return outcomes
 
+    def _without_environment(self, event: ActorEvent) -> ActorEvent:
+        return event._replace(suspected=0, now=0)
+
+    def _restore(self, local: LocalState) -> CheckedProcess:
+        process = self.replay(local)
+        if self.key(process) != local.key:
+            process.close()
+            raise self.hidden_state_error(local, "gets into another state when its steps are repeated")
+        return process
+
+    def _release(self, process: CheckedProcess, after: LocalState | None) -> None:
+        process.close()
+
     def _execute(self, local: LocalState, event: ActorEvent, output: Any) -> EventOutcomes:
         outcomes: list[MoveOutcome] = []
         cuts: dict[Hashable, MoveOutcome] = {}
         moves, reads_detector, reads_clock = [ActorMove(event)], False, False
         for move in moves:
-            with closing(self.replay(local)) as process:
-                if self.key(process) != local.key:
-                    raise self.hidden_state_error(local, "gets into another state when its steps are repeated")
+            process, after = self._restore(local), None
+            try:
                 output.seek(0), output.truncate()
                 outcome = self.take(local, process, move, output)._replace(lines=self.tracer.new_lines())
+                after = outcome.after
                 reads_detector |= process.reads_detector
                 reads_clock |= process.reads_clock
                 if move.cut:
@@ -157,7 +183,10 @@ class Behavior:
                     continue
                 outcomes.append(outcome)
                 moves += _other_choices(move, process)
-                moves += _crash_points(outcome.move, process) if outcome.move and outcome.failure is None else ()
+                if outcome.move and outcome.failure is None and event.kind is not EventKind.CRASH:
+                    moves += [outcome.move._replace(cut=cut) for cut in process.crash_points()]
+            finally:
+                self._release(process, after)
             if len(outcomes) > MAX_OUTCOMES:
                 problem = f"one step of {self.config.names[local.me]} can go in more than {MAX_OUTCOMES} ways"
                 raise ModelMistake(problem, "choose among fewer options", self.shared.position_of_name("choose"))
@@ -190,7 +219,7 @@ class Behavior:
             raise ModelMistake(problem, "make that choice first, or at random too", self._position("choose", local.me))
         self.makes_requests |= process.has_requested
         move = move._replace(choices=tuple(k for k, _ in process.chosen))
-        shown = [f"chooses {format_value(options[k])}" for k, options in process.chosen]
+        shown = self._shown_choices(process)
         printed = [] if output is None else output.getvalue().splitlines()[:_MAX_OUTPUT_LINES]
         shown += [*(f"| {line}" for line in printed), *lines]
         if failure is not None or not is_within:
@@ -200,15 +229,24 @@ class Behavior:
         after, counts = self._intern_state(process, local, move), tuple(len(options) for _, options in process.chosen)
         return MoveOutcome(move, after, sent, ticks, tuple(shown), None, counts, process.draws)
 
+    def _shown_choices(self, process: CheckedProcess) -> list[str]:
+        return [f"chooses {format_value(options[k])}" for k, options in process.chosen]
+
+    def _view(self, process: CheckedProcess) -> tuple[Any, Any, bool]:
+        return election_view(process.actor)
+
     def _take(self, process: CheckedProcess, move: ActorMove) -> bool:
         process.take(move, records_disk=self.may_crash[process.me])
-        actor = process.actor
-        if actor is None:
-            return True
-        (leader, term, _), is_within = election_view(actor), actor.is_within()
+        return process.actor is None or self._observe(process)
+
+    def _observe(self, process: CheckedProcess) -> bool:
+        """Check what the properties read of a running actor, and return whether it is within its bound."""
+        actor, cls = process.actor, self.config.classes[process.me]
+        assert actor is not None
+        (leader, term, _), is_within = self._view(process), actor.is_within()
         state_of(actor)
         sys.setprofile(None)  # the user's code is done
-        self.bound_has_result[type(actor)] = is_within is not None or self.bound_has_result.get(type(actor), False)
+        self.bound_has_result[cls] = is_within is not None or self.bound_has_result.get(cls, False)
         is_node = isinstance(leader, int) and not isinstance(leader, bool) and 0 <= leader < actor.n
         if leader is not None and not is_node:
             remedy = "set it to the number of the node that leads, or to None; give anything else another name"
@@ -220,7 +258,7 @@ class Behavior:
 
     def replay(self, local: LocalState, moves: Sequence[ActorMove] | None = None) -> CheckedProcess:
         """Return a new live actor in state ``local``, reached by ``moves`` if given. The caller must close it."""
-        process = CheckedProcess(self.config, local.me)
+        process = self.new_process(local.me)
         try:
             for move in local.history() if moves is None else moves:
                 self.work += 10
@@ -295,9 +333,10 @@ class Behavior:
         work, key, actor = self.work, self.key(process), process.actor
         local = self.states.get(key)
         if local is None:
-            view = (None, 0, True) if actor is None else election_view(actor)
+            view = (None, 0, True) if actor is None else self._view(process)
             depth, size = 0 if parent is None else parent.depth + 1, self.work - work
-            local = LocalState(process.me, key, parent, move, depth, size, actor is not None, {**process.timers}, *view)
+            timers, machine = {**process.timers}, process.machine_view()
+            local = LocalState(process.me, key, parent, move, depth, size, actor is not None, timers, machine, *view)
             self.states[key] = local
             self.portability.check("store", process.disk)
         return local
@@ -350,17 +389,8 @@ class Behavior:
 def _other_choices(move: ActorMove, process: CheckedProcess) -> Iterator[ActorMove]:
     """Yield the moves that first differ from the executed one in a choice that ``move`` left open."""
     chosen = tuple(k for k, _ in process.chosen)
-    for index in range(len(move.choices), len(chosen)):
+    for index in range(len(move.choices), process.open_choices()):
         yield from (ActorMove(move.event, (*chosen[:index], k)) for k in range(1, len(process.chosen[index][1])))
-
-
-def _crash_points(move: ActorMove, process: CheckedProcess) -> Iterator[ActorMove]:
-    """Yield ``move`` with a crash after each message that is followed by a disk write."""
-    if process.disks and move.event.kind is not EventKind.CRASH:
-        disks = [*process.disks, disk_snapshot(process.disk)]
-        for count, disk in enumerate(process.disks, 1):
-            if any(later != disk for later in disks[count:]):
-                yield move._replace(cut=count)
 
 
 def _close_all(live: dict[LocalState, CheckedProcess]) -> None:

@@ -131,6 +131,9 @@ class ActorSystem(Election):
     @receive(net, way=Numbered("CUT_MESSAGE"))
     def crash_in_message(self, i: int, sender: int, message: int, way: int = 0) -> None:
         """An actor crashes while it handles a message: after it has sent one, and before a write to its disk."""
+        self._crash_in_message(i, sender, message, way)
+
+    def _crash_in_message(self, i: int, sender: int, message: int, way: int) -> None:
         self._may_crash(i)
         self._take(i, CUT_MESSAGE, message, sender, way)
         self._go_down(i)
@@ -147,12 +150,15 @@ class ActorSystem(Election):
     def delay(self) -> None:
         """Time passes although messages are in transit."""
         when(self.delays != 0)
-        when(runs(self) and any(self.net.count(i, j) > 0 for i in self.Member for j in self.Member))
+        when(runs(self) and self._has_messages())
         for i in self.Member:
             if self.is_up(i) and not self.is_paused(i):
                 when(self._view(i, RUNNING) == 1)
                 when(not any(self._is_due(i, timer) and not self._is_held(i, timer) for timer in self.Alarm))
         count_down(self)
+
+    def _has_messages(self) -> bool:
+        return any(self.net.count(i, j) > 0 for i in self.Member for j in self.Member)
 
     def forget(self, i: int) -> None:
         self._take(i, CRASH, 0, 0, 0)
@@ -199,13 +205,18 @@ class ActorSystem(Election):
 
     def _key(self, i: int, kind: int, payload: int, sender: int, way: int) -> int:
         ticks, masks, payloads, members, ways, kinds = self._radices
-        key = self.actor[i] * ticks + (self._left(i, self._clock) if ticks > 1 and kind != CRASH else 0)
+        key = self.actor[i] * ticks + (self._reading(i) if ticks > 1 and kind != CRASH else 0)
         suspected = 0
         for j in self.Member:
             if masks > 1 and kind != CRASH and j != i:
-                is_suspected = self.suspects(i, j) if i < self.n and j < self.n else not self.is_up(j)
-                suspected += 1 << j if is_suspected else 0
+                suspected += 1 << j if self._is_suspected(i, j) else 0
         return ((((key * masks + suspected) * payloads + payload) * members + sender) * ways + way) * kinds + kind
+
+    def _reading(self, i: int) -> int:
+        return self._left(i, self._clock)
+
+    def _is_suspected(self, i: int, j: int) -> bool:
+        return self.suspects(i, j) if i < self.n and j < self.n else not self.is_up(j)
 
     def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
         key = self._key(i, kind, payload, sender, way)
@@ -279,11 +290,14 @@ class ActorSystem(Election):
             key = key * self._states + self.actor[i]
         return look_up(self._predicate_tables[predicate], key, field) == 1
 
+    def _leader_number(self, i: int) -> int:
+        return self._view(i, LEADER)
+
     def is_leader(self, i: int) -> bool:
-        return self._view(i, LEADER) == i + 1
+        return self._leader_number(i) == i + 1
 
     def leader_of(self, i: int) -> int | None:
-        leader = self._view(i, LEADER)
+        leader = self._leader_number(i)
         return None if leader == 0 else leader - 1
 
     def term_of(self, i: int) -> int:

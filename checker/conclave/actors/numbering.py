@@ -88,7 +88,7 @@ class Numbering:
     def __init__(self, behavior: Behavior) -> None:
         self.behavior, size = behavior, behavior.config.size
         self.states: list[LocalState] = []
-        self.messages: list[InternedMessage] = [InternedMessage(None)]  # 0 stands for no message
+        self.messages: list[InternedMessage] = [behavior.no_message]  # 0 stands for no message
         self.timers: list[Hashable] = []
         self.numbers: dict[LocalState | InternedMessage, int] = {}
         self.unbounded_reason = ""
@@ -105,8 +105,9 @@ class Numbering:
     def _initial_state(self, unstarted: LocalState) -> LocalState:
         """Return an actor's initial state. A start that no other actor can observe is not a step."""
         step = self.behavior.step(unstarted, ActorEvent(EventKind.START))
-        first = step.outcomes[0]
-        if len(step.outcomes) > 1 or step.reads_detector or first.after is None or first.sent or first.ticks:
+        first, is_node = step.outcomes[0], unstarted.me < self.behavior.config.n
+        is_observable = first.sent or first.ticks or (first.after and first.after.machine.listens and is_node)
+        if len(step.outcomes) > 1 or step.cuts or step.reads_detector or first.after is None or is_observable:
             self._need_outcomes(LookupKind.START, 1)
             return self._add_state(unstarted)
         self.behavior.note_reachable(unstarted, first)
@@ -182,6 +183,8 @@ class Numbering:
         if local not in self.numbers:
             self.numbers[local] = len(self.states)
             self.states.append(local)
+            if local.machine.span > self._needs.ticks:
+                self._needs = replace(self._needs, ticks=local.machine.span)
             for timer, counts_ticks in local.timers.items():
                 self._need_timer(timer, "timed" if counts_ticks else "untimed")
             self._need_awaited([local], self._sends)
@@ -232,7 +235,8 @@ class Numbering:
 
     def exceeds_limits(self, local: LocalState) -> bool:
         factor = _BOUNDED_FACTOR if overrides(self.behavior.config.classes[local.me], "is_within") else 1
-        return self.has_limits and (local.depth > MAX_DEPTH * factor or self.numbers[local] > MAX_STATES * factor)
+        max_depth = MAX_DEPTH * max(factor, self.behavior.depth_factor)
+        return self.has_limits and (local.depth > max_depth or self.numbers[local] > MAX_STATES * factor)
 
     # Sizes
 

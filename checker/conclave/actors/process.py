@@ -65,6 +65,18 @@ class ActorMove(NamedTuple):
     cut: int = 0
 
 
+class MachineView(NamedTuple):
+    """What the model reads of the virtual machine of a program.
+
+    span: the ticks up to which the time since the last step matters.
+    peers: a bit mask of the processes with which it has connections.
+    """
+
+    span: int = 0
+    listens: bool = False
+    peers: int = 0
+
+
 class CheckedProcess(Runtime):
     """One node or party with a single history. Its public attributes describe its last move."""
 
@@ -128,11 +140,26 @@ class CheckedProcess(Runtime):
         rest = freeze((self.disk, self.task, self.mailbox)), self.waiting, self.request_number
         return self.me, frozenset(self.timers.items()), attributes, rest
 
+    def machine_view(self) -> MachineView:
+        return MachineView()
+
+    def open_choices(self) -> int:
+        """Return how many of the last move's choices have alternatives that are worth a try."""
+        return len(self.chosen)
+
+    def crash_points(self) -> Sequence[int]:
+        """Return the cuts of the last move: after each message that is followed by a disk write."""
+        disks = [*self.disks, disk_snapshot(self.disk)] if self.disks else []
+        return [count for count, disk in enumerate(self.disks, 1) if any(later != disk for later in disks[count:])]
+
+    def limit_messages(self) -> None:
+        if len(self.sent) == MAX_EFFECTS:
+            raise RuntimeError(f"one step sends more than {MAX_EFFECTS} messages")
+
     # The Runtime interface
 
     def send(self, target: int, message: Any) -> None:
-        if len(self.sent) == MAX_EFFECTS:
-            raise RuntimeError(f"one step sends more than {MAX_EFFECTS} messages")
+        self.limit_messages()
         _unwatched(self._send, target, message)
 
     def _send(self, target: int, message: Any) -> None:

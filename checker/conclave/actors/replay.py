@@ -14,7 +14,6 @@ from conclave.actors.audit import HiddenStateAudit
 from conclave.actors.build import outcome_of
 from conclave.actors.local import LocalState, MoveOutcome
 from conclave.actors.model import ActorSystem
-from conclave.actors.process import CheckedProcess
 from conclave.actors.sandbox import capture_output
 from conclave.base.errors import UsageError
 from conclave.language.model import Model
@@ -66,7 +65,7 @@ def replay(trace: Trace, before_step: Callable[[TraceStep], None] | None = None)
     moves = _moves(trace)
     assert isinstance(trace.model, ActorSystem)
     numbering = trace.model._tables.numbering
-    live = [CheckedProcess(numbering.behavior.config, local.me) for local in numbering.initial]
+    live = [numbering.behavior.new_process(local.me) for local in numbering.initial]
     for process, local in zip(live, numbering.initial, strict=True):
         for move in local.history():
             process.take(move)

@@ -67,6 +67,10 @@ class StepAborted(BaseException):
     """Aborts a step that cannot be checked. An actor's ``except Exception`` does not catch it."""
 
 
+class Retuned(StepAborted):
+    """Programs have shown a need, such as a finer tick, that invalidates the steps so far. The check begins again."""
+
+
 def user_position(stack: Iterable[tuple[FrameType, int]]) -> Position | None:
     """Return the first line of a stack outside of the standard library and Conclave."""
     for frame, line in stack:
@@ -229,6 +233,12 @@ def _abort(thread: int, monitor: CallMonitor, is_overdue: bool) -> bool:
 
 
 _WATCHDOG = _Watchdog()
+
+
+def restart_watchdog() -> None:
+    """Do not count the time so far against the present step."""
+    if (step := _WATCHDOG.step) is not None:
+        _WATCHDOG.begin(step[2])
 
 
 @contextmanager

@@ -36,7 +36,7 @@ _HEAP_TYPE = 1 << 9
 CACHE: Any = type(cache(int))
 LOCK: Any = type(threading.Lock())
 
-_CONTENTS: dict[type, Callable[[Any], Any]] = {
+CONTENTS: dict[type, Callable[[Any], Any]] = {
     object: lambda value: None,
     int: int.__repr__,
     float: float.__repr__,
@@ -71,7 +71,7 @@ _CONTENTS: dict[type, Callable[[Any], Any]] = {
 }
 """Extracts an object's state besides its attributes, by its C base class."""
 
-_WRAPPERS = {
+WRAPPERS = {
     *("dict_keys", "dict_values", "dict_items", "odict_keys", "odict_values", "odict_items", "mappingproxy"),
     *("coroutine_wrapper", "async_generator_asend"),
 }
@@ -135,11 +135,11 @@ class Snapshot:
     def _contents(self, base: Any, value: Any) -> Hashable:
         if base is set or base is frozenset:
             return self._elements(list(base.__iter__(value)))
-        if base in _CONTENTS:
-            return self.freeze(_CONTENTS[base](value))
+        if base in CONTENTS:
+            return self.freeze(CONTENTS[base](value))
         if issubclass(base, BaseException):
             return self.freeze((value.args, value.__cause__))
-        if base.__module__ == "builtins" and base.__name__ in _WRAPPERS:
+        if base.__module__ == "builtins" and base.__name__ in WRAPPERS:
             return self.freeze(tuple(gc.get_referents(value)))
         if base.__module__.partition(".")[0] == "greenlet":
             return self.freeze(blocked_frames(value))

@@ -11,6 +11,7 @@ from itertools import accumulate
 from typing import Any, NamedTuple
 
 from conclave.actors.actor import Actors
+from conclave.actors.config import is_program
 from conclave.actors.growth import describe_growth
 from conclave.actors.local import LocalState, MoveOutcome
 from conclave.actors.numbering import LookupKind, Numbering, alternatives
@@ -60,7 +61,8 @@ class Tables:
         self._ticks = self.behavior.config.values["last_tick"] + 1
         self.ways = max(*shape.max_outcomes, 1)
         payloads, outcomes = max(shape.messages, shape.timers), self.ways * max(shape.draws)
-        self.radices = Radices(self._ticks + 1 if clocks else 1, masks, payloads, size, outcomes, len(LookupKind))
+        readings = shape.ticks + 1 if self.behavior.config.world else self._ticks + 1 if clocks else 1
+        self.radices = Radices(readings, masks, payloads, size, outcomes, len(LookupKind))
         if shape.states * math.prod(self.radices) > 1 << WORD_BITS or 2 * state_bits > WORD_BITS:
             raise UsageError("these actors have too many states and messages to number their steps: use fewer nodes")
         first = TICKS + shape.timers
@@ -98,6 +100,8 @@ class Tables:
         payloads: Any = {EventKind.MESSAGE: numbering.messages, EventKind.TIMEOUT: numbering.timers}
         local = numbering.states[key]
         now = self._ticks - left if Clock.clock in local.timers and lookup is not LookupKind.CRASH else 0
+        if self.behavior.config.world and lookup is not LookupKind.CRASH:
+            now = local.machine.span - left
         event = ActorEvent(lookup.kind, payloads.get(lookup.kind, [None])[payload], sender, suspected, now)
         outcomes = numbering.outcomes(local, lookup, event)
         draw, way = divmod(choice, self.ways)
@@ -180,12 +184,18 @@ def predicate_of(function: Any, owner: type, is_party: bool, combine: Callable[[
     """Wrap a property in any of its signatures. One that takes ``self`` applies to each running actor of its class."""
     names = list(inspect.signature(function).parameters)
 
+    def version(actor: Any) -> Any:
+        is_own = actor is not None and is_program(owner)
+        return actor._runtime.version_of(function, names != ["self"]) if is_own else function
+
     def predicate(actors: Actors) -> list[bool]:
+        subjects: Any = actors
+        if is_party:
+            subjects = [actor for actor in actors.everybody() if actor._runtime.config.classes[actor.me] is owner]
         if names[:1] == ["self"]:
-            subjects = [actor for actor in actors.everybody() if type(actor) is owner] if is_party else actors
-            results = [function(*(actor, actors)[: len(names)]) for actor in subjects]
+            results = [version(actor)(*(actor, actors)[: len(names)]) for actor in subjects]
         else:
-            results = [function(owner, actors) if len(names) == 2 else function(actors)]
+            results = [version(next(iter(subjects), None))(*(owner, actors)[-len(names) :])]
         truths = [truth_of(result, function) for result in results]
         if any(result is None for result in results):
             raise ModelFault(f"{function.__name__} returns None, not a truth value", position_of(function))

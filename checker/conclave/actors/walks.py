@@ -10,12 +10,15 @@ from collections.abc import Hashable, Iterator, Sequence
 from random import Random
 
 from conclave.actors.actor import overrides
+from conclave.actors.config import is_program
 from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, Clock, EventKind, InternedMessage
+from conclave.actors.programs.packets import Alarm, Reset, Segment
 from conclave.language.network import ANY
 
 _FAULT_PROBABILITY = 0.04
 """Per step and kind of fault, while its budget lasts."""
+_STOPWATCH = object()
 
 
 class ActorWalk:
@@ -27,6 +30,7 @@ class ActorWalk:
         self._budgets = {name: values[name] for name in ("crashes", "restarts", "losses", "duplicates", "delays")}
         self._links: defaultdict[tuple[int, int], list[InternedMessage]] = defaultdict(list)
         self._ticks: dict[tuple[int, Hashable], int] = {}
+        self._ticks |= {(local.me, _STOPWATCH): local.machine.span for local in initial if behavior.config.world}
         self._down: set[int] = set()
         self._speeds = [random.choice((1, 1, 6, 40)) for _ in initial]  # messages pile up before a slow actor
         self.longest = 0
@@ -40,7 +44,13 @@ class ActorWalk:
                 continue
             me, event = scheduled
             local = self._states[me]
-            if event.kind is not EventKind.CRASH:
+            if event.kind is not EventKind.CRASH and self._behavior.config.world:
+                closed = (j for j, peer in enumerate(self._states) if not peer.machine.listens and j != me)
+                now = local.machine.span - self._ticks[me, _STOPWATCH]
+                if self._is_absolute(me) and now == local.machine.span:
+                    return
+                event = event._replace(suspected=sum(1 << j for j in closed), now=now)
+            elif event.kind is not EventKind.CRASH:
                 now = self._values["last_tick"] + 1 - self._ticks[me, Clock.clock] if Clock.clock in local.timers else 0
                 event = event._replace(suspected=sum(1 << j for j in self._down - {me}), now=now)
             step = self._behavior.step(local, event)
@@ -63,7 +73,7 @@ class ActorWalk:
             return self._random.choice(up), ActorEvent(EventKind.CRASH)
         if self._down and self._try_fault("restarts", 5 * _FAULT_PROBABILITY):
             self._down.remove(self._random.choice(sorted(self._down)))
-        if links := [link for link in self._links.values() if link]:
+        if links := [link for link in self._links.values() if link and not _is_reliable(link[0])]:
             link = self._random.choice(links)
             if self._try_fault("duplicates"):
                 link.insert(0, link[0])
@@ -84,12 +94,15 @@ class ActorWalk:
         arrivals = []
         for (source, target), link in self._links.items():
             if link and self._states[target].is_running:
-                message = self._random.choice(link) if self._values["order"] is ANY else link[0]
+                is_reordered = self._values["order"] is ANY and not any(map(_is_reliable, link))
+                message = self._random.choice(link) if is_reordered else link[0]
                 arrivals.append((target, ActorEvent(EventKind.MESSAGE, message, source)))
         may_tick = not urgent and any(self._ticks.values()) and (not arrivals or self._try_fault("delays", 0.2))
         events = urgent + arrivals + untimed
         if may_tick and (not events or self._random.random() < 0.7):
-            self._ticks = {timer: max(left - 1, 0) for timer, left in self._ticks.items()}
+            alarms = (left for (_, timer), left in self._ticks.items() if left and timer is Alarm.wait)
+            passed = 1 if events else min(alarms, default=1)  # programs may wait for hundreds of ticks
+            self._ticks = {timer: max(left - passed, 0) for timer, left in self._ticks.items()}
         elif events:
             [(me, event)] = self._random.choices(events, [self._speeds[me] for me, _ in events])
             if isinstance(event.payload, InternedMessage):
@@ -109,6 +122,8 @@ class ActorWalk:
         me, capacity = after.me, self._values["room"]
         self._states[me] = after
         self._ticks |= {(me, timer): left for timer, left in outcome.ticks}
+        if self._behavior.config.world and not self._is_absolute(me):
+            self._ticks[me, _STOPWATCH] = after.machine.span
         for target, message in outcome.sent:
             if target not in self._down:
                 link = self._links[me, target]
@@ -118,7 +133,18 @@ class ActorWalk:
                 self.longest = max(self.longest, len(link))
         if not after.is_running:
             self._down.add(me)
-            self._ticks = {timer: left for timer, left in self._ticks.items() if timer[0] != me}
-            for source in range(len(self._states)):
+            self._ticks = {timer: left for timer, left in self._ticks.items() if timer[0] != me or _STOPWATCH in timer}
+            for source, peer in enumerate(self._states):
                 self._links.pop((source, me), None)
+                if peer.is_running and (
+                    peer.machine.peers >> me & 1 or any(map(_is_reliable, self._links[me, source]))
+                ):
+                    self._links[me, source].append(self._behavior.no_message)
         return True
+
+    def _is_absolute(self, me: int) -> bool:
+        return bool(self._behavior.config.world.is_absolute) and is_program(self._behavior.config.classes[me])
+
+
+def _is_reliable(message: InternedMessage) -> bool:
+    return isinstance(message.value, Segment | Reset)

@@ -1,6 +1,7 @@
 """The public names of the package ``conclave``."""
 
 from conclave.actors.actor import Actor
+from conclave.actors.programs.program import Program
 from conclave.command.api import assert_holds, check, conformance, explore, replay
 from conclave.language.clocks import Clocks
 from conclave.language.coordination import Coordination
@@ -95,6 +96,7 @@ __all__ = [
     "Param",
     "Party",
     "Permutations",
+    "Program",
     "Range",
     "Record",
     "Set",

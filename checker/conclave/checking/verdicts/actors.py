@@ -21,6 +21,7 @@ from conclave.actors.model import ActorSystem
 from conclave.actors.predicates import always_none_error
 from conclave.actors.process import REQUEST_NUMBERS
 from conclave.actors.replay import confirm
+from conclave.actors.sandbox import Retuned
 from conclave.actors.tables import TABLES
 from conclave.actors.unreached import unreached_lines
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
@@ -54,6 +55,15 @@ _INTERRUPT_GRACE_SECONDS = 1.0
 
 def check_actors(request: Request, engine: str) -> Run:
     """Check an actor system. Raise ``UsageError`` if the engine cannot call Python."""
+    while True:
+        try:
+            return _check(request, engine)
+        except Retuned:
+            assert isinstance(request.model, ActorSystem)
+            request = replace(request, model=rebind(request.model))
+
+
+def _check(request: Request, engine: str) -> Run:
     search = partial(search_or_simulate, search=_search) if engine == AUTO else partial(_search, engine=engine)
     engine = EXPLORER if engine == AUTO else engine
     _reject_unsupported(request, engine)
@@ -80,7 +90,7 @@ def check_actors(request: Request, engine: str) -> Run:
         result = replace(result, unreached=unreached_lines(behavior, has_faults))
     for message in model._tables.numbering.messages:
         behavior.portability.check("send", [0, message.value])
-    result = replace(result, notes=(*result.notes, *behavior.portability.notes()))
+    result = replace(result, notes=(*result.notes, *(() if behavior.config.world else behavior.portability.notes())))
     return _reword_reasons(_audit(request, result))
 
 
@@ -233,7 +243,7 @@ def _reword_reasons(result: Run) -> Run:
     def reason(verdict: Verdict) -> str:
         if verdict.exceeded == TABLES.name:
             return growth or "the actors keep sending new messages and setting new timers; bound them with is_within"
-        if verdict.exceeded == "net":
+        if verdict.exceeded in ("net", "tcp"):
             return "messages pile up on a link. Bound the links with room=2"
         return verdict.reason
 

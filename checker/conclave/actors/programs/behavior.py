@@ -1,0 +1,200 @@
+"""The local transition systems of programs and servers.
+
+A state is restored by repeating the moves that first reached it, in fresh modules. To spare most of that, a process
+that has just entered a state is kept for the first step from there.
+"""
+
+from __future__ import annotations
+
+import inspect
+import math
+import os
+import sys
+from collections.abc import Callable, Hashable, Iterator, Sequence
+from contextlib import nullcontext
+from copy import deepcopy
+from dataclasses import replace
+from typing import Any
+
+from conclave.actors.actor import HANDLERS, election_view, overrides
+from conclave.actors.config import ActorConfig
+from conclave.actors.formatting import format_value
+from conclave.actors.frames import UnreadableState
+from conclave.actors.local import Behavior, EventOutcomes, LocalState, MoveOutcome
+from conclave.actors.process import ActorEvent, CheckedProcess, InternedMessage
+from conclave.actors.programs.machine import Machine, Unshown
+from conclave.actors.programs.modules import Modules
+from conclave.actors.programs.packets import Reset
+from conclave.actors.programs.process import ProgramProcess, ServerProcess, as_guest
+from conclave.actors.programs.program import Program
+from conclave.actors.programs.server import Server
+from conclave.actors.programs.world import World
+from conclave.actors.sandbox import capture_output
+from conclave.base.errors import ModelMistake
+from conclave.language.mistakes import raise_all
+from conclave.language.source_positions import class_position, position_of
+from conclave.language.tables import ROW_LOCK
+
+_SPARES = 200
+
+
+class ProgramBehavior(Behavior):
+    depth_factor = 5
+
+    def __init__(self, config: ActorConfig, may_crash: Sequence[bool], modules: Modules | None = None) -> None:
+        programs = [cls for cls in dict.fromkeys(config.classes) if issubclass(cls, Program)]
+        raise_all(mistake for cls in programs for mistake in _mistakes(cls))
+        config = replace(config, world=config.world or World(config.values))
+        self.world: World = config.world
+        self._modules = modules or Modules(_search_path(programs), [name for cls in programs for name in cls.harmless])
+        self._version = self.world.version
+        self._spares: dict[LocalState, ProgramProcess] = {}
+        self._schedules: set[Hashable] = set()
+        super().__init__(config, may_crash)
+        self.tracer.is_complete, self.last_tick = False, math.inf
+        self.no_message = InternedMessage(Reset())
+
+    def renewed(self) -> ProgramBehavior:
+        """Return this behavior, or one without any steps if the world has been retuned."""
+        if self._version == self.world.version:
+            return self
+        for process in self._spares.values():
+            process.close()
+        return ProgramBehavior(self.config, self.may_crash, self._modules)
+
+    def anew(self) -> Behavior:
+        return ProgramBehavior(replace(self.config, world=deepcopy(self.world)), self.may_crash, self._modules)
+
+    def new_process(self, me: int) -> CheckedProcess:
+        cls = self.config.classes[me]
+        if issubclass(cls, Program):
+            return ProgramProcess(self.config, me, self._modules)
+        return (ServerProcess if issubclass(cls, Server) else CheckedProcess)(self.config, me)
+
+    def _without_environment(self, event: ActorEvent) -> ActorEvent:
+        return event._replace(suspected=0)
+
+    def _execute(self, local: LocalState, event: ActorEvent, output: Any) -> EventOutcomes:
+        self._schedules = set()
+        step = super()._execute(local, event, output)
+        distinct: dict[Hashable, MoveOutcome] = {}
+        for outcome in step.outcomes:  # most orders of threads end alike
+            is_drawn = outcome.move if outcome.draws else None
+            distinct.setdefault((outcome.after, outcome.sent, outcome.ticks, str(outcome.failure), is_drawn), outcome)
+        return step._replace(outcomes=tuple(distinct.values()))
+
+    def _restore(self, local: LocalState) -> CheckedProcess:
+        process: Any = self._spares.pop(local, None)
+        if process is not None and not process.machine.is_resumable:
+            process.close()
+            process = None
+        process = process or super()._restore(local)
+        process.schedules = self._schedules
+        return process  # type: ignore[no-any-return]
+
+    def _release(self, process: CheckedProcess, after: LocalState | None) -> None:
+        if not isinstance(process, ProgramProcess) or after is None or after in self._spares or not after.is_running:
+            process.close()
+            return
+        self._spares[after] = process
+        if len(self._spares) > _SPARES:
+            self._spares.pop(next(iter(self._spares))).close()
+
+    def _shown_choices(self, process: CheckedProcess) -> list[str]:
+        return [f"chooses {format_value(options[k])}" for k, options in process.chosen if options[k] is not Unshown]
+
+    def _observe(self, process: CheckedProcess) -> bool:
+        with process.entered() if isinstance(process, ProgramProcess) else nullcontext():
+            return super()._observe(process)
+
+    def _view(self, process: CheckedProcess) -> tuple[Any, Any, bool]:
+        if not isinstance(process, ProgramProcess):
+            return super()._view(process)
+        process.view = process.view or _timed_view(process)
+        return process.view
+
+    def is_absolute(self, me: int) -> bool:
+        return self.world.is_absolute and issubclass(self.config.classes[me], Program)
+
+    def view_after(self, local: LocalState, ticks: int) -> tuple[Any, Any, bool]:
+        """Return what the properties of an election read of a program some ticks after its last step."""
+        process = self.live(local)
+        if not isinstance(process, ProgramProcess) or not local.is_running:
+            return local.leader, local.term, local.is_rightful
+        now = process.machine.now
+        process.machine.now = ticks * self.world.tick + (0 if self.world.is_absolute else now)
+        try:
+            view: tuple[Any, Any, bool] = self.call_predicate(_timed_view, process)
+            return view
+        finally:
+            process.machine.now = now
+
+    def call_predicate(self, function: Callable[..., Any], *arguments: Any) -> Any:
+        def call() -> Any:
+            with as_guest(Machine(None, self.world)):
+                return function(*arguments)
+
+        return super().call_predicate(call)
+
+    def parts(self, local: LocalState) -> dict[str, str]:
+        if local not in self._parts and issubclass(self.config.classes[local.me], Program):
+            with ROW_LOCK, capture_output():
+                process: Any = self.replay(local)
+                with process.entered():
+                    process.machine.is_quiet = process.shows_leader = True
+                    self._parts[local] = _format_program(process)
+                process.close()
+        return super().parts(local)
+
+    def _unreadable_error(self, process: CheckedProcess, error: UnreadableState | RecursionError) -> ModelMistake:
+        if not isinstance(process, ProgramProcess) or not isinstance(error, UnreadableState):
+            return super()._unreadable_error(process, error)
+        if error.position is not None:
+            return ModelMistake(
+                f"the program waits in {error.description}", "wait in a function of a module", error.position
+            )
+        remedy = 'use an object in Python; if it affects nothing, name its variable: harmless = ("name",)'
+        return ModelMistake(
+            f"the program holds {error.description}", remedy, class_position(self.config.classes[process.me])
+        )
+
+
+def _timed_view(process: ProgramProcess) -> tuple[Any, Any, bool]:
+    with process.entered():
+        process.shows_leader = True
+        try:
+            return election_view(process.actor)
+        finally:
+            process.shows_leader = False
+
+
+def _format_program(process: Any) -> dict[str, str]:
+    parts = {name: format_value(value, 2) for name, value in process.variables().items()}
+    return parts | {name: f"line {position.line}" for name, position in process.waits()}
+
+
+def _search_path(programs: Sequence[type[Program]]) -> list[str]:
+    """Return the directories of the classes' files, and those from which their packages are imported."""
+    path = []
+    for cls in programs:
+        path.append(home := os.path.dirname(inspect.getfile(cls)))
+        for _ in range(cls.__module__.count(".")):
+            home = os.path.dirname(home)
+        path.append(home)
+    return list(dict.fromkeys(path))
+
+
+def _mistakes(cls: type[Program]) -> Iterator[ModelMistake]:
+    place, file = class_position(cls), getattr(sys.modules.get(cls.__module__), "__file__", None)
+    if file is None or "<locals>" in cls.__qualname__:
+        yield ModelMistake(f"no process can import {cls.__name__}", "define it at the top level of a file", place)
+    elif (cls.script is None) == (cls.main is Program.main):
+        problem = f"{cls.__name__} has {'neither a script nor' if cls.script is None else 'both a script and'} a main"
+        yield ModelMistake(problem, 'write either script = "node.py" or def main(self)', place)
+    elif cls.script is not None and not os.path.isfile(script := os.path.join(os.path.dirname(file), cls.script)):
+        yield ModelMistake(f"there is no script {script}", "give its path relative to this file", place)
+    for name in (*HANDLERS, "state"):
+        if overrides(cls, name) and inspect.isfunction(getattr(cls, name)):
+            yield ModelMistake(
+                f"nothing calls {name} of a Program", "use main, or derive from Actor", position_of(getattr(cls, name))
+            )

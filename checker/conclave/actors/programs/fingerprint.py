@@ -1,0 +1,337 @@
+"""Identifies a waiting process: a digest of all that its threads, its modules and its kernel can reach.
+
+Objects are numbered in the order of a walk, so that addresses do not matter and aliasing does. What all processes share
+is named by its ``id``; the journal lists what a process has changed in it.
+"""
+
+from __future__ import annotations
+
+import dis
+import gc
+import hashlib
+import inspect
+import marshal
+import sys
+import weakref
+from collections import OrderedDict, defaultdict, deque
+from collections.abc import Callable, Collection, Container, Iterable, Sequence
+from contextvars import Context, ContextVar
+from functools import cache
+from itertools import chain
+from types import (
+    AsyncGeneratorType,
+    CodeType,
+    CoroutineType,
+    FrameType,
+    FunctionType,
+    GeneratorType,
+    MethodType,
+    ModuleType,
+    TracebackType,
+)
+from typing import Any
+
+from conclave.actors.frames import UnreadableState
+from conclave.actors.programs.clock import NANOSECONDS, Instant
+from conclave.actors.programs.machine import Machine, Thread, frames_of, position_in
+from conclave.actors.programs.rewriting import HIDDEN
+from conclave.actors.snapshot import CONTENTS, WRAPPERS, layout
+from conclave.language.source_positions import is_checker_file
+
+PLAIN = {int, str, bytes, float, bool, type(None)}
+_VALUES = {tuple, frozenset, MethodType, range, slice, complex, type(len)}
+"""Immutable, so that it does not matter whether two references lead to the same one."""
+_IRRELEVANT = {
+    "__annotations__",
+    "__dataclass_fields__",
+    "__dict__",
+    "__doc__",
+    "__slotnames__",
+    "__weakref__",
+    "_abc_impl",
+}
+_DEVICES = tuple(
+    f"{__package__}.{name}"
+    for name in ("clock", "entropy", "files", "network", "rewriting", "sockets", "threads", "library")
+)
+_OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
+_DESCRIPTORS = (
+    "getset_descriptor",
+    "member_descriptor",
+    "method_descriptor",
+    "wrapper_descriptor",
+    "classmethod_descriptor",
+)
+_HEAP_TYPE = 1 << 9
+_host_layout = cache(layout.__wrapped__)
+_codes: dict[tuple[CodeType, str], int] = {}
+
+Parts = tuple[Any, Sequence[Any]]
+"""A label of plain data, and the objects that the state of an object consists of."""
+
+
+def is_guest(namespace: dict[str, Any]) -> bool:
+    """Return whether a module's globals belong to a program, and not to the checker's Python."""
+    names = namespace.get("__builtins__")
+    return type(names) is dict and f"{HIDDEN}is_alive" in names
+
+
+def is_host_class(cls: type) -> bool:
+    owner: Any = sys.modules.get(cls.__module__)
+    for name in cls.__qualname__.split("."):
+        owner = getattr(owner, "__dict__", {}).get(name)
+    return owner is cls or not cls.__flags__ & _HEAP_TYPE or bool(cls.__flags__ & 1 << 8)
+
+
+def variables_of(frame: FrameType) -> dict[str, Any]:
+    """Return the variables of a frame. Up to Python 3.12, it would keep the copy, and so close a socket too late."""
+    live = frame.f_locals
+    variables = dict(live) if live is not frame.f_globals else {}
+    if type(live) is dict and frame.f_code.co_flags & inspect.CO_OPTIMIZED:
+        live.clear()
+    return variables
+
+
+@cache
+def _instructions(code: CodeType) -> dict[int, int]:
+    """Map each offset to its instruction, which is the same however the interpreter has specialized a call."""
+    starts = {op.offset: op.opname for op in dis.get_instructions(code)}
+    numbers, number = {}, 0
+    for offset in range(-2, len(code.co_code), 2):
+        number += offset in starts and not (starts[offset] == "CALL" and "PRECALL" in dis.opmap)
+        numbers[offset] = number
+    return numbers | {-1: 0}
+
+
+def _code(code: CodeType) -> int:
+    """Return a number for the code. Generated code is compiled anew in each process."""
+    return _codes.setdefault((code, code.co_filename), -len(_codes)) if code.co_filename[0] == "<" else id(code)
+
+
+class Reader:
+    """Takes objects apart."""
+
+    def __init__(self) -> None:
+        self._layouts: dict[type, tuple[type, bool, tuple[Any, ...]]] = {}
+
+    def layout(self, cls: type) -> tuple[type, bool, tuple[Any, ...]]:
+        if cls not in self._layouts:
+            self._layouts[cls] = (_host_layout if is_host_class(cls) else layout.__wrapped__)(cls)
+        return self._layouts[cls]
+
+    def parts(self, value: Any) -> Parts:
+        cls = type(value)
+        if cls in _PARTS:
+            return _PARTS[cls](value)
+        if issubclass(cls, type):
+            members = [item for item in vars(value).items() if item[0] not in _IRRELEVANT]
+            parts = (cls, value.__bases__, *chain.from_iterable(members))
+            return (id(value), ()) if is_host_class(value) else (value.__qualname__, parts)
+        if issubclass(cls, ModuleType):
+            return ("module", [vars(value)]) if is_guest(vars(value)) else (id(value), ())
+        if cls.__module__ in ("typing", "_typing") or cls.__name__ in ("GenericAlias", "UnionType", *_DESCRIPTORS):
+            return repr(value), ()
+        if cls.__module__.startswith(_OPAQUE) and cls.__module__ not in _DEVICES and is_host_class(cls):
+            return cls.__name__, ()
+        base, _, slots = self.layout(cls)
+        members = [cls, object.__getattribute__(value, "__dict__")] if cls.__dictoffset__ else [cls]
+        for slot in slots:
+            try:
+                members.append(slot.__get__(value))
+            except AttributeError:
+                members.append(Ellipsis)
+        return "object", members if base is object else [*members, *self._contents(base, value)]
+
+    def _contents(self, base: Any, value: Any) -> Iterable[Any]:
+        if base in (dict, OrderedDict, defaultdict):
+            return *chain.from_iterable(base.items(value)), getattr(
+                value, "default_factory", None
+            ) if base is defaultdict else 0
+        if base in (set, frozenset):
+            return [frozenset(base.__iter__(value))]
+        if issubclass(base, weakref.ref):
+            return ()
+        if base in CONTENTS:
+            return [CONTENTS[base](value)]
+        if issubclass(base, BaseException):
+            return value.args, value.__cause__, value.__context__, getattr(value, "errno", None)
+        if base.__name__ in (*WRAPPERS, "async_generator_athrow", "_tuplegetter"):
+            return gc.get_referents(value)
+        try:
+            reduced = base.__reduce_ex__(value, 4)
+        except Exception:
+            raise UnreadableState(f"a {type(value).__name__}, whose state cannot be read") from None
+        return [reduced] if type(reduced) is str else [*reduced[1:3], *(tuple(items or ()) for items in reduced[3:5])]
+
+
+def _function(value: FunctionType) -> Parts:
+    namespace = value.__globals__ if is_guest(value.__globals__) else None
+    return _code(value.__code__), (
+        namespace,
+        value.__defaults__,
+        value.__kwdefaults__,
+        value.__closure__,
+        vars(value) or 0,
+    )
+
+
+def _frame(frame: FrameType) -> Parts:
+    code, variables = frame.f_code, variables_of(frame)
+    is_generated = code.co_filename == "<string>" and code.co_name == "__init__"  # by dataclasses: nothing is pending
+    if (
+        f"{HIDDEN}rewritten" not in frame.f_globals
+        or code.co_filename[0] == "<"
+        or not code.co_flags & inspect.CO_OPTIMIZED
+    ):
+        is_module = frame.f_locals is frame.f_globals and f"{HIDDEN}rewritten" in frame.f_globals
+        if not (is_generated or is_checker_file(code.co_filename) or (is_module and code.co_filename[0] != "<")):
+            place = position_in(frames_of(frame))
+            raise UnreadableState(f"{code.co_name} of {code.co_filename}, whose pending values cannot be read", place)
+    namespace = frame.f_globals if is_guest(frame.f_globals) else None
+    return (_code(code), _instructions(code)[frame.f_lasti], *variables), (namespace, *variables.values())
+
+
+def _is_weak(value: Any) -> bool:
+    return issubclass(type(value), weakref.ref)
+
+
+def _context(context: Context) -> Parts:
+    return "context", [*chain.from_iterable(sorted(context.items(), key=lambda item: item[0].name))]
+
+
+def _view(view: memoryview) -> Parts:
+    try:
+        return "view", (view.obj, view.tobytes())
+    except ValueError:  # it is released
+        return "view", ()
+
+
+_PARTS: dict[type, Callable[[Any], Parts]] = {
+    tuple: lambda value: ("tuple", value),
+    list: lambda value: ("list", value),
+    dict: lambda value: ("dict", [*value, *value.values()]),
+    set: lambda value: ("set", [*value]),
+    frozenset: lambda value: ("frozenset", [*value]),
+    deque: lambda value: ("deque", [value.maxlen, *value]),
+    bytearray: lambda value: ("bytearray", [bytes(value)]),
+    memoryview: _view,
+    complex: lambda value: ("complex", (value.real, value.imag)),
+    type(Ellipsis): lambda value: ("...", ()),
+    TracebackType: lambda value: ("traceback", ()),
+    CodeType: lambda value: (("code", _code(value)), ()),
+    FunctionType: _function,
+    MethodType: lambda value: ("method", (value.__func__, value.__self__)),
+    FrameType: _frame,
+    GeneratorType: lambda value: ("generator", (value.gi_frame, None if value.gi_running else value.gi_yieldfrom)),
+    CoroutineType: lambda value: ("coroutine", (value.cr_frame, None if value.cr_running else value.cr_await)),
+    AsyncGeneratorType: lambda value: ("async generator", (value.ag_frame, value.ag_await)),
+    Context: _context,
+    ContextVar: lambda value: ("context variable", [value.name]),
+}
+
+
+class Fingerprint(Reader):
+    """One walk. ``ignored`` are names of globals and attributes that the user calls harmless."""
+
+    def __init__(self, shared: Container[int], machine: Machine, ignored: Collection[str] = ()) -> None:
+        super().__init__()
+        self._shared, self._machine, self._ignored = shared, machine, ignored
+        self._now = 0 if machine.world.is_absolute else machine.now
+        self.tokens: list[Any] = []
+        self.seen: dict[int, tuple[int, Any]] = {}
+        self.span = 0
+        """The ticks after which all deadlines are over and all points in time are forgotten."""
+        self._old: list[int] = []
+        self._deferred: list[tuple[int, bool, list[tuple[Any, ...]]]] = []
+        """Entries of sets and weak collections, which wait until it is known what else is reachable."""
+
+    def digest(self, roots: Sequence[Any], changes: Iterable[Any]) -> bytes:
+        """Walk from the roots, and from the changes of shared collections."""
+        for collection, removed, entries in changes:
+            kept = [entry for entry in entries if type(entry[0]) is not str or entry[0] not in self._ignored]
+            self._deferred.append((-id(collection), isinstance(collection, set), [*((key,) for key in removed), *kept]))
+        self._walk([*roots])
+        while self._deferred:
+            is_strong = (not any(map(_is_weak, chain(*entries))) for _, _, entries in self._deferred)
+            self._resolve(*self._deferred.pop(next((k for k, strong in enumerate(is_strong) if strong), 0)))
+        ranks = sorted(set(self._old))
+        self.tokens.append([ranks.index(value) for value in self._old])
+        return hashlib.blake2b(marshal.dumps(self.tokens, 2), digest_size=32).digest()
+
+    def _walk(self, queue: list[Any]) -> None:
+        emit, seen, shared = self.tokens.append, self.seen, self._shared
+        for value in queue:  # the list grows during the loop
+            cls = type(value)
+            if cls in PLAIN:
+                emit(value)
+            elif cls is Instant:
+                emit(self._instant(value))
+            elif (key := id(value)) in seen:
+                emit((seen[key][0],))
+            elif key in shared and cls not in _VALUES:
+                emit([key])
+            else:
+                if cls not in _VALUES:
+                    seen[key] = len(seen), value
+                label, members = self._own_parts(cls, value)
+                emit((label, len(members)))
+                queue += members
+
+    def _own_parts(self, cls: type, value: Any) -> Parts:
+        if cls is Thread:
+            left = None if value.deadline is None else value.deadline - self._now
+            self.span = max(self.span, (left or 0) // self._machine.world.tick)
+            frames, context = frames_of(value.greenlet.gr_frame), value.greenlet.gr_context
+            return (value.ident, value.is_daemon, left and max(left, 0)), (*frames, context or None, value.is_ready)
+        if cls is dict and value:
+            if any(map(_is_weak, next(reversed(value.items())))):
+                return self._defer(False, list(value.items()))
+            if self._ignored:
+                return self.parts(
+                    {k: item for k, item in value.items() if type(k) is not str or k not in self._ignored}
+                )
+        if cls is dict and not value:
+            return "entries", ()
+        if cls is set or cls is frozenset:
+            if all(type(member) in PLAIN for member in value):
+                return "set", sorted(value, key=repr)
+            return self._defer(True, [(member,) for member in value])
+        if issubclass(cls, weakref.ref):
+            return self._defer(False, [(value,)])
+        return self.parts(value)
+
+    def _defer(self, is_set: bool, entries: list[tuple[Any, ...]]) -> Parts:
+        self._deferred.append((len(self.tokens), is_set, entries))
+        return "set" if is_set else "entries", ()
+
+    def _resolve(self, place: int, is_set: bool, entries: list[tuple[Any, ...]]) -> None:
+        """Walk entries. What only weak references reach may be collected at any time, and counts as gone."""
+        alive = []
+        for entry in entries:
+            targets = [part() if _is_weak(part) else part for part in entry]
+            weak = (id(target) for target, part in zip(targets, entry, strict=True) if target is not part)
+            if all(key != id(None) and (key in self.seen or key in self._shared) for key in weak):
+                alive.append(tuple(targets))
+        if alive:
+            self.tokens.append((place, len(alive), None))
+            self._walk(sorted(alive, key=self._trial) if is_set and len(alive) > 1 else alive)
+
+    def _trial(self, entry: Any) -> bytes:
+        """Return the tokens that an entry would add, by which equal sets are sorted alike."""
+        tokens, seen, deferred, old = len(self.tokens), len(self.seen), len(self._deferred), len(self._old)
+        self._walk([entry])
+        trial = marshal.dumps(self.tokens[tokens:], 2)
+        del self.tokens[tokens:], self._deferred[deferred:], self._old[old:]
+        while len(self.seen) > seen:
+            self.seen.popitem()
+        return trial
+
+    def _instant(self, instant: Instant) -> Any:
+        machine = self._machine
+        (value, is_blurred), is_current = instant.known(machine), instant.read == machine.now
+        offset = value - machine.now * NANOSECONDS
+        if value > instant.value:
+            self._old += [] if instant.is_blurred else [instant.value]
+            return "forgotten", instant.epoch, instant.is_blurred
+        self.span = max(self.span, 1, (offset // NANOSECONDS + machine.world.memory) // machine.world.tick + 1)
+        return "instant", instant.epoch, offset, is_blurred, is_current

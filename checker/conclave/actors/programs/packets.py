@@ -1,0 +1,43 @@
+"""What programs and servers send each other, and the name of their timer."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import Enum
+
+
+class Alarm(Enum):
+    """Names the timer of a process's earliest deadline."""
+
+    wait = 0
+
+
+@dataclass(frozen=True)
+class Datagram:
+    """A UDP datagram for ``port``."""
+
+    data: bytes
+    port: int
+    origin: tuple[str, int]
+
+
+@dataclass(frozen=True)
+class Segment:
+    """What one step does on a TCP connection, which its client numbers.
+
+    opens: the port, if the connection is new.
+    ends: the sender writes no more.
+    closes: the sender neither writes nor reads any more. The client reuses the number once the server has closed.
+    """
+
+    number: int
+    from_client: bool
+    data: bytes = b""
+    opens: int | None = None
+    ends: bool = False
+    closes: bool = False
+
+
+@dataclass(frozen=True)
+class Reset:
+    """All connections with the sender have broken, in a crash or a partition."""

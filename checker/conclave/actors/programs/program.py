@@ -1,0 +1,36 @@
+"""The public base class ``Program``."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any, ClassVar
+
+from conclave.actors.actor import Actor
+
+
+class Program(Actor):
+    """A node that is an unmodified program: with threads, sockets, ``asyncio``, files and clocks, all of them virtual.
+
+    Name a ``script``, or write ``def main(self)`` or ``async def main(self)``. Each process has its own modules, fresh
+    after a restart. A step runs from one event until all threads and tasks of the process wait.
+    """
+
+    script: ClassVar[str | None] = None
+    """The file that each process runs as ``__main__``, relative to the file of the class."""
+
+    def arguments(self) -> Iterable[object]:
+        """Return the command line of the script, without its name."""
+        return ()
+
+    def main(self) -> Any:
+        """Start the process, in place of a ``script``. Its threads and tasks go on after the return."""
+
+    @property
+    def globals(self) -> dict[str, Any]:
+        """The global variables of the script in this process."""
+        process: Any = self._runtime
+        variables: dict[str, Any] = process.globals
+        return variables
+
+    def __getattribute__(self, name: str) -> Any:
+        return object.__getattribute__(self, "_runtime").look_at(self, name)

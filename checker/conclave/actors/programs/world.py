@@ -1,0 +1,87 @@
+"""What all processes of a check agree on and Conclave finds out as they run: the tick, the ports, the kind of clock."""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from collections.abc import Mapping
+from typing import Any, NoReturn
+
+from conclave.actors.sandbox import Retuned
+from conclave.base.errors import Position
+
+_HORIZON = range(12, 121)
+"""Limits of the default ``last_tick``."""
+
+
+class World:
+    """Knowledge that only grows. All durations are milliseconds."""
+
+    def __init__(self, values: Mapping[str, Any]) -> None:
+        self._last_tick, self._given_tick = values["last_tick"], values["tick_ms"]
+        self._divisor: int = self._given_tick
+        self._longest = 0
+        self.memory = 0
+        """The age up to which points in time are told apart."""
+        self.is_absolute = False
+        """Whether a program depends on the time of day, and not only on differences."""
+        self.absolute_at: Position | None = None
+        self.features: set[str] = set()
+        """What the programs use of that which costs rules and variables in the model."""
+        self._binders: defaultdict[tuple[str, int], set[tuple[int, str]]] = defaultdict(set)
+        self._looked_up: set[tuple[str, int]] = set()
+        self.assumptions: set[str] = set()
+        """What a verdict assumes of the features that the programs use."""
+        self.version = 0
+
+    @property
+    def tick(self) -> int:
+        return self._divisor or 1000
+
+    @property
+    def horizon(self) -> int:
+        """The number of ticks that an absolute clock shows."""
+        default = min(max(4 * self._longest // self.tick, _HORIZON[0]), _HORIZON[-1])
+        return 1 + int(self._last_tick or default)
+
+    def _retune(self) -> NoReturn:
+        self.version += 1
+        raise Retuned
+
+    def duration(self, milliseconds: int) -> int:
+        """Return a duration as a multiple of the tick, which becomes finer unless it is given."""
+        if self._given_tick:
+            milliseconds += -milliseconds % self.tick
+        divisor, horizon = self._divisor, self.horizon
+        self._divisor, self._longest = math.gcd(divisor, milliseconds), max(self._longest, milliseconds)
+        if divisor != self._divisor or (self.is_absolute and horizon != self.horizon):
+            self._retune()
+        return milliseconds
+
+    def remember(self, more: float | None, position: Position | None) -> NoReturn:
+        """Tell ``more`` of the past apart. None stands for an exact age, which only absolute time always has."""
+        if more is None and self.memory > 2 * max(self._longest, self.tick):
+            self.make_absolute(position)
+        self.memory += max(self.memory, self.tick) if more is None else max(math.ceil(more), 1)
+        self._retune()
+
+    def make_absolute(self, position: Position | None) -> NoReturn:
+        self.is_absolute, self.absolute_at = True, position
+        self._retune()
+
+    def use(self, feature: str) -> None:
+        if feature not in self.features:
+            self.features.add(feature)
+            self._retune()
+
+    def bind(self, protocol: str, port: int, member: int, host: str) -> None:
+        if (member, host) not in self._binders[protocol, port]:
+            self._binders[protocol, port].add((member, host))
+            if (protocol, port) in self._looked_up:
+                self._looked_up.clear()
+                self._retune()
+
+    def binders(self, protocol: str, port: int) -> list[tuple[int, str]]:
+        """Return each process that ever binds a port, with the host that it names."""
+        self._looked_up.add((protocol, port))
+        return sorted(self._binders[protocol, port])
