@@ -146,6 +146,7 @@ VIRTUAL: dict[str, dict[str, Any]] = {
         **dict.fromkeys(("getuid", "geteuid", "getgid", "getppid", "cpu_count"), lambda: 1),
         "_exit": lambda status: of_process().process.exit(status),
         "_have_functions": [],
+        "confstr": lambda name: "",
         "get_terminal_size": lambda *_: os.terminal_size((80, 24)),
         "getpid": lambda: 1000 + of_process().process.me,
         "sched_getaffinity": lambda pid: {0},

@@ -179,7 +179,7 @@ def of_process() -> Machine:
 
 
 def refuse(problem: str, remedy: str) -> NoReturn:
-    current().halt(ModelMistake(problem, remedy, caller()))
+    of_process().halt(ModelMistake(problem, remedy, caller()))
 
 
 def caller() -> Position | None:

@@ -19,7 +19,7 @@ from functools import cache
 from importlib.machinery import BuiltinImporter, FrozenImporter, ModuleSpec, PathFinder
 from importlib.util import resolve_name
 from pathlib import Path
-from types import CodeType, ModuleType
+from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
@@ -55,7 +55,7 @@ class Modules:
             "is_alive": is_alive,
             "fatal": lambda: StepAborted if is_alive() else BaseException,
         }
-        self.builtins = vars(builtins) | library.BUILTINS | {HIDDEN + name: helper for name, helper in helpers.items()}
+        self.builtins = vars(builtins) | _unbound(library.BUILTINS) | {HIDDEN + name: helper for name, helper in helpers.items()}
         self.builtins["__import__"] = self._import
         self.loaded: dict[str, Any] = {}
         self.journal.leave_alone([*vars(builtins).values(), library.CONSOLE])
@@ -137,14 +137,10 @@ class Modules:
 
     def _find(self, name: str, path: Sequence[str]) -> ModuleSpec | None:
         if (name, *path) not in self._specs:
-            others: list[Any] = [
-                finder for finder in sys.meta_path if finder is not FrozenImporter and "pytest" not in repr(finder)
-            ]
+            others = [one for one in sys.meta_path if one is not FrozenImporter and "pytest" not in repr(one)]
+            finders: list[Any] = [BuiltinImporter, PathFinder, *others]
             with using(None):
-                specs = (
-                    finder.find_spec(name, list(path) if "." in name or finder is PathFinder else None)
-                    for finder in (BuiltinImporter, PathFinder, *others)
-                )
+                specs = (one.find_spec(name, [*path] if "." in name or one is PathFinder else None) for one in finders)
                 self._specs[name, *path] = next(filter(None, specs), None)
         return self._specs[name, *path]
 
@@ -237,7 +233,7 @@ class Modules:
                     library.refusal(f"{name.replace('posix', 'os', name == 'posix')}.{key}", *library.REFUSALS[name]),
                 )
         vars(module).update(
-            library.VIRTUAL.get(name, {}), **({"environ": dict(os.environb)} if name == "posix" else {})
+            _unbound(library.VIRTUAL.get(name, {})), **({"environ": dict(os.environb)} if name == "posix" else {})
         )
         return module
 
@@ -249,6 +245,11 @@ class Modules:
         self.loaded["io"].open_code = library.REPLACED["codecs"]["open"]
         twin.BufferedIOBase.register(io.BytesIO)
         twin.TextIOBase.register(io.StringIO)
+
+
+def _unbound(members: dict[str, Any]) -> dict[str, Any]:
+    """Like those in C, these functions must not become methods when a class holds them."""
+    return {name: staticmethod(value) if type(value) is FunctionType else value for name, value in members.items()}
 
 
 def _is_installed(file: str, package: str) -> bool:

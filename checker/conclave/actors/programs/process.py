@@ -391,7 +391,9 @@ class ProgramProcess(VirtualProcess):
         """Return the user's frames of each waiting thread and task, the innermost first."""
         walk = self._walk(())[1]
         stacks = [frames_of(thread.greenlet.gr_frame) for thread in self.machine.threads]
-        coroutines: list[Any] = [value for _, value in walk.seen.values() if type(value) is CoroutineType and value.cr_frame]
+        coroutines: list[Any] = [
+            value for _, value in walk.seen.values() if type(value) is CoroutineType and value.cr_frame
+        ]
         awaited = {id(coroutine.cr_await) for coroutine in coroutines}
         for link in (coroutine for coroutine in coroutines if id(coroutine) not in awaited):
             stacks.append([])
