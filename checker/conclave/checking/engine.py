@@ -38,14 +38,14 @@ class PortfolioRole:
 
     trial_seconds: how long it may work at first without showing progress.
     memory_share: the share of the memory that it may use until the explorer needs that.
-    start_seconds: the explorer's head start. Most checks end within it.
+    start_seconds: the explorer's head start, from the start of its search. Most checks end within it.
     max_idle_seconds: it never works longer than this without showing progress.
     outlasts_search: whether it is still of use when the explorer has all states.
     """
 
     trial_seconds: float
     memory_share: float
-    start_seconds: float = 3.0
+    start_seconds: float = 2.5
     max_idle_seconds: float = math.inf
     outlasts_search: bool = False
     options: Mapping[str, Any] = field(default_factory=dict)

@@ -19,8 +19,8 @@ _WINDOW = math.log(30)
 _MAX_STATES = 1e30
 _TAIL_FACTOR = 2
 """The states that are still to come are about this many times the estimate."""
-_GRAPH_FACTOR = 3
-"""Temporal properties multiply the time of a search by about this."""
+_GRAPH_FACTOR, _GRAPH_SECONDS_PER_STATE = 2, 1.5e-6
+"""Temporal properties take about this many times as long as the search, but no longer for a model with slow steps."""
 _MAX_STATE_BYTES = 25
 """Memory per forecast state. A state takes 10 to 16 bytes, and the forecast is too low by at least half."""
 _SPECULATION_SHARE = 0.25
@@ -59,7 +59,8 @@ class Forecast:
         self.record(progress)
         found, estimate = max(1, progress.states), self.states
         growth = 1 + _TAIL_FACTOR * max(0.0, estimate / found - 1) if estimate else _TAIL_FACTOR
-        seconds = self._started + search_seconds * growth * (_GRAPH_FACTOR if self._needs_graph else 1)
+        graph_seconds = min(_GRAPH_FACTOR * search_seconds, _GRAPH_SECONDS_PER_STATE * found) * self._needs_graph
+        seconds = self._started + (search_seconds + graph_seconds) * growth
         state_bytes = min(_MAX_STATE_BYTES, 2 * progress.memory / found)  # with symmetry, most states take no memory
         return replace(progress, expected_seconds=seconds, will_fit=estimate * state_bytes <= progress.limit)
 

@@ -99,3 +99,9 @@ def test_an_engine_ends_when_the_explorer_needs_its_memory():
 
 def test_a_new_engine_needs_only_a_role():
     assert "new" in play(steady(100), 5, roles={"new": PortfolioRole(5, 0.1, start_seconds=1)})[15]
+
+
+def test_slow_steps_do_not_inflate_the_forecast_of_the_graph():
+    progress = Progress("", 100_000, 0, 0, 0, 1 << 20, MEMORY, 0, 0)
+    with_graph, without = (Forecast(0, flag).added_to(progress, 10).expected_seconds for flag in (True, False))
+    assert without < with_graph < 1.1 * without

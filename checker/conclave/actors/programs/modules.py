@@ -55,7 +55,9 @@ class Modules:
             "is_alive": is_alive,
             "fatal": lambda: StepAborted if is_alive() else BaseException,
         }
-        self.builtins = vars(builtins) | _unbound(library.BUILTINS) | {HIDDEN + name: helper for name, helper in helpers.items()}
+        self.builtins = (
+            vars(builtins) | _unbound(library.BUILTINS) | {HIDDEN + name: helper for name, helper in helpers.items()}
+        )
         self.builtins["__import__"] = self._import
         self.loaded: dict[str, Any] = {}
         self.journal.leave_alone([*vars(builtins).values(), library.CONSOLE])

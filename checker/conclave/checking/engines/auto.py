@@ -39,6 +39,8 @@ GIVE_UP_SECONDS = 120.0
 """After this time, the other engines are not expected to decide an open temporal property."""
 _MIN_EXPECTED_FACTOR = 1.5
 """Whatever the forecast says, a search that is still running is expected to take this many times as long."""
+_MAX_COMPILE_SECONDS = 10.0
+"""Compiling for up to this long earns the other engines no time, since each would have to compile too."""
 _TICK_SECONDS = 0.1
 """Interval between two decisions of the scheduler."""
 
@@ -81,7 +83,7 @@ class Portfolio:
         self._workers: dict[str, PortfolioWorker] = {}
         self._received: list[WorkerVerdict] = []
         self._decoded: list[Verdict | None] = []
-        self._stop = ALL_DECIDED
+        self._stop, self._search_started = ALL_DECIDED, _MAX_COMPILE_SECONDS
 
     def check(self, explorer: Engine) -> Run:
         request, is_over = self._request, threading.Event()
@@ -117,8 +119,8 @@ class Portfolio:
                 status = advanced(self._statuses[name], name in self._schedule.running, interval)
                 is_promising = worker.progress is not None and worker.progress.is_promising
                 self._statuses[name] = replace(status, is_finished=worker.is_finished, is_promising=is_promising)
-            seconds = self._deadline.elapsed
-            expected = max(self._progress.expected_seconds, _MIN_EXPECTED_FACTOR * seconds)
+            seconds = max(0.0, self._deadline.elapsed - self._search_started)
+            expected = max(self._progress.expected_seconds - self._search_started, _MIN_EXPECTED_FACTOR * seconds)
             explorer = replace(self._progress, seconds=seconds, expected_seconds=expected)
             budget = self._request.budget
             old = replace(self._schedule, delay=budget.spent)  # the explorer pays from it too
@@ -146,7 +148,7 @@ class Portfolio:
             if self._request.on_progress is not None:
                 self._request.on_progress(progress)
             return
-        known = self._progress
+        known, self._search_started = self._progress, min(self._search_started, progress.seconds)
         if progress.has_all_states:  # the graph is being built; these reports have no forecast and no violations
             progress = replace(progress, expected_seconds=known.expected_seconds, violated=known.violated)
         self._progress = progress
