@@ -106,8 +106,8 @@ class EventOutcomes(NamedTuple):
 class Behavior:
     """The local states and steps found so far. ``may_crash`` says for each actor whether it can crash mid-step."""
 
-    depth_factor = 1
-    """Multiplies the length of the histories beyond which the states count as endless."""
+    scale = 1
+    """Multiplies the work of the warm-up, and the length of the histories beyond which the states count as endless."""
 
     def __init__(self, config: ActorConfig, may_crash: Sequence[bool]) -> None:
         self.config, self.may_crash = config, may_crash

@@ -128,7 +128,7 @@ class Numbering:
                     self.outcomes(local, LookupKind.RESTART if is_restart else LookupKind(event.kind), event)
             longest = max(longest, walk.longest)
             stable = stable + 1 if before == (len(self.numbers), self._needs, longest) else 0
-            if stable == _STABLE_RUNS or work > _WARM_UP_WORK:
+            if stable == _STABLE_RUNS or work > _WARM_UP_WORK * self.behavior.scale:
                 break
         return longest, stable == _STABLE_RUNS
 
@@ -235,7 +235,7 @@ class Numbering:
 
     def exceeds_limits(self, local: LocalState) -> bool:
         factor = _BOUNDED_FACTOR if overrides(self.behavior.config.classes[local.me], "is_within") else 1
-        max_depth = MAX_DEPTH * max(factor, self.behavior.depth_factor)
+        max_depth = MAX_DEPTH * max(factor, self.behavior.scale)
         return self.has_limits and (local.depth > max_depth or self.numbers[local] > MAX_STATES * factor)
 
     # Sizes

@@ -35,11 +35,13 @@ from conclave.language.mistakes import raise_all
 from conclave.language.source_positions import class_position, position_of
 from conclave.language.tables import ROW_LOCK
 
-_SPARES = 200
+_SPARES = 500
+_TESTED_REPLAYS = 20
+"""So many replays are compared with their state, and then one in so many."""
 
 
 class ProgramBehavior(Behavior):
-    depth_factor = 5
+    scale = 5
 
     def __init__(self, config: ActorConfig, may_crash: Sequence[bool], modules: Modules | None = None) -> None:
         programs = [cls for cls in dict.fromkeys(config.classes) if issubclass(cls, Program)]
@@ -47,7 +49,7 @@ class ProgramBehavior(Behavior):
         config = replace(config, world=config.world or World(config.values))
         self.world: World = config.world
         self._modules = modules or Modules(_search_path(programs), [name for cls in programs for name in cls.harmless])
-        self._version = self.world.version
+        self._version, self._replays = self.world.version, 0
         self._spares: dict[LocalState, ProgramProcess] = {}
         self._schedules: set[Hashable] = set()
         super().__init__(config, may_crash)
@@ -88,7 +90,10 @@ class ProgramBehavior(Behavior):
         if process is not None and not process.machine.is_resumable:
             process.close()
             process = None
-        process = process or super()._restore(local)
+        if process is None:
+            self._replays += 1
+            is_tested = self._replays < _TESTED_REPLAYS or self._replays % _TESTED_REPLAYS == 0
+            process = super()._restore(local) if is_tested else self.replay(local)
         process.schedules = self._schedules
         return process  # type: ignore[no-any-return]
 

@@ -20,6 +20,7 @@ from functools import cache
 from itertools import chain
 from types import (
     AsyncGeneratorType,
+    CellType,
     CodeType,
     CoroutineType,
     FrameType,
@@ -63,7 +64,6 @@ _DESCRIPTORS = (
     "classmethod_descriptor",
 )
 _HEAP_TYPE = 1 << 9
-_host_layout = cache(layout.__wrapped__)
 _codes: dict[tuple[CodeType, str], int] = {}
 
 Parts = tuple[Any, Sequence[Any]]
@@ -108,60 +108,58 @@ def _code(code: CodeType) -> int:
     return _codes.setdefault((code, code.co_filename), -len(_codes)) if code.co_filename[0] == "<" else id(code)
 
 
-class Reader:
-    """Takes objects apart."""
+def _class(cls: type) -> Parts:
+    if is_host_class(cls):
+        return id(cls), ()
+    members = [item for item in vars(cls).items() if item[0] not in _IRRELEVANT]
+    return cls.__qualname__, (type(cls), cls.__bases__, *chain.from_iterable(members))
 
-    def __init__(self) -> None:
-        self._layouts: dict[type, tuple[type, bool, tuple[Any, ...]]] = {}
 
-    def layout(self, cls: type) -> tuple[type, bool, tuple[Any, ...]]:
-        if cls not in self._layouts:
-            self._layouts[cls] = (_host_layout if is_host_class(cls) else layout.__wrapped__)(cls)
-        return self._layouts[cls]
+def _module(module: ModuleType) -> Parts:
+    return ("module", [vars(module)]) if is_guest(vars(module)) else (id(module), ())
 
-    def parts(self, value: Any) -> Parts:
-        cls = type(value)
-        if cls in _PARTS:
-            return _PARTS[cls](value)
-        if issubclass(cls, type):
-            members = [item for item in vars(value).items() if item[0] not in _IRRELEVANT]
-            parts = (cls, value.__bases__, *chain.from_iterable(members))
-            return (id(value), ()) if is_host_class(value) else (value.__qualname__, parts)
-        if issubclass(cls, ModuleType):
-            return ("module", [vars(value)]) if is_guest(vars(value)) else (id(value), ())
-        if cls.__module__ in ("typing", "_typing") or cls.__name__ in ("GenericAlias", "UnionType", *_DESCRIPTORS):
-            return repr(value), ()
-        if cls.__module__.startswith(_OPAQUE) and cls.__module__ not in _DEVICES and is_host_class(cls):
-            return cls.__name__, ()
-        base, _, slots = self.layout(cls)
-        members = [cls, object.__getattribute__(value, "__dict__")] if cls.__dictoffset__ else [cls]
+
+def reader_of(cls: type) -> Callable[[Any], Parts]:
+    """Return the function that takes the instances of a class apart."""
+    if cls in _PARTS or issubclass(cls, type | ModuleType):
+        return _PARTS.get(cls, _class if issubclass(cls, type) else _module)
+    if cls.__module__ in ("typing", "_typing") or cls.__name__ in ("GenericAlias", "UnionType", *_DESCRIPTORS):
+        return lambda value: (repr(value), ())
+    if cls.__module__.startswith(_OPAQUE) and cls.__module__ not in _DEVICES and is_host_class(cls):
+        return lambda value: (cls.__name__, ())
+    (base, _, slots), has_dict = layout.__wrapped__(cls), cls.__dictoffset__
+
+    def parts(value: Any) -> Parts:
+        members = [cls, object.__getattribute__(value, "__dict__")] if has_dict else [cls]
         for slot in slots:
             try:
                 members.append(slot.__get__(value))
             except AttributeError:
                 members.append(Ellipsis)
-        return "object", members if base is object else [*members, *self._contents(base, value)]
+        return "object", members if base is object else [*members, *_contents(base, value)]
 
-    def _contents(self, base: Any, value: Any) -> Iterable[Any]:
-        if base in (dict, OrderedDict, defaultdict):
-            return *chain.from_iterable(base.items(value)), getattr(
-                value, "default_factory", None
-            ) if base is defaultdict else 0
-        if base in (set, frozenset):
-            return [frozenset(base.__iter__(value))]
-        if issubclass(base, weakref.ref):
-            return ()
-        if base in CONTENTS:
-            return [CONTENTS[base](value)]
-        if issubclass(base, BaseException):
-            return value.args, value.__cause__, value.__context__, getattr(value, "errno", None)
-        if base.__name__ in (*WRAPPERS, "async_generator_athrow", "_tuplegetter"):
-            return gc.get_referents(value)
-        try:
-            reduced = base.__reduce_ex__(value, 4)
-        except Exception:
-            raise UnreadableState(f"a {type(value).__name__}, whose state cannot be read") from None
-        return [reduced] if type(reduced) is str else [*reduced[1:3], *(tuple(items or ()) for items in reduced[3:5])]
+    return parts
+
+
+def _contents(base: Any, value: Any) -> Iterable[Any]:
+    """Return the state that an object has in its base class in C."""
+    if base in (dict, OrderedDict, defaultdict):
+        return *chain.from_iterable(base.items(value)), value.default_factory if base is defaultdict else None
+    if base in (set, frozenset):
+        return [frozenset(base.__iter__(value))]
+    if issubclass(base, weakref.ref):
+        return ()
+    if base in CONTENTS:
+        return [CONTENTS[base](value)]
+    if issubclass(base, BaseException):
+        return value.args, value.__cause__, value.__context__, getattr(value, "errno", None)
+    if base.__name__ in (*WRAPPERS, "async_generator_athrow"):
+        return gc.get_referents(value)
+    try:
+        reduced = base.__reduce_ex__(value, 4)
+    except Exception:
+        raise UnreadableState(f"a {type(value).__name__}, whose state cannot be read") from None
+    return [reduced] if type(reduced) is str else [*reduced[1:3], *(tuple(items or ()) for items in reduced[3:5])]
 
 
 def _function(value: FunctionType) -> Parts:
@@ -220,6 +218,7 @@ _PARTS: dict[type, Callable[[Any], Parts]] = {
     TracebackType: lambda value: ("traceback", ()),
     CodeType: lambda value: (("code", _code(value)), ()),
     FunctionType: _function,
+    CellType: lambda value: ("cell", gc.get_referents(value)),
     MethodType: lambda value: ("method", (value.__func__, value.__self__)),
     FrameType: _frame,
     GeneratorType: lambda value: ("generator", (value.gi_frame, None if value.gi_running else value.gi_yieldfrom)),
@@ -230,12 +229,16 @@ _PARTS: dict[type, Callable[[Any], Parts]] = {
 }
 
 
-class Fingerprint(Reader):
-    """One walk. ``ignored`` are names of globals and attributes that the user calls harmless."""
+class Fingerprint:
+    """One walk. ``ignored`` are names of globals and attributes that the user calls harmless.
 
-    def __init__(self, shared: Container[int], machine: Machine, ignored: Collection[str] = ()) -> None:
-        super().__init__()
+    readers: those of the shared classes, to which the walk adds.
+    """
+
+    def __init__(self, shared: Container[int], readers: dict[type, Any], machine: Machine, ignored: Collection[str]) -> None:
         self._shared, self._machine, self._ignored = shared, machine, ignored
+        self._shared_readers = readers
+        self._readers = readers | {Thread: self._thread, dict: self._dict, set: self._set, frozenset: self._set}
         self._now = 0 if machine.world.is_absolute else machine.now
         self.tokens: list[Any] = []
         self.seen: dict[int, tuple[int, Any]] = {}
@@ -254,12 +257,13 @@ class Fingerprint(Reader):
         while self._deferred:
             is_strong = (not any(map(_is_weak, chain(*entries))) for _, _, entries in self._deferred)
             self._resolve(*self._deferred.pop(next((k for k, strong in enumerate(is_strong) if strong), 0)))
+        self._readers = {}  # a cycle would keep what was seen alive, and so delay the program's finalizers
         ranks = sorted(set(self._old))
         self.tokens.append([ranks.index(value) for value in self._old])
         return hashlib.blake2b(marshal.dumps(self.tokens, 2), digest_size=32).digest()
 
     def _walk(self, queue: list[Any]) -> None:
-        emit, seen, shared = self.tokens.append, self.seen, self._shared
+        emit, seen, shared, readers = self.tokens.append, self.seen, self._shared, self._readers
         for value in queue:  # the list grows during the loop
             cls = type(value)
             if cls in PLAIN:
@@ -273,32 +277,39 @@ class Fingerprint(Reader):
             else:
                 if cls not in _VALUES:
                     seen[key] = len(seen), value
-                label, members = self._own_parts(cls, value)
+                label, members = (readers.get(cls) or self._reader(cls))(value)
                 emit((label, len(members)))
                 queue += members
 
-    def _own_parts(self, cls: type, value: Any) -> Parts:
-        if cls is Thread:
-            left = None if value.deadline is None else value.deadline - self._now
-            self.span = max(self.span, (left or 0) // self._machine.world.tick)
-            frames, context = frames_of(value.greenlet.gr_frame), value.greenlet.gr_context
-            return (value.ident, value.is_daemon, left and max(left, 0)), (*frames, context or None, value.is_ready)
-        if cls is dict and value:
-            if any(map(_is_weak, next(reversed(value.items())))):
-                return self._defer(False, list(value.items()))
-            if self._ignored:
-                return self.parts(
-                    {k: item for k, item in value.items() if type(k) is not str or k not in self._ignored}
-                )
-        if cls is dict and not value:
-            return "entries", ()
-        if cls is set or cls is frozenset:
-            if all(type(member) in PLAIN for member in value):
-                return "set", sorted(value, key=repr)
-            return self._defer(True, [(member,) for member in value])
+    def _reader(self, cls: type) -> Any:
         if issubclass(cls, weakref.ref):
-            return self._defer(False, [(value,)])
-        return self.parts(value)
+            return self._weak
+        reader = self._readers[cls] = reader_of(cls)
+        if id(cls) in self._shared or is_host_class(cls):
+            self._shared_readers[cls] = reader
+        return reader
+
+    def _weak(self, reference: Any) -> Parts:
+        return self._defer(False, [(reference,)])
+
+    def _thread(self, thread: Thread) -> Parts:
+        left = None if thread.deadline is None else thread.deadline - self._now
+        self.span = max(self.span, (left or 0) // self._machine.world.tick)
+        frames, context = frames_of(thread.greenlet.gr_frame), thread.greenlet.gr_context
+        return (thread.ident, thread.is_daemon, left and max(left, 0)), (*frames, context or None, thread.is_ready)
+
+    def _dict(self, value: dict[Any, Any]) -> Parts:
+        if self._ignored:
+            value = {key: item for key, item in value.items() if type(key) is not str or key not in self._ignored}
+        items = [*value, *value.values()]
+        if items and (_is_weak(items[len(value) - 1]) or _is_weak(items[-1])):
+            return self._defer(False, list(value.items()))
+        return "entries", items
+
+    def _set(self, value: set[Any]) -> Parts:
+        if PLAIN.issuperset(map(type, value)):
+            return "set", sorted(value, key=repr)
+        return self._defer(True, [(member,) for member in value])
 
     def _defer(self, is_set: bool, entries: list[tuple[Any, ...]]) -> Parts:
         self._deferred.append((len(self.tokens), is_set, entries))

@@ -11,16 +11,18 @@ import gc
 from collections import OrderedDict, deque
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from functools import cache
 from itertools import chain
 from operator import is_
 from types import CellType
 from typing import Any, NamedTuple
 
 from conclave.actors.frames import UnreadableState
-from conclave.actors.programs.fingerprint import PLAIN, Reader, is_host_class
+from conclave.actors.programs.fingerprint import PLAIN, is_host_class, reader_of
+from conclave.actors.snapshot import layout
 
 _SEQUENCES = (list, deque, bytearray)
-_CHUNK = 40
+_CHUNK = 100
 
 
 class Change(NamedTuple):
@@ -66,9 +68,13 @@ class Journal:
     def __init__(self) -> None:
         self.shared: dict[int, Any] = {}
         """The objects that imports have left behind, by ``id``."""
-        self._reader = Reader()
+        self.readers: dict[type, Any] = {}
+        """How to take apart the instances of shared classes."""
+        self._layout, self._reader_of = cache(layout.__wrapped__), cache(reader_of)
         self._first: dict[int, dict[Any, Any]] = {}
         self._chunks: list[_Chunk] = []
+        self._busy: set[int] = set()
+        """The collections that have changed once, each of which has a chunk to itself."""
 
     def leave_alone(self, objects: Iterable[Any]) -> None:
         """Name objects of the checker's own Python, which it may change at any time."""
@@ -83,8 +89,8 @@ class Journal:
             if type(value) not in PLAIN and id(value) not in self.shared and id(value) not in found:
                 found[id(value)] = value
                 with suppress(UnreadableState):
-                    queue += self._reader.parts(value)[1]
-        kinds = {self._reader.layout(cls)[0] for cls in set(map(type, found.values()))}
+                    queue += self._reader_of(type(value))(value)[1]
+        kinds = {self._layout(cls)[0] for cls in set(map(type, found.values()))}
         if is_strict and any(issubclass(kind, Iterator | _random.Random) for kind in kinds):
             return False
         self.shared |= found
@@ -98,7 +104,7 @@ class Journal:
     def _is_collection(self, value: Any) -> bool:
         if issubclass(type(value), type):
             return not is_host_class(value)
-        return issubclass(type(value), (dict, set, CellType, *_SEQUENCES)) or bool(self._reader.layout(type(value))[2])
+        return issubclass(type(value), (dict, set, CellType, *_SEQUENCES)) or bool(self._layout(type(value))[2])
 
     def changes(self) -> list[Change]:
         suspects = (one for chunk in self._chunks if not chunk.is_unchanged() for one in chunk.collections)
@@ -119,6 +125,11 @@ class Journal:
     def undo(self, changes: list[Change]) -> None:
         for change in changes:
             self._write(change.collection, self._first[id(change.collection)])
+        for collection in (change.collection for change in changes if id(change.collection) not in self._busy):
+            self._busy.add(id(collection))
+            k = next(k for k, chunk in enumerate(self._chunks) if id(collection) in map(id, chunk.collections))
+            rest = [other for other in self._chunks[k].collections if other is not collection]
+            self._chunks[k : k + 1] = _Chunk(rest), _Chunk([collection])
 
     def redo(self, changes: list[Change]) -> None:
         for collection, removed, entries in changes:
@@ -137,7 +148,7 @@ class Journal:
         if type(collection) is CellType:
             return dict(enumerate(gc.get_referents(collection)))
         slots = {}
-        for slot in self._reader.layout(type(collection))[2]:
+        for slot in self._layout(type(collection))[2]:
             with suppress(AttributeError):
                 slots[slot] = slot.__get__(collection)
         return slots

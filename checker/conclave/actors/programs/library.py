@@ -5,8 +5,8 @@ A module in Python that is not listed here is imported anew, on top of these. On
 
 from __future__ import annotations
 
+import _functools
 import bisect
-import importlib
 import os
 import sys
 from collections.abc import Callable, Iterator
@@ -107,6 +107,21 @@ class _Count:
         return value
 
 
+def _cached(function: Any, limit: int | None, is_typed: bool, info: Any) -> Any:
+    """``lru_cache`` without its counts of hits, which would make the states endless."""
+    results: dict[Any, Any] = {}
+
+    def wrapper(*arguments: Any, **keywords: Any) -> Any:
+        key = *arguments, *keywords.items(), *(map(type, (*arguments, *keywords.values())) if is_typed else ())
+        result = results[key] = results.pop(key) if key in results else function(*arguments, **keywords)
+        if limit is not None and len(results) > limit:
+            del results[next(iter(results))]
+        return result
+
+    vars(wrapper).update(cache_clear=results.clear, cache_info=lambda: info(0, 0, limit, len(results)))
+    return wrapper
+
+
 def _at_exit(function: Any, *arguments: Any, **keywords: Any) -> Any:
     if current().process is not None:
         current().exit_handlers.append(lambda: function(*arguments, **keywords))
@@ -123,11 +138,7 @@ _INPUT = refusal("input", "reads from the terminal", "give it arguments, or a th
 BUILTINS: dict[str, Any] = {"print": _print, "locals": _locals, "input": _INPUT, "exit": sys.exit, "quit": sys.exit}
 
 VIRTUAL: dict[str, dict[str, Any]] = {
-    "_functools": {
-        name: getattr(importlib.import_module("_functools"), name)
-        for name in ("partial", "reduce", "cmp_to_key", "Placeholder", "_PlaceholderType")
-        if hasattr(importlib.import_module("_functools"), name)
-    },
+    "_functools": {**vars(_functools), "_lru_cache_wrapper": _cached},
     "_random": {"Random": entropy.Random},
     "_signal": {
         **dict.fromkeys(("signal", "getsignal"), lambda *_: 0),

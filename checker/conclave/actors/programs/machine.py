@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import sys
+from bisect import insort
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from itertools import count
+from operator import attrgetter
 from threading import get_ident
 from traceback import walk_stack
 from types import FrameType
@@ -65,7 +67,7 @@ class Machine:
 
         least = MAIN_THREAD if self._scheduler is None else MAIN_THREAD + 1
         thread = Thread(lowest_free((other.ident for other in self.threads), least), is_daemon, run)
-        self.threads.append(thread)
+        insort(self.threads, thread, key=attrgetter("ident"))
         return thread
 
     def run(self) -> None:

@@ -29,7 +29,7 @@ from conclave.actors.sandbox import Retuned, StepAborted
 from conclave.actors.snapshot import Snapshot
 from conclave.base.errors import ModelMistake, Position
 
-_TOKENS_PER_WORK = 20
+_TOKENS_PER_WORK = 2
 """Tokens of a fingerprint that count like one object of a snapshot."""
 
 
@@ -332,19 +332,18 @@ class ProgramProcess(VirtualProcess):
         with as_guest(machine):
             self.modules.switch(self, is_looking=True)
             was_quiet, machine.is_quiet = machine.is_quiet, True
-            walk = Fingerprint(self.modules.journal.shared, machine, ignored)
+            walk = Fingerprint(self.modules.journal.shared, self.modules.journal.readers, machine, ignored)
             kernel = machine.descriptors, sorted(network.bound.items()), sorted(network.connections.items())
             lasting = self.files.entries, self.disk, sorted(self._rounds.items()), self.has_started
-            threads = sorted(machine.threads, key=lambda thread: thread.ident)
             try:
-                roots = self.actor, self.globals, threads, kernel, lasting, machine.exit_handlers
+                roots = self.actor, self.globals, machine.threads, kernel, lasting, machine.exit_handlers
                 return walk.digest(roots, self.modules.changes()), walk
             finally:
                 machine.is_quiet = was_quiet
 
     def _digest(self, ignored: Sequence[str]) -> tuple[Hashable, int, int]:
         digest, walk = self._walk(ignored)
-        return (self.me, digest), walk.span, len(walk.tokens) // _TOKENS_PER_WORK
+        return (self.me, digest), walk.span, (len(walk.tokens) + len(self.modules.journal.shared) // 20) // _TOKENS_PER_WORK
 
     def capture(self, snapshot: Snapshot, is_full: bool = False) -> Hashable:
         harmless = self.config.classes[self.me].harmless
