@@ -235,7 +235,9 @@ class Fingerprint:
     readers: those of the shared classes, to which the walk adds.
     """
 
-    def __init__(self, shared: Container[int], readers: dict[type, Any], machine: Machine, ignored: Collection[str]) -> None:
+    def __init__(
+        self, shared: Container[int], readers: dict[type, Any], machine: Machine, ignored: Collection[str]
+    ) -> None:
         self._shared, self._machine, self._ignored = shared, machine, ignored
         self._shared_readers = readers
         self._readers = readers | {Thread: self._thread, dict: self._dict, set: self._set, frozenset: self._set}

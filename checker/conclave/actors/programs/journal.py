@@ -108,7 +108,7 @@ class Journal:
 
     def changes(self) -> list[Change]:
         suspects = (one for chunk in self._chunks if not chunk.is_unchanged() for one in chunk.collections)
-        return [change for change in map(self._change, suspects) if change.removed or change.entries]
+        return [change for change in map(self._change, sorted(suspects, key=id)) if change.removed or change.entries]
 
     def _change(self, collection: Any) -> Change:
         first, present = self._first[id(collection)], self._read(collection)

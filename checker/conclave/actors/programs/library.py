@@ -27,7 +27,7 @@ __future__ _abc _ast _bisect _blake2 _bz2 _codecs _collections _collections_abc 
 _heapq _io _lzma _math_integer _md5 _operator _sha1 _sha2 _sha256 _sha3 _sha512 _stat _statistics _string _struct _types
 _weakref abc annotationlib array ast base64 binascii bisect cmath codecs collections conclave contextvars copy copyreg
 decimal dis encodings errno fractions gc gettext hashlib heapq hmac importlib inspect io ipaddress itertools keyword
-linecache locale marshal math numbers opcode operator pprint pyexpat pytest re reprlib stat string struct sysconfig
+linecache locale marshal math numbers opcode operator pprint pyexpat pytest re reprlib ssl stat string struct sysconfig
 textwrap token tokenize traceback types typing typing_extensions unicodedata warnings zlib
 """
 SHARED = frozenset(_SHARED.split())
@@ -171,12 +171,25 @@ VIRTUAL: dict[str, dict[str, Any]] = {
 }
 """The functions and classes of virtual modules. Their constants are the real ones."""
 
+
+class _TlsContext:
+    """Libraries prepare TLS even if they do not use it."""
+
+    __init__ = load_default_certs = load_verify_locations = set_alpn_protocols = _nothing
+    wrap_socket = wrap_bio = refusal("ssl", "encrypts a connection", "connect without TLS")
+    post_handshake_auth = verify_mode = check_hostname = None
+
+
 _OPEN = refusal("this call", "reads a real file", "use open(), or an import statement")
 REPLACED: dict[str, dict[str, Any]] = {
     "codecs": {"open": _OPEN},
     "gc": {"collect": lambda *_: 0, "enable": _nothing, "disable": _nothing},
     "importlib.util": {"spec_from_file_location": _OPEN},
     "itertools": {"count": _Count},
+    "ssl": {
+        **dict.fromkeys(("SSLContext", "create_default_context", "_create_default_https_context"), _TlsContext),
+        **dict.fromkeys(("get_server_certificate", "wrap_socket", "create_connection"), _TlsContext.wrap_socket),
+    },
     "sys": {
         **dict.fromkeys(("stdout", "stderr", "__stdout__", "__stderr__"), CONSOLE),
         **dict.fromkeys(("setprofile", "set_asyncgen_hooks", "setrecursionlimit", "setswitchinterval"), _nothing),

@@ -69,6 +69,7 @@ class Modules:
         self.loaded |= {"sys": self.sys, "builtins": names, "__main__": self.new_module("__main__")}
         self.journal.accept([self.loaded, self.builtins])
         self._import_shared("_pyio")
+        self.threading = self.import_module("threading")
 
     # The state of one process
 

@@ -232,8 +232,7 @@ class ProgramProcess(VirtualProcess):
         except SystemExit as leaving:
             if leaving.code:
                 raise
-        if "threading" in self.modules.loaded:
-            self.modules.loaded["threading"]._shutdown()
+        self.modules.threading._shutdown()
         while self.machine.exit_handlers:
             self.machine.exit_handlers.pop()()
         self.exit(0)
@@ -343,7 +342,11 @@ class ProgramProcess(VirtualProcess):
 
     def _digest(self, ignored: Sequence[str]) -> tuple[Hashable, int, int]:
         digest, walk = self._walk(ignored)
-        return (self.me, digest), walk.span, (len(walk.tokens) + len(self.modules.journal.shared) // 20) // _TOKENS_PER_WORK
+        return (
+            (self.me, digest),
+            walk.span,
+            (len(walk.tokens) + len(self.modules.journal.shared) // 20) // _TOKENS_PER_WORK,
+        )
 
     def capture(self, snapshot: Snapshot, is_full: bool = False) -> Hashable:
         harmless = self.config.classes[self.me].harmless
