@@ -25,7 +25,7 @@ _OVERSHOOT = 500
 
 _COMPARISONS = ("lt", "le", "gt", "ge", "eq", "ne")
 _OTHER_USES = (
-    *("abs", "ceil", "divmod", "float", "floor", "floordiv", "hash", "int", "mod", "mul", "neg", "pos", "pow"),
+    *("abs", "ceil", "divmod", "floor", "floordiv", "hash", "int", "mod", "mul", "neg", "pos", "pow"),
     *("rdivmod", "reduce_ex", "rfloordiv", "rmod", "rmul", "round", "rsub", "rtruediv", "truediv", "trunc"),
 )
 
@@ -47,6 +47,9 @@ class _Reading:
 
     def __format__(self, specification: str = "") -> str:
         return self._text() if _is_quiet() else self._needs_number()
+
+    def __float__(self) -> float:
+        return math.nan if _is_quiet() else self._needs_number()
 
     def __repr__(self) -> str:
         return self.__format__()
@@ -79,7 +82,7 @@ def _comparison(compare: Callable[[Any, Any], bool]) -> Any:
 for _name in _COMPARISONS:
     setattr(_Reading, f"__{_name}__", _comparison(getattr(operator, _name)))
 for _name in _OTHER_USES:
-    setattr(_Reading, f"__{_name}__", lambda self, *arguments: self._needs_number())
+    setattr(_Reading, f"__{_name}__", lambda self, *arguments: 0 if _is_quiet() else self._needs_number())
 
 
 class Instant(_Reading):

@@ -178,6 +178,45 @@ def _list(path: Any = ".") -> list[str]:
     return [posixpath.basename(p) for p in _system().entries if posixpath.dirname(p) == _resolve(path) and p != "/"]
 
 
+class _Entry:
+    """An ``os.DirEntry``."""
+
+    def __init__(self, directory: Any, name: str) -> None:
+        self.name, self.path = name, posixpath.join(directory, name)
+
+    def is_file(self, **options: Any) -> bool:
+        return _look_up(self.path) is not None
+
+    def is_dir(self, **options: Any) -> bool:
+        return not self.is_file()
+
+    def stat(self, **options: Any) -> os.stat_result:
+        return _stat(self.path)
+
+    def __fspath__(self) -> str:
+        return str(self.path)
+
+    is_symlink = is_junction = staticmethod(bool)
+
+
+class _Scan:
+    def __init__(self, path: Any = ".") -> None:
+        self._entries = [_Entry(path, name) for name in _list(path)]
+
+    def __next__(self) -> _Entry:
+        if not self._entries:
+            raise StopIteration
+        return self._entries.pop(0)
+
+    def close(self, *details: object) -> None:
+        pass
+
+    def __iter__(self) -> _Scan:
+        return self
+
+    __enter__, __exit__ = __iter__, close
+
+
 def _unlink(path: Any, *, dir_fd: None = None, is_directory: bool = False) -> None:
     if _list(path) if is_directory else not _regular(_look_up(path), path):
         raise os_error(errno.ENOTEMPTY, path)
@@ -209,6 +248,8 @@ FILES: dict[str, Any] = {
     "link": lambda old, new: _link(new, _regular(_look_up(old), old)),
     "listdir": _list,
     "mkdir": lambda path, mode=0o777: _link(path, None),
+    "scandir": _Scan,
+    "DirEntry": _Entry,
     "readlink": _readlink,
     "rmdir": lambda path: _unlink(path, is_directory=True),
 }

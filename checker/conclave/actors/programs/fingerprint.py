@@ -6,7 +6,6 @@ is named by its ``id``; the journal lists what a process has changed in it.
 
 from __future__ import annotations
 
-import dis
 import gc
 import hashlib
 import inspect
@@ -16,7 +15,6 @@ import weakref
 from collections import OrderedDict, defaultdict, deque
 from collections.abc import Callable, Collection, Container, Iterable, Sequence
 from contextvars import Context, ContextVar
-from functools import cache
 from itertools import chain
 from types import (
     AsyncGeneratorType,
@@ -33,10 +31,12 @@ from types import (
 from typing import Any
 
 from conclave.actors.frames import UnreadableState
-from conclave.actors.programs.clock import NANOSECONDS, Instant
+from conclave.actors.programs.clock import NANOSECONDS, Age, Instant
 from conclave.actors.programs.machine import Machine, Thread, frames_of, position_in
 from conclave.actors.programs.rewriting import HIDDEN
+from conclave.actors.programs.sockets import Socket
 from conclave.actors.snapshot import CONTENTS, WRAPPERS, layout
+from conclave.actors.stacks import place_of, variables_of
 from conclave.language.source_positions import is_checker_file
 
 PLAIN = {int, str, bytes, float, bool, type(None)}
@@ -83,24 +83,18 @@ def is_host_class(cls: type) -> bool:
     return owner is cls or not cls.__flags__ & _HEAP_TYPE or bool(cls.__flags__ & 1 << 8)
 
 
-def variables_of(frame: FrameType) -> dict[str, Any]:
-    """Return the variables of a frame. Up to Python 3.12, it would keep the copy, and so close a socket too late."""
-    live = frame.f_locals
-    variables = dict(live) if live is not frame.f_globals else {}
-    if type(live) is dict and frame.f_code.co_flags & inspect.CO_OPTIMIZED:
-        live.clear()
-    return variables
+def _is_inert(value: Any, depth: int = 4) -> bool:
+    """Return whether nothing can notice when a value is dropped."""
+    cls = type(value)
+    if cls in (tuple, list, set, dict) and depth:
+        return all(_is_inert(item, depth - 1) for item in (value.items() if cls is dict else value))
+    return cls in PLAIN or cls in (Instant, Age, bytearray) or (issubclass(cls, Socket) and value.fileno() == -1)
 
 
-@cache
-def _instructions(code: CodeType) -> dict[int, int]:
-    """Map each offset to its instruction, which is the same however the interpreter has specialized a call."""
-    starts = {op.offset: op.opname for op in dis.get_instructions(code)}
-    numbers, number = {}, 0
-    for offset in range(-2, len(code.co_code), 2):
-        number += offset in starts and not (starts[offset] == "CALL" and "PRECALL" in dis.opmap)
-        numbers[offset] = number
-    return numbers | {-1: 0}
+def live_variables(frame: FrameType) -> dict[str, Any]:
+    """Return the variables of a frame, without data that it never reads again."""
+    dead = place_of(frame)[1]
+    return {name: value for name, value in variables_of(frame).items() if name not in dead or not _is_inert(value)}
 
 
 def _code(code: CodeType) -> int:
@@ -174,7 +168,7 @@ def _function(value: FunctionType) -> Parts:
 
 
 def _frame(frame: FrameType) -> Parts:
-    code, variables = frame.f_code, variables_of(frame)
+    code, variables = frame.f_code, live_variables(frame)
     is_generated = code.co_filename == "<string>" and code.co_name == "__init__"  # by dataclasses: nothing is pending
     if (
         f"{HIDDEN}rewritten" not in frame.f_globals
@@ -186,7 +180,7 @@ def _frame(frame: FrameType) -> Parts:
             place = position_in(frames_of(frame))
             raise UnreadableState(f"{code.co_name} of {code.co_filename}, whose pending values cannot be read", place)
     namespace = frame.f_globals if is_guest(frame.f_globals) else None
-    return (_code(code), _instructions(code)[frame.f_lasti], *variables), (namespace, *variables.values())
+    return (_code(code), place_of(frame)[0], *variables), (namespace, *variables.values())
 
 
 def _is_weak(value: Any) -> bool:

@@ -47,6 +47,9 @@ REFUSALS = {
 }
 """Modules in C of which each function that is not virtual is refused when it is called."""
 
+ABSENT = ("__", "_path_", "sendfile", "copy_file_range", "listxattr", "pidfd_open")
+"""How the names of those begin for which the standard library has a fallback."""
+
 
 def refusal(name: str, deed: str, remedy: str) -> Callable[..., Any]:
     return lambda *_, **__: refuse(f"the program {deed} with {name}, which is not virtual", remedy)
@@ -152,7 +155,7 @@ VIRTUAL: dict[str, dict[str, Any]] = {
     "atexit": {"register": _at_exit, "unregister": _nothing},
     "posix": {
         **FILES,
-        **{name: getattr(os, name) for name in ("fspath", "strerror", "stat_result", "terminal_size", "DirEntry")},
+        **{name: getattr(os, name) for name in ("fspath", "strerror", "stat_result", "terminal_size")},
         **dict.fromkeys(("putenv", "unsetenv", "register_at_fork"), _nothing),
         **dict.fromkeys(("getuid", "geteuid", "getgid", "getppid", "cpu_count"), lambda: 1),
         "_exit": lambda status: of_process().process.exit(status),

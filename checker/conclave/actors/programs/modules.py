@@ -69,6 +69,7 @@ class Modules:
         self.loaded |= {"sys": self.sys, "builtins": names, "__main__": self.new_module("__main__")}
         self.journal.accept([self.loaded, self.builtins])
         self._import_shared("_pyio")
+        self.import_module("collections.abc")
         self.threading = self.import_module("threading")
 
     # The state of one process
@@ -216,8 +217,8 @@ class Modules:
             members = dict(vars(importlib.import_module(name)))
         module = ModuleType(name)
         self.journal.leave_alone(members.values())
-        submodules = {key for key, value in members.items() if getattr(value, "__name__", None) == f"{name}.{key}"}
-        vars(module).update({k: v for k, v in members.items() if k not in submodules or not isinstance(v, ModuleType)})
+        inner = {key for key, value in members.items() if type(value) is ModuleType and f"{name}.{key}" in sys.modules}
+        vars(module).update({k: v for k, v in members.items() if k not in inner or "__path__" not in members})
         vars(module).update(library.REPLACED.get(name, {}), __builtins__=self.builtins)
         if name == "importlib":
             vars(module).update(import_module=self.import_module, __import__=self._import)
@@ -229,7 +230,7 @@ class Modules:
             is_exception = isinstance(value, type) and issubclass(value, BaseException)
             if is_exception or (isinstance(value, int | float | str) and not key.startswith("__")):
                 setattr(module, key, value)
-            elif name in library.REFUSALS and callable(value) and not key.startswith(("__", "_path_")):
+            elif name in library.REFUSALS and callable(value) and not key.startswith(library.ABSENT):
                 setattr(
                     module,
                     key,

@@ -16,7 +16,7 @@ from typing import Any, NoReturn
 from conclave.actors.config import ActorConfig
 from conclave.actors.process import ActorMove, CheckedProcess, EventKind, MachineView
 from conclave.actors.programs.files import FileSystem
-from conclave.actors.programs.fingerprint import Fingerprint, variables_of
+from conclave.actors.programs.fingerprint import Fingerprint, live_variables
 from conclave.actors.programs.journal import Change
 from conclave.actors.programs.machine import Machine, Phrase, Unshown, frames_of, is_users, position_in, refuse, using
 from conclave.actors.programs.modules import Modules, NotVirtual
@@ -424,7 +424,7 @@ class ProgramProcess(VirtualProcess):
             ("" if vars(m) is self.globals else f"{m.__name__}.", vars(m)) for m in own if m.__file__ != self._file
         ]
         scopes += [
-            (f"{frame.f_code.co_name}.", variables_of(frame)) for stack in self._stacks() for frame in stack[::-1]
+            (f"{frame.f_code.co_name}.", live_variables(frame)) for stack in self._stacks() for frame in stack[::-1]
         ]
         variables: dict[str, Any] = {}
         for prefix, scope in scopes:
