@@ -17,7 +17,7 @@ from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.model import ActorSystem
 from conclave.actors.numbering import LookupKind, Numbering
 from conclave.actors.predicates import predicate_mistakes
-from conclave.actors.sandbox import Retuned
+from conclave.actors.sandbox import Retuned, without_collector
 from conclave.actors.tables import TABLES, GlobalPredicate, Tables, predicate_of, rightful
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.language.binding import MAX_LEAVES, parameter_values
@@ -120,7 +120,7 @@ def rebind(model: ActorSystem) -> ActorSystem:
 def _numbering_of(behavior: Any) -> Numbering:
     while True:
         behavior = behavior.renewed() if behavior.config.world else behavior
-        with suppress(Retuned):
+        with suppress(Retuned), without_collector(bool(behavior.config.world)):
             return Numbering(behavior)
 
 

@@ -162,6 +162,19 @@ def _is_exempt(frame: FrameType) -> bool:
     return any((caller.f_globals.get("__name__") or "").startswith(_EXEMPT_MODULES) for caller, _ in stack)
 
 
+@contextmanager
+def without_collector(is_needed: bool = True) -> Iterator[None]:
+    """Switch the garbage collector off. It would decide when a program's finalizers run, and so close its sockets."""
+    was_enabled = is_needed and gc.isenabled()
+    if was_enabled:
+        gc.disable()
+    try:
+        yield
+    finally:
+        if was_enabled:
+            gc.enable()
+
+
 def call_sandboxed(monitor: CallMonitor, function: Any, *arguments: Any) -> Any:
     """Call actor code. Raise ``ModelMistake`` for a forbidden call, or if it does not return."""
     before, gc_was_enabled, monitor.refusal = sys.getprofile(), gc.isenabled(), None

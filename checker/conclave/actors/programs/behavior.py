@@ -6,6 +6,7 @@ that has just entered a state is kept for the first step from there.
 
 from __future__ import annotations
 
+import gc
 import inspect
 import math
 import os
@@ -21,7 +22,7 @@ from conclave.actors.config import ActorConfig
 from conclave.actors.formatting import format_value
 from conclave.actors.frames import UnreadableState
 from conclave.actors.local import Behavior, EventOutcomes, LocalState, MoveOutcome
-from conclave.actors.process import ActorEvent, CheckedProcess, InternedMessage
+from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, InternedMessage
 from conclave.actors.programs.machine import Machine, Unshown
 from conclave.actors.programs.modules import Modules
 from conclave.actors.programs.packets import Reset
@@ -29,13 +30,14 @@ from conclave.actors.programs.process import ProgramProcess, ServerProcess, as_g
 from conclave.actors.programs.program import Program
 from conclave.actors.programs.server import Server
 from conclave.actors.programs.world import World
-from conclave.actors.sandbox import capture_output
+from conclave.actors.sandbox import capture_output, without_collector
 from conclave.base.errors import ModelMistake
 from conclave.language.mistakes import raise_all
 from conclave.language.source_positions import class_position, position_of
 from conclave.language.tables import ROW_LOCK
 
-_SPARES = 500
+_SPARES = 300
+_COLLECTION_THRESHOLD = 1_000_000
 _TESTED_REPLAYS = 20
 """So many replays are compared with their state, and then one in so many."""
 
@@ -49,7 +51,7 @@ class ProgramBehavior(Behavior):
         config = replace(config, world=config.world or World(config.values))
         self.world: World = config.world
         self._modules = modules or Modules(_search_path(programs), [name for cls in programs for name in cls.harmless])
-        self._version, self._replays = self.world.version, 0
+        self._version, self._replays, self._collections = self.world.version, 0, gc.get_stats()
         self._spares: dict[LocalState, ProgramProcess] = {}
         self._schedules: set[Hashable] = set()
         super().__init__(config, may_crash)
@@ -60,8 +62,7 @@ class ProgramBehavior(Behavior):
         """Return this behavior, or one without any steps if the world has been retuned."""
         if self._version == self.world.version:
             return self
-        for process in self._spares.values():
-            process.close()
+        self._drop_spares()
         return ProgramBehavior(self.config, self.may_crash, self._modules)
 
     def anew(self) -> Behavior:
@@ -77,6 +78,12 @@ class ProgramBehavior(Behavior):
         return event._replace(suspected=0)
 
     def _execute(self, local: LocalState, event: ActorEvent, output: Any) -> EventOutcomes:
+        if gc.get_count()[0] > _COLLECTION_THRESHOLD:
+            self._drop_spares()
+            gc.collect()
+        if self._collections != (collections := gc.get_stats()):  # it has changed what the spare processes hold
+            self._collections = collections
+            self._drop_spares()
         self._schedules = set()
         step = super()._execute(local, event, output)
         distinct: dict[Hashable, MoveOutcome] = {}
@@ -84,6 +91,14 @@ class ProgramBehavior(Behavior):
             is_drawn = outcome.move if outcome.draws else None
             distinct.setdefault((outcome.after, outcome.sent, outcome.ticks, str(outcome.failure), is_drawn), outcome)
         return step._replace(outcomes=tuple(distinct.values()))
+
+    def _drop_spares(self) -> None:
+        while self._spares:
+            self._spares.popitem()[1].close()
+
+    def replay(self, local: LocalState, moves: Sequence[ActorMove] | None = None) -> CheckedProcess:
+        with without_collector():
+            return super().replay(local, moves)
 
     def _restore(self, local: LocalState) -> CheckedProcess:
         process: Any = self._spares.pop(local, None)

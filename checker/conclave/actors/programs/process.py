@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 import inspect
 import os
 import sys
@@ -25,7 +24,7 @@ from conclave.actors.programs.packets import Alarm, Datagram, Reset, Segment
 from conclave.actors.programs.rewriting import HIDDEN
 from conclave.actors.programs.server import Connection
 from conclave.actors.programs.world import World
-from conclave.actors.sandbox import Retuned, StepAborted
+from conclave.actors.sandbox import Retuned, StepAborted, without_collector
 from conclave.actors.snapshot import Snapshot
 from conclave.base.errors import ModelMistake, Position
 
@@ -447,16 +446,13 @@ async def _and_go_on(main: Callable[[], Any], asyncio: Any) -> None:
 @contextmanager
 def as_guest(machine: Machine) -> Iterator[None]:
     """Run code of a program: without the sandbox's monitor, and without a collection that finalizes other processes."""
-    monitor, gc_was_enabled = sys.getprofile(), gc.isenabled()
-    gc.disable()
-    sys.setprofile(None) if callable(monitor) else None
+    if callable(sys.getprofile()):
+        sys.setprofile(None)
     try:
-        with using(machine):
+        with without_collector(), using(machine):
             yield
     except StepAborted as aborted:
         raise (aborted.args[0] if aborted.args else aborted) from None
-    finally:
-        gc.enable() if gc_was_enabled else None
 
 
 def _not_virtual(error: NotVirtual) -> ModelMistake:

@@ -21,7 +21,7 @@ from conclave.actors.model import ActorSystem
 from conclave.actors.predicates import always_none_error
 from conclave.actors.process import REQUEST_NUMBERS
 from conclave.actors.replay import confirm
-from conclave.actors.sandbox import Retuned
+from conclave.actors.sandbox import Retuned, without_collector
 from conclave.actors.tables import TABLES
 from conclave.actors.unreached import unreached_lines
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
@@ -56,10 +56,11 @@ _INTERRUPT_GRACE_SECONDS = 1.0
 def check_actors(request: Request, engine: str) -> Run:
     """Check an actor system. Raise ``UsageError`` if the engine cannot call Python."""
     while True:
+        assert isinstance(request.model, ActorSystem)
         try:
-            return _check(request, engine)
+            with without_collector(bool(request.model._tables.behavior.config.world)):
+                return _check(request, engine)
         except Retuned:
-            assert isinstance(request.model, ActorSystem)
             request = replace(request, model=rebind(request.model))
 
 
