@@ -70,11 +70,15 @@ class MachineView(NamedTuple):
 
     span: the ticks up to which the time since the last step matters.
     peers: a bit mask of the processes with which it has connections.
+    awaited: the peer from which all threads with the earliest deadline read, if there is one.
+    late: below this reading of the stopwatch, that deadline is past, as after a pause.
     """
 
     span: int = 0
     listens: bool = False
     peers: int = 0
+    awaited: int | None = None
+    late: int = 0
 
 
 class CheckedProcess(Runtime):

@@ -213,7 +213,7 @@ def _mistakes(cls: type[Program]) -> Iterator[ModelMistake]:
         yield ModelMistake(problem, 'write either script = "node.py" or def main(self)', place)
     elif cls.script is not None and not os.path.isfile(script := os.path.join(os.path.dirname(file), cls.script)):
         yield ModelMistake(f"there is no script {script}", "give its path relative to this file", place)
-    for name in (*HANDLERS, "state"):
+    for name in (*HANDLERS, "state", "awaits_message", "awaits_actor"):
         if overrides(cls, name) and inspect.isfunction(getattr(cls, name)):
             yield ModelMistake(
                 f"nothing calls {name} of a Program", "use main, or derive from Actor", position_of(getattr(cls, name))

@@ -16,7 +16,7 @@ from conclave.language.rules import fault, receive, within
 from conclave.language.tables import Table, look_up
 from conclave.language.timers import Ticks
 
-SPAN, LISTENS, PEERS = range(3)
+SPAN, LISTENS, AWAITED, LATE, PEERS = range(5)
 """Fields of a machine's row. For each process, one more says whether the machine has a connection with it."""
 LEADER, TERM = range(2)
 RESET = 0
@@ -100,6 +100,13 @@ class ProgramSystem(ActorSystem):
         """Return whether a connection from ``i`` to ``j`` is refused."""
         return super()._is_suspected(i, j) or self._machine(j, LISTENS) == 0 or self._is_resetting(j, i)
 
+    def _is_held(self, i: int, timer: int) -> bool:
+        """After a pause, a read does not time out if the bytes have reached the kernel meanwhile."""
+        if not self._has_tcp or self.pauses == 0:
+            return False
+        has_arrived = any(self._machine(i, AWAITED) == j + 1 and self.tcp.count(j, i) > 0 for j in self.Member)
+        return has_arrived and self._reading(i) < self._machine(i, LATE)
+
     def _post(self, i: int, j: int, message: int) -> None:
         if not self._has_tcp or (self._has_udp and look_up(self._segments, message, 0) == 0):
             super()._post(i, j, message)
@@ -141,11 +148,12 @@ def constants_of(tables: Tables) -> dict[str, Any]:
     """Return the constants that ``ProgramSystem`` adds."""
     numbering, config = tables.numbering, tables.behavior.config
     behavior: Any = tables.behavior
-    world, members = config.world, range(config.size)
+    world, members, tick_bits = config.world, range(config.size), tables.shape.ticks.bit_length()
 
     def machine(number: int) -> list[int]:
         view = numbering.states[number].machine
-        return [view.span, view.listens, *(view.peers >> j & 1 for j in members)]
+        awaited = 0 if view.awaited is None else view.awaited + 1
+        return [view.span, view.listens, awaited, view.late, *(view.peers >> j & 1 for j in members)]
 
     def timed_view(key: int) -> list[int]:
         number, left = divmod(key, tables.radices.clock)
@@ -155,7 +163,9 @@ def constants_of(tables: Tables) -> dict[str, Any]:
     faults = [*behavior.may_crash, *(config.values[name] for name in ("partitions", "broken_links", "cut_links"))]
     return {
         "spans": [local.machine.span for local in numbering.initial],
-        "machines": Table(machine, [tables.shape.ticks.bit_length(), 1, *[1] * config.size], is_total=True),
+        "machines": Table(
+            machine, [tick_bits, 1, config.size.bit_length(), tick_bits, *[1] * config.size], is_total=True
+        ),
         "segments": Table(lambda k: [not isinstance(numbering.messages[k].value, Datagram)], [1], is_total=True),
         "timed_views": Table(timed_view, [config.size.bit_length(), 31], "leader or term raises an exception"),
         "is_absolute": tuple(map(behavior.is_absolute, members)),

@@ -356,9 +356,18 @@ class ProgramProcess(VirtualProcess):
 
     def machine_view(self) -> MachineView:
         assert self._fingerprint is not None
-        span = self.world.horizon if self.world.is_absolute else self._fingerprint[1]
+        machine, world = self.machine, self.world
+        span = world.horizon if world.is_absolute else self._fingerprint[1]
         listens = any(endpoint.is_listening for endpoint in self.network.bound.values())
-        return MachineView(span, listens, sum({1 << peer for peer, _, _ in self.network.connections}))
+        peers = sum({1 << peer for peer, _, _ in self.network.connections})
+        first = min((thread.deadline for thread in machine.threads if thread.deadline is not None), default=-1)
+        sources = [getattr(thread.is_ready, "__self__", None) for thread in machine.threads if thread.deadline == first]
+        awaited = {source.link[0] if isinstance(source, Endpoint) and source.link else None for source in sources}
+        if len(awaited) != 1 or None in awaited or not self.config.values["pauses"]:
+            return MachineView(span, listens, peers)
+        span += not world.is_absolute
+        due = max(first - (0 if world.is_absolute else machine.now), 0) // world.tick
+        return MachineView(span, listens, peers, awaited.pop(), max(span - due, 0))
 
     # For invariants and reports
 
