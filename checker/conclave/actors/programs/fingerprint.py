@@ -124,7 +124,7 @@ def reader_of(cls: type) -> Callable[[Any], Parts]:
     (base, _, slots), has_dict = layout.__wrapped__(cls), cls.__dictoffset__
 
     def parts(value: Any) -> Parts:
-        members = [cls, object.__getattribute__(value, "__dict__")] if has_dict else [cls]
+        members: list[Any] = [cls, object.__getattribute__(value, "__dict__")] if has_dict else [cls]
         for slot in slots:
             try:
                 members.append(slot.__get__(value))
@@ -234,7 +234,12 @@ class Fingerprint:
     ) -> None:
         self._shared, self._machine, self._ignored = shared, machine, ignored
         self._shared_readers = readers
-        self._readers = readers | {Thread: self._thread, dict: self._dict, set: self._set, frozenset: self._set}
+        self._readers: dict[type, Any] = readers | {
+            Thread: self._thread,
+            dict: self._dict,
+            set: self._set,
+            frozenset: self._set,
+        }
         self._now = 0 if machine.world.is_absolute else machine.now
         self.tokens: list[Any] = []
         self.seen: dict[int, tuple[int, Any]] = {}

@@ -70,7 +70,8 @@ class Journal:
         """The objects that imports have left behind, by ``id``."""
         self.readers: dict[type, Any] = {}
         """How to take apart the instances of shared classes."""
-        self._layout, self._reader_of = cache(layout.__wrapped__), cache(reader_of)
+        self._layout: Any = cache(layout.__wrapped__)
+        self._reader_of: Any = cache(reader_of)
         self._first: dict[int, dict[Any, Any]] = {}
         self._chunks: list[_Chunk] = []
         self._busy: set[int] = set()

@@ -5,7 +5,6 @@ A module in Python that is not listed here is imported anew, on top of these. On
 
 from __future__ import annotations
 
-import _functools
 import bisect
 import os
 import sys
@@ -141,7 +140,7 @@ _INPUT = refusal("input", "reads from the terminal", "give it arguments, or a th
 BUILTINS: dict[str, Any] = {"print": _print, "locals": _locals, "input": _INPUT, "exit": sys.exit, "quit": sys.exit}
 
 VIRTUAL: dict[str, dict[str, Any]] = {
-    "_functools": {**vars(_functools), "_lru_cache_wrapper": _cached},
+    "_functools": {**vars(sys.modules["_functools"]), "_lru_cache_wrapper": _cached},
     "_random": {"Random": entropy.Random},
     "_signal": {
         **dict.fromkeys(("signal", "getsignal"), lambda *_: 0),
