@@ -11,7 +11,7 @@ import z3
 
 from conclave.checking.certificates.verification import check_certificate
 from conclave.command.main import main
-from conclave.every_n.certificate import invariant_certificate
+from conclave.every_n.certificate import certificate_text
 from conclave.every_n.invariants.goals import translate_goal
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.prover import InvariantProver
@@ -68,7 +68,7 @@ def test_havoc_values_are_in_no_certificate() -> None:
     rules = translate_rules(Chosen())
     lemma = Lemma([], z3.Int("any!1") > 3)
     with pytest.raises(NotSmtLib, match="a number that formulas do not know exactly"):
-        invariant_certificate(
+        certificate_text(
             rules,
             {translate_goal(rules.vocabulary, uniqueness): {}, lemma: {}},
             CertificateSubject("model", (), "uniqueness"),

@@ -16,15 +16,14 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.replay import replay
 from conclave.runs.verdict import Outcome
 from conclave.smt import bmc, sat
+from conclave.smt.bit_blasting import SystemCircuit
 from conclave.smt.bmc import BoundedSearch
 from conclave.smt.effort import Effort
 from conclave.smt.encoding import Encoding
-from conclave.smt.goal import SafetyGoal
+from conclave.smt.goal import SafetyGoal, SymbolicResult
 from conclave.smt.limits import ConflictLimitReached, Limits
-from conclave.smt.result import SymbolicResult
 from conclave.smt.rounds import RoundUnrolling
 from conclave.smt.sat import Z3Solver
-from conclave.smt.system_circuit import SystemCircuit
 from tests.random_cases import some
 from tests.smt.breadth_first import explore, never_at, verdict
 from tests.smt.determinism import printed_with_any_hashes

@@ -15,11 +15,11 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.verdict import Outcome
 from conclave.smt import invariant_proof
 from conclave.smt.batch import BatchEvaluator
+from conclave.smt.certificate import first_unmet, full_invariant, obligations
 from conclave.smt.encoding import Encoding
 from conclave.smt.goal import SafetyGoal
 from conclave.smt.invariant_proof import Mdd, build_mdd, encode_state_set, prove_by_enumeration
 from conclave.smt.limits import Limits
-from conclave.smt.obligations import first_unmet, full_invariant, obligations
 from tests.random_cases import cases
 from tests.smt.breadth_first import explore, verdict
 from tests.smt.mutants import PROPERTIES, Forwarding

@@ -14,11 +14,10 @@ from conclave.compiler.compile import compile_model
 from conclave.language.properties import Scope
 from conclave.runs.replay import replay
 from conclave.runs.verdict import Outcome
-from conclave.smt.certificate import CertificateSubject, certificate
+from conclave.smt.certificate import CertificateSubject, certificate, verify_inductive
 from conclave.smt.certificate_check import verify
 from conclave.smt.k_induction import KInduction
 from conclave.smt.limits import Limits
-from conclave.smt.obligations import verify_inductive
 from conclave.smt.spacer import Spacer, _to_standard_ops
 from conclave.smt.symbolic_engines import SymbolicEngines
 from tests.random_cases import cases

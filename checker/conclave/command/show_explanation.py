@@ -58,7 +58,7 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
     if report.leads:
         _print_table(_lead_rows(report.leads, report.logs.term))
     elif report.logs.evidence is not None:
-        print("  no line tells of a leader\n")
+        print("  no line names a leader\n")
     if report.failures and report.logs.evidence is not None:
         _show_failures(report.failures, report.logs.evidence.term)
     verdict = result.verdicts[0]

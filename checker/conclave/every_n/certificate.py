@@ -63,25 +63,17 @@ class CertifiedFormula:
 
     def violation_after(self, step: GuardedTransition) -> list[Term]:
         """Return formulas stating that ``step`` falsifies the formula, with its variables as Skolem constants."""
-        body = open_quantifier(self.formula)[1] if _is_universal(self.formula) else self.formula
+        is_universal = z3.is_quantifier(self.formula) and self.formula.is_forall()
+        body = open_quantifier(self.formula)[1] if is_universal else self.formula
         return [*(() if step.is_first else (body,)), z3.Not(step.after(body))]
 
 
-def invariant_certificate(rules: TranslatedRules, proof: Proof, origin: CertificateSubject) -> str:
-    """Return a certificate that the first formula of ``proof`` is an invariant."""
-    return _certificate_text(origin, rules, next(iter(proof)), proof, ())
-
-
-def termination_certificate(
-    rules: TranslatedRules, results: Discharged, proof: Proof, origin: CertificateSubject
+def certificate_text(
+    rules: TranslatedRules, proof: Proof, origin: CertificateSubject, results: Discharged | None = None
 ) -> str:
-    return _certificate_text(origin, rules, None, proof, results)
-
-
-def _certificate_text(
-    origin: CertificateSubject, rules: TranslatedRules, goal: Lemma | None, proof: Proof, results: Discharged
-) -> str:
-    title = TERMINATION_TITLE if goal is None else TITLE
+    """Return a certificate that the first formula of ``proof`` is an invariant or, with ``results``, that runs end."""
+    title, goal = (TITLE, next(iter(proof))) if results is None else (TERMINATION_TITLE, None)
+    results = results or ()
     names = {lemma: f"lemma {k}" for k, lemma in enumerate((lemma for lemma in proof if lemma is not goal), 1)}
     try:
         formulas = {names[lemma]: _parse_lemma(rules, lemma.closed.sexpr(), k) for k, lemma in enumerate(names, 1)}
@@ -161,19 +153,12 @@ def rename_bound_variables(formula: Term, number: int) -> CertifiedFormula:
             parts = [rename(part) for part in term.children()]
             return term.decl()(*parts) if parts else term
         names = [z3.Const(f"v{number}.{next(numbers)}", term.var_sort(k)) for k in range(term.num_vars())]
-        terms = [z3.substitute_vars(part, *reversed(names)) for part in (term.body(), *_patterns(term))]
+        triggers = map(term.pattern, range(term.num_patterns()))
+        terms = [z3.substitute_vars(part, *reversed(names)) for part in (term.body(), *triggers)]
         patterns = [z3.MultiPattern(*part.children()) for part in terms[1:]]
         return (z3.ForAll if term.is_forall() else z3.Exists)(names, rename(terms[0]), patterns=patterns)
 
     return CertifiedFormula(rename(formula))
-
-
-def _patterns(quantifier: Term) -> list[Term]:
-    return [quantifier.pattern(k) for k in range(quantifier.num_patterns())]
-
-
-def _is_universal(formula: Term) -> bool:
-    return bool(z3.is_quantifier(formula) and formula.is_forall())
 
 
 def _is_lemma(name: str, command: str) -> bool:

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from typing import Any
 
 import z3
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.every_n.certificate import invariant_certificate, verify
-from conclave.every_n.invariants.goals import history_lemma, translate_goal, translate_lemmas
+from conclave.every_n.certificate import certificate_text, verify
+from conclave.every_n.invariants.goals import history_lemma, translate_goal, translate_lemmas, translate_predicate
 from conclave.every_n.invariants.lemma_text import describe_lemma
 from conclave.every_n.invariants.lemmas import CandidateLemmas, Lemma
 from conclave.every_n.invariants.predicates import PredicateSet, predicate_sets
@@ -18,11 +18,11 @@ from conclave.every_n.invariants.proof import Proof, ProofGap, infer_invariant, 
 from conclave.every_n.invariants.samples import sample_instances
 from conclave.every_n.invariants.small_instance import describe_example
 from conclave.every_n.invariants.structures import SampledStates
+from conclave.every_n.translation.declarations import vocabulary_of
 from conclave.every_n.translation.evidence import PredicateFormula
 from conclave.every_n.translation.formulas import subterms
-from conclave.every_n.translation.ghost_updates import with_histories
 from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.transitions import is_built_in, translate_rules
+from conclave.every_n.translation.transitions import is_built_in, translate_or_refuse, translate_rules, with_histories
 from conclave.every_n.validation.formula_code import has_havoc_values
 from conclave.every_n.validation.validator import Validator
 from conclave.language.lemmas import lemmas_for
@@ -125,7 +125,7 @@ class InvariantProver:
         return list(dict.fromkeys(lemma.description or describe_lemma(lemma, self._rules.leaves) for lemma in lemmas))
 
     def certificate(self, proof: Proof, origin: CertificateSubject) -> str:
-        return invariant_certificate(self._rules, proof, origin)
+        return certificate_text(self._rules, proof, origin)
 
     def check(self, text: str, function: Callable[[Any], bool], limits: Limits) -> CertificateCheck:
         """Check that a certificate proves the property, and validate its formulas against the model."""
@@ -161,3 +161,21 @@ class InvariantProver:
     def _samples(self, with_faults: bool) -> list[SampledStates]:
         min_nodes = MIN_NODES_WITH_MAJORITIES if self._rules.vocabulary.has_majorities else MIN_NODES
         return [*sample_instances(self._model, self._rules, max(min_nodes, self._max_node_variables + 1), with_faults)]
+
+
+def with_all_obstacles(first: ModelMistake, model: Model, predicates: Iterable[Callable[[Any], bool]]) -> ModelMistake:
+    """Return a refusal that has ``first`` and the other obstacles in the rules and ``predicates``, in source order."""
+    vocabulary, obstacles = vocabulary_of(model), [first]
+    vocabulary.obstacles = obstacles
+    attempts: list[Callable[[], Any]] = [partial(translate_or_refuse, vocabulary, rule, {}) for rule in model.rules]
+    attempts += [partial(translate_predicate, vocabulary, function) for function in predicates]
+    for attempt in attempts:
+        try:
+            attempt()
+        except ModelMistake as mistake:
+            obstacles.append(mistake)
+    distinct = {str(mistake): mistake for mistake in obstacles if mistake is first or not is_built_in(mistake.position)}
+    if len(distinct) == 1:
+        return first
+    head, *rest = sorted(distinct.values(), key=lambda m: (m.position.file, m.position.line) if m.position else ("", 0))
+    return ModelMistake(head.problem, "\n".join([head.remedy, *map(str, rest)]), head.position)

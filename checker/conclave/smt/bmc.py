@@ -18,9 +18,8 @@ from conclave.runs.verdict import Outcome
 from conclave.smt import sat
 from conclave.smt.effort import Effort
 from conclave.smt.enumeration import StateEnumerator, can_enumerate
-from conclave.smt.goal import SafetyGoal
+from conclave.smt.goal import SafetyGoal, SymbolicResult, failure_result
 from conclave.smt.limits import NO_LIMIT, ConflictLimitReached, Limits
-from conclave.smt.result import SymbolicResult, failure_result
 from conclave.smt.rounds import RoundUnrolling
 from conclave.smt.shortening import minimize_run, shrink_run
 

@@ -1,17 +1,20 @@
-"""The safety goal of the symbolic engines: the property holds whenever in scope, and no step has a model error."""
+"""The safety goal of the symbolic engines, and their result."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 import numpy as np
 import z3
 from numpy.typing import NDArray
 
+from conclave.base.deadline import Cause
 from conclave.compiler.system import CellState, Predicate
+from conclave.language.model import State
 from conclave.language.properties import Scope
+from conclave.language.steps import Step
 from conclave.runs.verdict import Outcome
 from conclave.smt.batch import BatchEvaluator, Column, Rows
 from conclave.smt.encoding import Encoding
@@ -41,7 +44,7 @@ class FailingRun:
 
 @dataclass(frozen=True)
 class SafetyGoal:
-    """A state property with its scope, over one encoding."""
+    """A state property holds whenever it is in scope, and no step has a model error."""
 
     encoding: Encoding
     predicate: Predicate
@@ -96,3 +99,62 @@ class SafetyGoal:
 
 def _broadcast(value: Column, rows: Rows) -> NDArray[np.bool_]:
     return np.broadcast_to(np.asarray(value, bool), len(rows))
+
+
+@dataclass(frozen=True)
+class SymbolicResult:
+    """An outcome with its evidence.
+
+    reason: a sentence on how the property was proved, why it fails, or what stopped the engine.
+    depth: the number of steps up to which all runs were searched; None if the engine does not search.
+    initial, steps: the run to a violation or model error. The last step may be the one that fails.
+    loop_start: the length of the prefix, if the run is a lasso.
+    is_shortest: whether no counterexample has fewer steps.
+    invariant: conditions over the encoding's ``now`` that are inductive together with the property and type
+        correctness. Empty if no strengthening is needed; None if the proof has another form.
+    listed: the number of enumerated states that the result relies on; 0 if the solver alone found it.
+    cause: why the outcome is unknown, if it is.
+    method: the name of the method that found the run.
+    is_normalized: whether the run was found with growing counters, then translated back to the given model.
+    """
+
+    outcome: Outcome
+    reason: str
+    depth: int | None = None
+    initial: State | None = None
+    steps: tuple[Step, ...] = ()
+    loop_start: int | None = None
+    is_shortest: bool = True
+    invariant: tuple[Term, ...] | None = field(default=None, repr=False)
+    listed: int = 0
+    cause: Cause = Cause.INCONCLUSIVE
+    method: str = ""
+    is_normalized: bool = False
+
+    @property
+    def interrupted(self) -> bool:
+        return self.cause is Cause.INTERRUPT
+
+    def with_method(self, method: str) -> SymbolicResult:
+        """Attribute the result to ``method``. For a proof, the method becomes part of the reason."""
+        if self.outcome is Outcome.HOLDS:
+            return replace(self, reason=f"by {method}; {self.reason}")
+        return replace(self, method=method)
+
+
+def failure_result(
+    encoding: Encoding, failure: FailingRun, safe_depth: int, is_shortest: bool = False
+) -> SymbolicResult:
+    """Convert a failing run to a result. ``safe_depth`` is the depth known to be free of failures, or -1."""
+    outcome, reason = FAILURE_KINDS[failure.kind]
+    states = failure.cells[: len(failure.instances)]
+    steps = tuple(encoding.step(k, cells) for k, cells in zip(failure.instances, states, strict=True))
+    initial = encoding.system.decode(failure.cells[0])
+    return SymbolicResult(
+        outcome,
+        reason,
+        safe_depth if safe_depth >= 0 else None,
+        initial,
+        steps,
+        is_shortest=is_shortest or len(failure.cells) <= safe_depth + 2,
+    )

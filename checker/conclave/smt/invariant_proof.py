@@ -20,14 +20,13 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import format_count
 from conclave.runs.verdict import Outcome
 from conclave.smt.batch import BatchEvaluator, Rows
+from conclave.smt.certificate import verify_inductive
 from conclave.smt.encoding import Encoding
 from conclave.smt.enumeration import StateEnumerator, can_enumerate
-from conclave.smt.goal import SafetyGoal
+from conclave.smt.goal import SafetyGoal, SymbolicResult, failure_result
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Number, Term
-from conclave.smt.obligations import verify_inductive
 from conclave.smt.queue_slots import SlotQueue
-from conclave.smt.result import SymbolicResult, failure_result
 
 MAX_INVARIANT_STATES = 300_000
 

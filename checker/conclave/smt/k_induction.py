@@ -17,10 +17,9 @@ from conclave.base.numerals import plural
 from conclave.compiler.system import Predicate
 from conclave.language.properties import Scope
 from conclave.runs.verdict import Outcome
-from conclave.smt.goal import SafetyGoal
+from conclave.smt.goal import SafetyGoal, SymbolicResult, failure_result
 from conclave.smt.limits import ConflictLimitReached, Limits
 from conclave.smt.numbers import Term
-from conclave.smt.result import SymbolicResult, failure_result
 from conclave.smt.shortening import shrink_run
 from conclave.smt.unrolling import Unrolling
 

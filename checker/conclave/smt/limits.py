@@ -36,17 +36,15 @@ class Limits(Deadline):
         if self.memory is not None and z3.Z3_get_estimated_alloc_size() >= self.memory << 20:
             raise OutOfMemory(self.describe("memory"))
 
-    def solver(self) -> Any:
-        """Create an incremental solver for Booleans and bit-vectors."""
-        return self._seeded(z3.SolverFor("QF_FD"))
+    def solver(self, logic: str = "QF_FD") -> Any:
+        """Create a solver for Booleans and bit-vectors, by default an incremental one."""
+        solver = z3.SolverFor(logic)
+        solver.set("random_seed", SEED)
+        return solver
 
     def plain_solver(self) -> Any:
         """Create a solver for a single query, of another kind than the engines use."""
-        return self._seeded(z3.SolverFor("QF_BV"))
-
-    def _seeded(self, solver: Any) -> Any:
-        solver.set("random_seed", SEED)
-        return solver
+        return self.solver("QF_BV")
 
     def is_sat(self, solver: Any, *assumptions: Term) -> bool:
         """Return whether the solver is satisfiable under ``assumptions``. Raise ``GaveUp`` if that is unknown."""

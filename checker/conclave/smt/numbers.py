@@ -186,15 +186,11 @@ def concatenate(parts: list[tuple[Number, int]]) -> Number:
     return Number(term, 0, (1 << term.size()) - 1)
 
 
-Bits = Any
-"""A Z3 bit-vector."""
-
-
 # Z3 rewrites division into internal operators that neither its finite-domain solver nor SMT-LIB supports. We therefore
 # encode long division.
 
 
-def unsigned_divmod(dividend: Bits, divisor: Bits) -> tuple[Bits, Bits]:
+def unsigned_divmod(dividend: Term, divisor: Term) -> tuple[Term, Term]:
     """Divide unsigned bit-vectors of equal width. The result is unspecified if the divisor is 0."""
     width = dividend.size()
     wide = z3.ZeroExt(1, divisor)
@@ -208,7 +204,7 @@ def unsigned_divmod(dividend: Bits, divisor: Bits) -> tuple[Bits, Bits]:
     return z3.Concat(*quotient) if width > 1 else quotient[0], z3.Extract(width - 1, 0, rest)
 
 
-def floor_divmod(dividend: Bits, divisor: Bits) -> tuple[Bits, Bits]:
+def floor_divmod(dividend: Term, divisor: Term) -> tuple[Term, Term]:
     """Compute Python's ``divmod`` in two's complement. The result is unspecified if the divisor is 0.
 
     The width must be enough to negate each operand.

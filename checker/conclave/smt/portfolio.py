@@ -19,11 +19,10 @@ from conclave.smt import sat
 from conclave.smt.bmc import BoundedSearch
 from conclave.smt.effort import Effort
 from conclave.smt.enumeration import StateEnumerator, can_enumerate
-from conclave.smt.goal import SafetyGoal
+from conclave.smt.goal import SafetyGoal, SymbolicResult
 from conclave.smt.invariant_proof import MAX_INVARIANT_STATES, prove_by_enumeration
 from conclave.smt.k_induction import KInduction
 from conclave.smt.limits import NO_LIMIT, Limits
-from conclave.smt.result import SymbolicResult
 from conclave.smt.rounds import RoundUnrolling
 from conclave.smt.spacer import Spacer
 

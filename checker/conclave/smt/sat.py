@@ -15,8 +15,8 @@ from z3 import z3core
 
 from conclave.base.deadline import check_deadlines, deadline_scope
 from conclave.base.subprocess_worker import SubprocessWorker
-from conclave.smt.cadical import Cadical
 from conclave.smt.circuit import FALSE, TRUE, Circuit, Literal
+from conclave.smt.external_solvers import Cadical
 from conclave.smt.limits import NO_LIMIT, ConflictLimitReached, Limits
 from conclave.smt.solvers import stoppable
 

@@ -12,7 +12,7 @@ import z3
 
 from conclave.base.deadline import Deadline, GaveUp, deadline_scope
 from conclave.base.subprocess_worker import SubprocessWorker
-from conclave.smt.cvc5_solver import Cvc5
+from conclave.smt.external_solvers import Cvc5
 from conclave.smt.smtlib import NotSmtLib, commands
 
 P = ParamSpec("P")

@@ -9,7 +9,7 @@ import z3
 
 from conclave.smt.numbers import Term
 
-_TOKEN = re.compile(r"""\s+|;[^\n]*|\||"|\(|\)|[^\s;|"()]+""")
+_TOKEN = re.compile(r"""\s+|;[^\n]*|\|[^|]*\||"[^"]*"|\||"|\(|\)|[^\s;|"()]+""")
 _SHARED = re.compile(r"(?<=[( ])[$?]x\d+(?=[ )])")
 
 
@@ -17,54 +17,33 @@ class NotSmtLib(Exception):
     """A text is not a valid SMT-LIB script. The message gives the reason."""
 
 
-def commands(text: str) -> Iterator[tuple[str, str]]:
-    """Yield the keyword and the full text of each command. May raise ``NotSmtLib``."""
-    position = depth = start = 0
-    while position < len(text):
-        match = _TOKEN.match(text, position)
-        if match is None:
-            raise NotSmtLib(f"cannot read {text[position : position + 20]!r}")
-        token = match.group()
-        end = match.end()
-        if depth == 0 and token != "(" and token != ")" and not token.isspace() and not token.startswith(";"):
-            raise NotSmtLib(f"{token} stands outside of any command")
-        if token in ("|", '"'):
-            close = text.find(token, end)
-            if close < 0:
-                raise NotSmtLib(f"{token} is never closed")
-            end = close + 1
-        elif token == "(":
-            if depth == 0:
-                start = position
-            depth += 1
-        elif token == ")":
-            depth -= 1
-            if depth < 0:
-                raise NotSmtLib(") without (")
-            if depth == 0:
-                command = text[start:end]
-                yield _keyword(command), command
-        position = end
-    if depth:
-        raise NotSmtLib("( is never closed")
+def _tokens(text: str) -> Iterator[tuple[int, str]]:
+    """Yield the position and text of each token, without whitespace and comments."""
+    for match in _TOKEN.finditer(text):
+        if match[0] in ("|", '"'):
+            raise NotSmtLib(f"{match[0]} is never closed")
+        if not match[0].isspace() and not match[0].startswith(";"):
+            yield match.start(), match[0]
 
 
 def tokenize(command: str) -> list[str]:
-    """Split a command into tokens, dropping whitespace and comments outside of quoted symbols and strings."""
-    tokens, position = [], 0
-    while position < len(command):
-        match = _TOKEN.match(command, position)
-        if match is None:
-            raise NotSmtLib(f"cannot read {command[position : position + 20]!r}")
-        token, position = match.group(), match.end()
-        if token in ("|", '"'):
-            close = command.find(token, position)
-            if close < 0:
-                raise NotSmtLib(f"{token} is never closed")
-            token, position = token + command[position : close + 1], close + 1
-        if not token.isspace() and not token.startswith(";"):
-            tokens.append(token)
-    return tokens
+    return [token for _, token in _tokens(command)]
+
+
+def commands(text: str) -> Iterator[tuple[str, str]]:
+    """Yield the keyword and the full text of each command. May raise ``NotSmtLib``."""
+    depth = start = 0
+    for position, token in _tokens(text):
+        if depth == 0:
+            if token != "(":
+                raise NotSmtLib(") without (" if token == ")" else f"{token} stands outside of any command")
+            start = position
+        depth += (token == "(") - (token == ")")
+        if depth == 0:
+            command = text[start : position + 1]
+            yield _keyword(command), command
+    if depth:
+        raise NotSmtLib("( is never closed")
 
 
 def _keyword(command: str) -> str:

@@ -14,11 +14,10 @@ import z3
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import plural
 from conclave.runs.verdict import Outcome
-from conclave.smt.goal import SafetyGoal
+from conclave.smt.certificate import first_unmet, full_invariant, obligations
+from conclave.smt.goal import SafetyGoal, SymbolicResult
 from conclave.smt.limits import NO_LIMIT, Limits
 from conclave.smt.numbers import Term, simplified
-from conclave.smt.obligations import first_unmet, full_invariant, obligations
-from conclave.smt.result import SymbolicResult
 from conclave.smt.solvers import new_context, stoppable
 
 _DISABLED_TRANSFORMS = ("xform.slice", "xform.inline_linear", "xform.inline_eager")

@@ -18,18 +18,16 @@ from conclave.language.properties import Scope
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.verdict import Outcome
 from conclave.smt import sat
+from conclave.smt.bit_blasting import SystemCircuit
 from conclave.smt.bmc import BoundedSearch
-from conclave.smt.effort import BOUNDED, INDUCTION, METHODS, REACHABILITY, Effort
+from conclave.smt.effort import BOUNDED, INDUCTION, METHODS, Effort
 from conclave.smt.encoding import Encoding
-from conclave.smt.goal import SafetyGoal
-from conclave.smt.lasso_search import LassoSearch
+from conclave.smt.goal import SafetyGoal, SymbolicResult
+from conclave.smt.lasso_search import LassoSearch, StepMatcher
 from conclave.smt.limits import Limits
 from conclave.smt.portfolio import Portfolio
-from conclave.smt.result import SymbolicResult
 from conclave.smt.rounds import RoundUnrolling
 from conclave.smt.solvers import memory_limit
-from conclave.smt.system_circuit import SystemCircuit
-from conclave.smt.unrolled_positions import StepMatcher
 
 TERMINATION_CONFLICTS = 1_000_000
 """The conflict limit for the queries that decide whether all runs are finite."""
@@ -102,7 +100,15 @@ class SymbolicEngines:
         if engine not in METHODS:
             raise UsageError(f"there is no engine {engine}; there are {', '.join(METHODS)}")
         effort = effort or Effort()
-        return _run_limited(effort, lambda limits: _ENGINES[engine](self, self.goal(predicate, scope), effort, limits))
+
+        def decide(limits: Limits) -> SymbolicResult:
+            goal = self.goal(predicate, scope)
+            if engine == BOUNDED:
+                return BoundedSearch(goal, self.rounds(limits), limits, effort).search(effort.depth)
+            portfolio = Portfolio(goal, effort, limits, self.rounds, lambda: self.lemmas(predicate.name))
+            return portfolio.by_induction() if engine == INDUCTION else portfolio.by_pdr()
+
+        return _run_limited(effort, decide)
 
     def search(
         self, goal: SafetyGoal, effort: Effort, listed: Callable[[], SafetyGoal] | None = None
@@ -153,18 +159,3 @@ def _run_limited(effort: Effort, work: Callable[[Limits], SymbolicResult]) -> Sy
         return SymbolicResult(Outcome.UNKNOWN, "out of memory", cause=Cause.MEMORY)
     except z3.Z3Exception as error:
         return SymbolicResult(Outcome.UNKNOWN, limits.describe(error), cause=limits.exception_for(str(error)).cause)
-
-
-def _bounded(engines: SymbolicEngines, goal: SafetyGoal, effort: Effort, limits: Limits) -> SymbolicResult:
-    return BoundedSearch(goal, engines.rounds(limits), limits, effort).search(effort.depth)
-
-
-def _portfolio(engines: SymbolicEngines, goal: SafetyGoal, effort: Effort, limits: Limits) -> Portfolio:
-    return Portfolio(goal, effort, limits, engines.rounds, lambda: engines.lemmas(goal.predicate.name))
-
-
-_ENGINES: dict[str, Callable[[SymbolicEngines, SafetyGoal, Effort, Limits], SymbolicResult]] = {
-    BOUNDED: _bounded,
-    INDUCTION: lambda *args: _portfolio(*args).by_induction(),
-    REACHABILITY: lambda *args: _portfolio(*args).by_pdr(),
-}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import z3
 
-from conclave.every_n.invariants.rewriting import expand_small_quantifiers, split_equalities
+from conclave.every_n.invariants.patterns import expand_small_quantifiers, split_equalities
 from conclave.every_n.translation.formulas import has_quantifier
 from conclave.every_n.translation.majorities import for_majority
 from conclave.every_n.translation.signature import N, ScalarKind, Term

@@ -9,8 +9,8 @@ from conclave import Anything, Bool, Map, Range, rule, when
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
-from conclave.every_n.invariants import sampling
-from conclave.every_n.invariants.sampling import StateSample
+from conclave.every_n.invariants import samples
+from conclave.every_n.invariants.samples import StateSample
 from conclave.language.model import Model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.smt.batch import BatchEvaluator
@@ -75,9 +75,9 @@ def test_random_initial_states_belong_to_the_model(name: str, monkeypatch: pytes
     system = compile_model({**SAMPLES, **MODELS}[name])
     batches, every = BatchEvaluator(system), set(system.initial_states())
     assert {batches.cells(row) for row in StateSample(batches, 0, Limits()).rows} >= every
-    monkeypatch.setattr(sampling, "MAX_INITIAL_STATES", 0)
+    monkeypatch.setattr(samples, "MAX_INITIAL_STATES", 0)
     assert not len(StateSample(batches, 0, Limits()))
-    monkeypatch.setattr(sampling, "MAX_INITIAL_STATES", min(5, len(every) - 1))
+    monkeypatch.setattr(samples, "MAX_INITIAL_STATES", min(5, len(every) - 1))
     drawn = {batches.cells(row) for row in StateSample(batches, 0, Limits()).rows}
     assert drawn <= every
 

@@ -13,9 +13,8 @@ from conclave.base.errors import UsageError
 from conclave.language.steps import Step
 from conclave.models.bully import Bully
 from conclave.systems.conformance.conform import replay_steps, shrink
-from conclave.systems.conformance.lazy_graph import PackedState
 from conclave.systems.conformance.lockstep import Difference, start_lockstep
-from conclave.systems.conformance.setup import ConformanceSetup
+from conclave.systems.conformance.setup import ConformanceSetup, PackedState
 from tests.systems.conformance.bully_system import (
     MISTAKES,
     MISTAKES_AFTER_CRASHES,

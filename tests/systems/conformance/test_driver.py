@@ -67,7 +67,7 @@ class Misspelled(System):
         (NoDelivery, r"no method deliver\(self, i, sender, message\)"),
         (Empty, "view returns nothing about any node"),
         (Untold, r"view\(0\) returns None"),
-        (Misspelled, "tells of leadr, which the model has not; did you mean leader"),
+        (Misspelled, "returns leadr, which the model does not have; did you mean leader"),
         (object(), "give what starts one, such as its class"),
     ],
 )

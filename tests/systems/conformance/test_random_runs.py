@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from conclave.models.bully import Bully
-from conclave.systems.conformance.random_runs import check_random_runs
+from conclave.systems.conformance.conform import check_random_runs
 from conclave.systems.conformance.setup import ConformanceSetup
 from tests.systems.conformance.bully_system import LosesCount, System, with_nodes
 

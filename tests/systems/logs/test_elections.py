@@ -87,7 +87,7 @@ def test_failed_elections_are_reported(tmp_path: Path, capsys, model: str, attem
     lines = [f"2026-01-01 10:00:0{term} {line}" for term in (5, 6, 7) for line in attempt(term)]
     assert main(["explain", model, *saved({"a": lines}, tmp_path)]) != 1
     out = " ".join(capsys.readouterr().out.split())
-    assert "no line tells of a leader" in out and row in out
+    assert "no line names a leader" in out and row in out
 
 
 def test_a_member_that_is_down_all_the_time(tmp_path: Path, capsys) -> None:

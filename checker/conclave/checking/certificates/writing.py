@@ -16,8 +16,7 @@ from conclave.runs.request import Request
 
 if TYPE_CHECKING:
     from conclave.smt.certificate import CertificateSubject
-    from conclave.smt.goal import SafetyGoal
-    from conclave.smt.result import SymbolicResult
+    from conclave.smt.goal import SafetyGoal, SymbolicResult
 
 SIZE_PREFIX = "size:"
 """Marks an open size among the parameters of a certificate."""

@@ -44,8 +44,7 @@ class EveryNEngine(Engine):
         return formula is None
 
     def check(self, request: Request) -> Run:
-        from conclave.every_n.obstacles import with_all_obstacles
-        from conclave.every_n.prover import InvariantProver
+        from conclave.every_n.prover import InvariantProver, with_all_obstacles
         from conclave.smt.solvers import session
 
         states = [prop for prop in request.selection.states if prop.is_plain]

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from conclave.compiler.system import TransitionSystem
     from conclave.language.formula import Formula
     from conclave.language.model import Model
-    from conclave.smt.result import SymbolicResult
+    from conclave.smt.goal import SymbolicResult
     from conclave.smt.symbolic_engines import SymbolicEngines
 
 DEPTH = Option(
@@ -218,7 +218,7 @@ def _growing_counters(model: Model, states: tuple[Property, ...]) -> GrowingCoun
 
 def _check_state_property(query: SymbolicQuery, k: int, effort: Effort) -> tuple[SymbolicResult, str]:
     """Check property ``k``, first with growing counters. Return the result and the horizon that limits it."""
-    from conclave.smt.result import SymbolicResult
+    from conclave.smt.goal import SymbolicResult
 
     engines, prop = query.engines, query.states[k]
     if query.growing is not None:

@@ -24,8 +24,7 @@ from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import TraceStep
 from conclave.runs.verdict import Outcome
 from conclave.smt.effort import Effort
-from conclave.smt.goal import SafetyGoal
-from conclave.smt.result import SymbolicResult
+from conclave.smt.goal import SafetyGoal, SymbolicResult
 from conclave.smt.symbolic_engines import SymbolicEngines
 
 

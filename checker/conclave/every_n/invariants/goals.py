@@ -12,8 +12,7 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.patterns import with_patterns
-from conclave.every_n.invariants.rewriting import expand_small_quantifiers, split_equalities
+from conclave.every_n.invariants.patterns import expand_small_quantifiers, split_equalities, with_patterns
 from conclave.every_n.translation.evidence import PredicateFormula
 from conclave.every_n.translation.formulas import has_quantifier, is_unsat, open_quantifier
 from conclave.every_n.translation.history import History

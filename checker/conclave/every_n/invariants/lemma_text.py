@@ -10,10 +10,9 @@ from typing import Any
 import z3
 
 from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.translation.enumerations import cases_of
 from conclave.every_n.translation.majorities import majority_body
 from conclave.every_n.translation.records import alternatives, is_object
-from conclave.every_n.translation.signature import BOOL, COPIES, NIL, Leaf, ScalarKind, Term, as_bool, is_term
+from conclave.every_n.translation.signature import BOOL, COPIES, NIL, Leaf, ScalarKind, Term, as_bool, cases_of, is_term
 
 NO_PARTY_NAMES: Mapping[int, str] = {}
 

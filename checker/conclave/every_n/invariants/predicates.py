@@ -8,10 +8,19 @@ from itertools import chain, combinations, count, permutations, product
 
 import z3
 
-from conclave.every_n.translation.enumerations import member_terms
 from conclave.every_n.translation.majorities import for_majority
 from conclave.every_n.translation.records import parts_of
-from conclave.every_n.translation.signature import COPIES, FALSE, NIL, TRUE, Leaf, ScalarKind, Term, as_bool
+from conclave.every_n.translation.signature import (
+    COPIES,
+    FALSE,
+    NIL,
+    TRUE,
+    Leaf,
+    ScalarKind,
+    Term,
+    as_bool,
+    member_terms,
+)
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.every_n.translation.writes import mentions

@@ -1,20 +1,29 @@
-"""Reachable states of small instances, from which lemmas are inferred. Soundness does not depend on the sample."""
+"""Reachable states of small instances, from which lemmas are inferred.
+
+Inferred lemmas are proved afterwards, so soundness does not depend on the sample.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
+from itertools import islice
+from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
+from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
 from conclave.compiler.compile import compile_model
-from conclave.every_n.invariants.sampling import StateSample
+from conclave.compiler.system import count_initial
 from conclave.every_n.invariants.structures import SampledStates, ValueColumn
 from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.language.model import Model
-from conclave.language.rules import IGNORES_BOUNDS
+from conclave.language import types
+from conclave.language.model import InitialKind, InitialValues, Model, State
+from conclave.language.rules import IGNORES_BOUNDS, RuleKind
 from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Size, open_sizes, resized
+from conclave.language.types import Plain, Type
 from conclave.runs.absolute_counters import absolute_model
 from conclave.smt.batch import BatchEvaluator, Rows
 from conclave.smt.limits import Limits
@@ -34,6 +43,127 @@ INT_LIMIT = 8
 
 FAULT_BUDGET = 2
 """Number of times that each fault may occur in a sampled instance."""
+
+MAX_INITIAL_STATES = 5000
+"""Maximum number of initial states. If there are more, this many are chosen at random."""
+BATCH_SIZE = 4096
+FAULT_RARITY = 10
+"""Factor by which random walks take faults less often than other steps."""
+
+
+class StateSample:
+    """Up to about ``max_states`` distinct reachable states, found breadth first; all if ``complete``."""
+
+    def __init__(self, batches: BatchEvaluator, max_states: int, limits: Limits, seed: int = 0) -> None:
+        self.batches = batches
+        self.complete = False
+        self._limits = limits
+        self._random = np.random.default_rng(seed)
+        kinds = [batches.system.rules[instance.rule].kind for instance in batches.system.instances]
+        self._rarity = np.array([[FAULT_RARITY if kind is RuleKind.FAULT else 1] for kind in kinds])
+        self._seen: set[bytes] = set()
+        self._blocks: list[Rows] = []
+        self.initial = self._initial_rows()
+        self._explore(self.add(self.initial), max_states)
+
+    @property
+    def rows(self) -> Rows:
+        if len(self._blocks) > 1:
+            self._blocks = [np.concatenate(self._blocks)]
+        return self._blocks[0]
+
+    def __len__(self) -> int:
+        return len(self._seen)
+
+    def __contains__(self, row: Any) -> bool:
+        return np.ascontiguousarray(row).tobytes() in self._seen
+
+    def add(self, rows: Rows) -> Rows:
+        """Add reachable states, and return those that are new."""
+        fresh = []
+        for k, row in enumerate(np.ascontiguousarray(rows)):
+            check_deadlines()
+            key = row.tobytes()
+            if key not in self._seen:
+                self._seen.add(key)
+                fresh.append(k)
+        new = rows[fresh]
+        self._blocks.append(new)
+        return new
+
+    def _explore(self, level: Rows, max_states: int) -> None:
+        while len(level) and len(self) < max_states:
+            next_level = [level[:0]]
+            for start in range(0, len(level), BATCH_SIZE):
+                self._limits.check_time()
+                next_level.append(self.add(self._successors(level[start : start + BATCH_SIZE])))
+                if len(self) >= max_states:
+                    return
+            level = np.concatenate(next_level)
+        self.complete = not len(level)
+
+    def _successors(self, rows: Rows) -> Rows:
+        successors = [rows[:0]]
+        for instance in self.batches.system.instances:
+            enabled = rows[self.batches.enabled(instance, rows)]
+            if len(enabled):
+                successors.append(self.batches.successors(instance, enabled))
+        return np.concatenate(successors)
+
+    def random_step(self, rows: Rows) -> tuple[Rows, NDArray[np.bool_]]:
+        """Advance each walker by one step. Return the new states and a mask of the walkers that had an enabled step."""
+        instances = self.batches.system.instances
+        enabled = np.zeros((len(instances), len(rows)), np.bool_)
+        for k, instance in enumerate(instances):
+            enabled[k] = self.batches.enabled(instance, rows)
+        survivors = np.asarray(enabled.any(axis=0))
+        rows, enabled = rows[survivors], enabled[:, survivors]
+        scores = self._random.random(enabled.shape) ** self._rarity
+        choice = (scores * enabled).argmax(axis=0) if len(rows) else np.zeros(0, np.int64)
+        after = rows.copy()
+        for k in np.unique(choice):
+            after[choice == k] = self.batches.successors(instances[k], rows[choice == k])
+        return after, survivors
+
+    # Initial states.
+
+    def _initial_rows(self) -> Rows:
+        system = self.batches.system
+        if count_initial(system.model) <= MAX_INITIAL_STATES:
+            return self.batches.rows(system.initial_states())
+        states = [*filter(system.model.may_start, (self._random_state() for _ in range(MAX_INITIAL_STATES)))]
+        states = states or [*islice(system.model.initial_states(), MAX_INITIAL_STATES)]
+        return self.batches.rows(map(system.encode, states))
+
+    def _random_state(self) -> State:
+        return tuple(self._random_initial_value(values) for values in self.batches.system.model.initial_values.values())
+
+    def _random_initial_value(self, values: InitialValues) -> Plain:
+        if values.kind is InitialKind.LISTED:
+            return values.listed[self._random.integers(len(values.listed))]
+        if values.kind is InitialKind.PERMUTATIONS:
+            assert isinstance(values.type, types.MapType)
+            pool = list(values.type.element_type.values())
+            chosen = self._random.permutation(len(pool))[: len(values.type.keys)]
+            return tuple(pool[k] for k in chosen)
+        return self._random_value(values.type)
+
+    def _random_value(self, value_type: Type) -> Plain:
+        randint = self._random.integers
+        if isinstance(value_type, types.MapType):
+            return tuple(self._random_value(value_type.element_type) for _ in value_type.keys)
+        if isinstance(value_type, types.RecordType):
+            return tuple(self._random_value(part) for part in value_type.types)
+        if isinstance(value_type, types.OptionalType) and not value_type.is_scalar:
+            return self._random_value(value_type.element_type) if randint(2) else None
+        if isinstance(value_type, types.FifoType):
+            return tuple(self._random_value(value_type.element_type) for _ in range(randint(value_type.capacity + 1)))
+        if isinstance(value_type, types.BagType):
+            size = randint(value_type.most + 1)
+            return value_type.canonical([self._random_value(value_type.element_type) for _ in range(size)])
+        if isinstance(value_type, types.SetType):
+            return value_type.join((int(randint(value_type.size)),))
+        return value_type.at(int(randint(value_type.size)))
 
 
 def sample_instances(

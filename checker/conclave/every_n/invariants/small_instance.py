@@ -13,10 +13,9 @@ from conclave.base.deadline import GaveUp, check_deadlines
 from conclave.every_n.invariants.lemma_text import describe_state
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.structures import CounterexampleToInduction
-from conclave.every_n.translation.enumerations import member_terms
 from conclave.every_n.translation.formulas import open_quantifier, outermost_quantifiers, subterms
 from conclave.every_n.translation.majorities import MAJORITY, finite_majorities, finite_majority_facts
-from conclave.every_n.translation.signature import FALSE, NIL, TRUE, ScalarKind, Term
+from conclave.every_n.translation.signature import FALSE, NIL, TRUE, ScalarKind, Term, member_terms
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.language.party import OneParty
 from conclave.smt.solvers import check

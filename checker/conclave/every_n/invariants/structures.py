@@ -11,11 +11,10 @@ import numpy as np
 import z3
 from numpy.typing import NDArray
 
-from conclave.every_n.translation.enumerations import member_terms
 from conclave.every_n.translation.formulas import with_sizes
 from conclave.every_n.translation.history import History
 from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.signature import Leaf, N, ScalarKind, Term, members_of
+from conclave.every_n.translation.signature import Leaf, N, ScalarKind, Term, member_terms, members_of
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
 from conclave.language import types

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import cached_property, partial
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.certificate import termination_certificate, verify
+from conclave.every_n.certificate import certificate_text, verify
 from conclave.every_n.invariants.goals import history_lemma, translate_lemmas
 from conclave.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.every_n.invariants.lemmas import Lemma
@@ -16,9 +16,8 @@ from conclave.every_n.invariants.small_instance import describe_example
 from conclave.every_n.termination.conditions import QuiescenceConditions, TerminationConditions, VerificationCondition
 from conclave.every_n.termination.measures import measures_of
 from conclave.every_n.termination.ranking_decrease import check_ranking
-from conclave.every_n.translation.ghost_updates import with_histories
 from conclave.every_n.translation.signature import Term
-from conclave.every_n.translation.transitions import translate_rules
+from conclave.every_n.translation.transitions import translate_rules, with_histories
 from conclave.every_n.validation.validator import Validator
 from conclave.language.formula import Formula
 from conclave.language.lemmas import lemmas_for
@@ -113,7 +112,7 @@ class TerminationProver:
         return summary
 
     def certificate(self, proof: TerminationProof, origin: CertificateSubject) -> str:
-        return termination_certificate(self._rules, proof.discharged, proof.lemmas, origin)
+        return certificate_text(self._rules, proof.lemmas, origin, proof.discharged)
 
     def check(self, text: str, prop: Property | TemporalProperty, limits: Limits) -> CertificateCheck:
         """Check that a certificate proves the property, and validate its formulas against the model."""

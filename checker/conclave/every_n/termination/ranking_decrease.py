@@ -16,8 +16,7 @@ from conclave.every_n.termination.conditions import TerminationConditions
 from conclave.every_n.termination.measures import Measure
 from conclave.every_n.validation.errors import TranslationMismatch
 from conclave.every_n.validation.instances import ConcreteInstance, CopyTable
-from conclave.every_n.validation.points import SamplePoint
-from conclave.every_n.validation.sampled import SampledValidation
+from conclave.every_n.validation.sampled import SampledValidation, SamplePoint
 from conclave.language.formula import Atom
 from conclave.language.model import State
 from conclave.language.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr

@@ -1,10 +1,10 @@
-"""Translates calls of the model's functions, of methods of state variables, and of builtins."""
+"""Translates calls of the model's functions, of methods of state variables, of timers, and of builtins."""
 
 from __future__ import annotations
 
 import inspect
 from collections import namedtuple
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from types import FunctionType
@@ -13,18 +13,18 @@ from typing import TYPE_CHECKING, Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation import objects, queues, symbolic_values, variables
+from conclave.every_n.translation import objects, symbolic_values, variables
+from conclave.every_n.translation.cardinality import value_after_send
 from conclave.every_n.translation.evidence import TermWitness
 from conclave.every_n.translation.formulas import HAVOC_PREFIX
 from conclave.every_n.translation.history import history_of
-from conclave.every_n.translation.message_counts import value_after_send
 from conclave.every_n.translation.operators import equal, is_boolean, is_sequence, number, select, term
 from conclave.every_n.translation.records import RecordKind, SetLiteral, as_tuple, parts_of, substitute
 from conclave.every_n.translation.reductions import length
 from conclave.every_n.translation.sets import array_elements, is_array
-from conclave.every_n.translation.signature import FALSE, NIL, TRUE, ScalarKind, Term, as_term, is_term
+from conclave.every_n.translation.signature import FALSE, NIL, TRUE, Leaf, ScalarKind, Term, as_term, is_term
+from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import Closure, Method, Place, SymbolicCollection, Untranslatable
-from conclave.every_n.translation.timing import any_timer_runs, decrement_timers
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.translation.writes import LoopVariable, Write
 from conclave.frontend import core
@@ -41,6 +41,34 @@ if TYPE_CHECKING:
 
 MAX_UNROLLED_RANGE = 256
 _NAMED_TUPLE_REPLACE = vars(namedtuple("Empty", ""))["_replace"].__code__
+
+
+def any_timer_runs(translator: TranslatorState, *clock: Any) -> Term:
+    """State that some timer runs. ``clock`` restricts this to one node's clock, or to true time if it is None."""
+    cases = []
+    for leaf, keys, free_keys in _timers(translator, *clock):
+        guards = [kind.contains(key) for key, kind in zip(keys, leaf.keys, strict=True)]
+        is_running = z3.And(as_term(translator.read(leaf, keys) > 0), *guards)
+        cases.append(z3.Exists(free_keys, is_running) if free_keys else is_running)
+    return z3.Or(cases)
+
+
+def decrement_timers(translator: TranslatorState, *clock: Any) -> None:
+    """Decrement all running timers, or only those that follow ``clock``."""
+    for leaf, keys, free_keys in _timers(translator, *clock):
+        remaining = as_term(translator.read(leaf, keys))
+        loop_vars = tuple(LoopVariable(key, TRUE) for key in free_keys)
+        translator.write(leaf, Write(translator.path, keys, z3.If(remaining > 0, remaining - 1, remaining), loop_vars))
+
+
+def _timers(translator: TranslatorState, *clock: Any) -> Iterator[tuple[Leaf, tuple[Term, ...], list[Term]]]:
+    """Yield each timer with its keys, and the subset of the keys that range freely."""
+    for leaf in (leaf for leaf in translator.vocabulary.leaves.values() if leaf.value in translator.vocabulary.timers):
+        is_per_node = leaf.keys[:1] == (translator.vocabulary.node_kind,)
+        if not clock or is_per_node == (clock[0] is not None):
+            fixed_keys = clock if is_per_node else ()
+            free_keys = [translator.fresh("key", kind) for kind in leaf.keys[len(fixed_keys) :]]
+            yield leaf, (*fixed_keys, *free_keys), free_keys
 
 
 def call(ctx: RuleTranslator, node: core.Call) -> Any:
@@ -200,7 +228,7 @@ _MAP_METHODS: dict[str, Callable[..., Any]] = {
     "values": partial(_entries, with_keys=False),
     "items": partial(_entries, with_keys=True),
 }
-_QUEUE_METHODS: dict[str, Callable[..., Any]] = {"append": queues.append}
+_QUEUE_METHODS: dict[str, Callable[..., Any]] = {"append": variables.append_to_queue}
 
 
 # Methods that all models have.
@@ -282,7 +310,7 @@ def _for_effects(ctx: RuleTranslator, value: core.Expression) -> None:
 def _len(ctx: RuleTranslator, collection: core.Expression) -> Any:
     items = ctx.evaluate(collection)
     if isinstance(items, Place) and items.is_queue and items.snapshot is None:
-        return queues.length(ctx, items)
+        return variables.queue_length(ctx, items)
     items = as_tuple(ctx.load(items))
     if isinstance(items, symbolic_values.Image) and not items.is_set:
         ((items, _),) = items.pieces

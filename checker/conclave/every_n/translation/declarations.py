@@ -11,11 +11,22 @@ import z3
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.every_n.translation import signature
-from conclave.every_n.translation.enumerations import KindMismatch, convert
 from conclave.every_n.translation.kinds import bound, declared_value
 from conclave.every_n.translation.objects import from_python
 from conclave.every_n.translation.records import AnyKind, RecordKind, parts_of
-from conclave.every_n.translation.signature import BOOL, COPIES, NIL, Leaf, N, ScalarKind, Term, as_term, is_term
+from conclave.every_n.translation.signature import (
+    BOOL,
+    COPIES,
+    NIL,
+    KindMismatch,
+    Leaf,
+    N,
+    ScalarKind,
+    Term,
+    as_term,
+    convert,
+    is_term,
+)
 from conclave.every_n.translation.symbolic_values import REMEDY, ForEach, ListValue
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary

@@ -21,10 +21,6 @@ def is_havoc(term: Term) -> bool:
     return z3.is_app(term) and str(term.decl().name()).startswith(HAVOC_PREFIX)
 
 
-def is_determined_havoc(term: Term) -> bool:
-    return is_havoc(term) and str(term.decl().name()).startswith(DETERMINED_PREFIX)
-
-
 def with_sizes(term: Term, sizes: Mapping[Term, int]) -> Term:
     """Simplify a bound of a type in the instance that has ``sizes``."""
     return z3.simplify(z3.substitute(term, *((name, z3.IntVal(size)) for name, size in sizes.items())))

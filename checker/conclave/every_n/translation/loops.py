@@ -10,13 +10,12 @@ from typing import TYPE_CHECKING, Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.enumerations import KindMismatch
 from conclave.every_n.translation.evidence import RecurrenceWitness
 from conclave.every_n.translation.formulas import is_unsat, subterms
 from conclave.every_n.translation.frames import Exit, Iteration, merge_exits, path_without, poisoned
 from conclave.every_n.translation.operators import is_concrete, is_sequence, ring_distance, term
 from conclave.every_n.translation.records import RecordValue, parts_of, substitute
-from conclave.every_n.translation.signature import TRUE, Leaf, N, ScalarKind, Term, as_bool, is_term
+from conclave.every_n.translation.signature import TRUE, KindMismatch, Leaf, N, ScalarKind, Term, as_bool, is_term
 from conclave.every_n.translation.statements import store
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable

@@ -11,11 +11,10 @@ from typing import TYPE_CHECKING, Any, get_args
 
 import z3
 
-from conclave.every_n.translation.enumerations import cases_of
 from conclave.every_n.translation.formulas import is_unsat
 from conclave.every_n.translation.operators import is_concrete, is_sequence, select, special_method
 from conclave.every_n.translation.records import Alternative, Object, SetLiteral, alternatives, is_object
-from conclave.every_n.translation.signature import NIL, TRUE, Term, is_term
+from conclave.every_n.translation.signature import NIL, TRUE, Term, cases_of, is_term
 from conclave.every_n.translation.symbolic_state import RLIMIT
 from conclave.every_n.translation.symbolic_values import ListValue, Method, Untranslatable
 from conclave.frontend import core

@@ -16,9 +16,21 @@ import z3
 
 from conclave.every_n.translation import records, sets, signature
 from conclave.every_n.translation.cardinality import cardinality_of, translate_comparison
-from conclave.every_n.translation.enumerations import KindMismatch, cases_of, if_then_else
 from conclave.every_n.translation.records import RecordValue, SetLiteral, alternatives, as_tuple, is_object, parts_of
-from conclave.every_n.translation.signature import FALSE, NIL, TRUE, N, ScalarKind, Term, as_bool, as_term, is_term
+from conclave.every_n.translation.signature import (
+    FALSE,
+    NIL,
+    TRUE,
+    KindMismatch,
+    N,
+    ScalarKind,
+    Term,
+    as_bool,
+    as_term,
+    cases_of,
+    if_then_else,
+    is_term,
+)
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import Image, ListValue, Quotient, SymbolicCollection, Untranslatable
 from conclave.language.data_types import user_attributes

@@ -16,8 +16,19 @@ from typing import Any
 import z3
 
 from conclave.every_n.translation import signature
-from conclave.every_n.translation.enumerations import KindMismatch, convert, if_then_else
-from conclave.every_n.translation.signature import BOOL, FALSE, TRUE, ScalarKind, Term, as_term, is_term, set_of
+from conclave.every_n.translation.signature import (
+    BOOL,
+    FALSE,
+    TRUE,
+    KindMismatch,
+    ScalarKind,
+    Term,
+    as_term,
+    convert,
+    if_then_else,
+    is_term,
+    set_of,
+)
 
 
 class SetLiteral(tuple[Any, ...]):

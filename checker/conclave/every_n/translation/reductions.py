@@ -11,10 +11,9 @@ from typing import TYPE_CHECKING, Any
 import z3
 
 from conclave.every_n.translation import symbolic_values
-from conclave.every_n.translation.cardinality import fresh_cardinality
+from conclave.every_n.translation.cardinality import MessageTotal, fresh_cardinality, number_of_copies
 from conclave.every_n.translation.evidence import SumWitness
 from conclave.every_n.translation.frames import poisoned
-from conclave.every_n.translation.message_counts import MessageTotal, number_of_copies
 from conclave.every_n.translation.operators import choose, compare_order, equal, is_boolean, number, term, truth
 from conclave.every_n.translation.records import SetLiteral, parts_of, substitute
 from conclave.every_n.translation.signature import TRUE, N, ScalarKind, Term, as_bool, is_term

@@ -9,9 +9,8 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation.enumerations import cases_of
 from conclave.every_n.translation.records import SetLiteral, parts_of
-from conclave.every_n.translation.signature import ScalarKind, Term, as_term, is_term, members_of
+from conclave.every_n.translation.signature import ScalarKind, Term, as_term, cases_of, is_term, members_of
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
 

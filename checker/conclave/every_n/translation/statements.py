@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 import z3
 
-from conclave.every_n.translation import queues, variables
+from conclave.every_n.translation import variables
 from conclave.every_n.translation.frames import merge_names, poisoned
 from conclave.every_n.translation.operators import binary, is_sequence, number, term
 from conclave.every_n.translation.records import as_tuple
@@ -62,11 +62,7 @@ def delete(ctx: RuleTranslator, node: core.Delete) -> None:
         raise Untranslatable(subject=f"del {node.target.text}")
     with ctx.forbid_changes(queue):
         index = term(number(ctx.value(node.target.index)))
-    queues.delete(ctx, variables.writable(queue), index)
-
-
-def expression_statement(ctx: RuleTranslator, node: core.Evaluate) -> None:
-    ctx.evaluate(node.value)
+    variables.delete_from_queue(ctx, variables.writable(queue), index)
 
 
 def if_statement(ctx: RuleTranslator, node: core.If) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -15,15 +15,14 @@ from conclave import language
 from conclave.base.errors import ConclaveError, ModelMistake, Position
 from conclave.every_n.translation import formulas, majorities, signature
 from conclave.every_n.translation.arguments import narrow_parameter
-from conclave.every_n.translation.calls import call_hook, is_up
+from conclave.every_n.translation.calls import any_timer_runs, call_hook, decrement_timers, is_up
 from conclave.every_n.translation.declarations import UNKNOWN_START, initial_value_of, vocabulary_of
 from conclave.every_n.translation.evidence import Branch, TermWitness
 from conclave.every_n.translation.formulas import conjuncts, has_quantifier, is_havoc, is_unsat, subterms, symbols_in
-from conclave.every_n.translation.history import History
+from conclave.every_n.translation.history import History, history_of
 from conclave.every_n.translation.kinds import declared_value
 from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, Leaf, N, Term, as_bool, as_term, is_term
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach, Untranslatable
-from conclave.every_n.translation.timing import any_timer_runs, decrement_timers
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
 from conclave.every_n.translation.writes import LoopVariable, Write, mentions, value_after
@@ -352,3 +351,42 @@ def _may_change(vocabulary: Vocabulary, step: GuardedTransition, name: str) -> b
         if _may_be_satisfiable(vocabulary, write.enabled, write.condition, *ranges, write.value != value):
             return True
     return False
+
+
+def with_histories(rules: TranslatedRules) -> TranslatedRules:
+    """Add the histories that lemmas mention or, if there are none, those that election proofs usually need."""
+    vocabulary = rules.vocabulary
+    histories = [*vocabulary.histories.values()] or [*_default_histories(rules)]
+    leaves = {**rules.leaves, **{history.leaf.name: history.leaf for history in histories}}
+
+    def instrument(step: GuardedTransition, before: Mapping[str, tuple[Write, ...]]) -> GuardedTransition:
+        updates = {history.leaf.name: history.writes(vocabulary, step.writes, step.is_first) for history in histories}
+        writes = {name: (*before.get(name, ()), *new) for name, new in {**step.writes, **updates}.items()}
+        return replace(step, writes={name: new for name, new in writes.items() if new}, leaves=leaves)
+
+    empty = {history.leaf.name: (history.empty_write(vocabulary),) for history in histories}
+    steps = [instrument(step, {}) for step in rules.steps]
+    initially = instrument(rules.initially, empty)
+    return replace(rules, leaves=leaves, steps=steps, initially=initially, histories=tuple(histories))
+
+
+def _default_histories(rules: TranslatedRules) -> Iterator[History]:
+    """Yield a history for each per-node record with a term, and for each node-valued variable paired with a term.
+
+    Only variables that survive a crash are tracked, since the safety of elections depends on these.
+    """
+    vocabulary = rules.vocabulary
+    node = vocabulary.node_kind
+    crash, forget = RuleTranslator(vocabulary), vocabulary.attribute("forget")
+    with suppress(ModelMistake):
+        if forget is not None:
+            crash.call(forget, [SELF, crash.fresh("i", node)])
+    variables = [parts.leaves for parts in vocabulary.variables.values() if isinstance(parts, StateVariable)]
+    stable = [parts for parts in variables if not any(leaf.name in crash.writes for leaf in parts)]
+    per_node = [parts for parts in stable if parts[0].name in rules.leaves and parts[0].keys == (node,)]
+    for leaves in per_node:
+        if len(leaves) > 1 and any(leaf.value.bare in vocabulary.unbounded for leaf in leaves):
+            yield history_of([leaves])
+        elif leaves[0].value.bare is node:
+            for (term,) in (parts for parts in per_node if parts[0].value in vocabulary.unbounded):
+                yield history_of([(term,), leaves], f"{leaves[0].variable} in {term.title}")

@@ -16,13 +16,12 @@ import z3
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation import calls, expressions, kinds, loops, reductions, statements, variables
-from conclave.every_n.translation.enumerations import KindMismatch
 from conclave.every_n.translation.frames import Frame, Iteration, refusal
 from conclave.every_n.translation.objects import from_python
 from conclave.every_n.translation.operators import choose, negation, term, truth
 from conclave.every_n.translation.records import as_tuple
 from conclave.every_n.translation.sets import array_elements, is_array
-from conclave.every_n.translation.signature import Term, as_bool
+from conclave.every_n.translation.signature import KindMismatch, Term, as_bool
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import Closure, ListValue, Place, Untranslatable
 from conclave.every_n.translation.vocabulary import Vocabulary
@@ -206,7 +205,7 @@ NODES: dict[type[core.Node], Callable[[RuleTranslator, Any], Any]] = {
     core.Assign: statements.assign,
     core.Update: statements.update,
     core.Delete: statements.delete,
-    core.Evaluate: statements.expression_statement,
+    core.Evaluate: lambda ctx, node: ctx.evaluate(node.value),
     core.If: statements.if_statement,
     core.For: loops.loop,
     core.While: _refuse("a while loop", "use a for loop, or a rule for each turn"),

@@ -1,4 +1,4 @@
-"""Symbolic reads and writes of state variables: maps, records, sets and network links."""
+"""Symbolic reads and writes of state variables: maps, records, sets, network links and queues."""
 
 from __future__ import annotations
 
@@ -7,15 +7,12 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation import queues
-from conclave.every_n.translation.cardinality import cardinality_facts
-from conclave.every_n.translation.enumerations import KindMismatch, convert
+from conclave.every_n.translation.cardinality import absent_value, cardinality_facts, exact_copies
 from conclave.every_n.translation.evidence import DEFAULT_CAPACITY
-from conclave.every_n.translation.message_counts import absent_value, exact_copies
 from conclave.every_n.translation.operators import as_element, term
 from conclave.every_n.translation.records import RecordKind, SetLiteral, field_slice, parts_of
 from conclave.every_n.translation.sets import array_elements, is_array, record_element_kind
-from conclave.every_n.translation.signature import COPIES, TRUE, ScalarKind, Term, as_term
+from conclave.every_n.translation.signature import COPIES, TRUE, KindMismatch, ScalarKind, Term, as_term, convert
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import Place, SymbolicCollection, Untranslatable
 from conclave.every_n.translation.writes import Keys, LoopVariable, Write, value_after
@@ -26,7 +23,7 @@ THROUGH_SELF = "change the variable itself: self.x[i].field = ..., self.x[i].add
 def subscript(ctx: TranslatorState, place: Place, key: Any) -> Place:
     """Return the entry of a map or queue at ``key``."""
     if place.is_queue:
-        return queues.element_at(ctx, place, _checked_key(key, z3.IntSort(), place))
+        return element_at(ctx, place, _checked_key(key, z3.IntSort(), place))
     if not place.is_map:
         raise Untranslatable("an index of something that is no map or queue")
     return replace(place, keys=(*place.keys, next_key(place, key)))
@@ -65,7 +62,7 @@ def load(ctx: TranslatorState, place: Place) -> Any:
     if place.is_set:
         return contents(ctx, place)
     if place.is_queue:
-        return queues.elements(ctx, place)
+        return queue_elements(ctx, place)
     if place.is_map:
         return replace(place, snapshot=snapshot(ctx, place))
     if not place.is_value:
@@ -154,3 +151,55 @@ def clear(ctx: TranslatorState, place: Place, loop_vars: tuple[LoopVariable, ...
     _, parts = ctx.fresh_value("x", place.kind)
     loop_vars += tuple(LoopVariable(var, kind.contains(var)) for var, kind in zip(parts, place.kind.parts, strict=True))
     ctx.write(place.leaf, Write(ctx.path, (*place.keys, *parts), absent_value(place.leaf), loop_vars))
+
+
+# A queue is a length and functions from positions to elements. Positions past the end are never read.
+
+
+def queue_length(ctx: TranslatorState, queue: Place) -> Any:
+    return ctx.read(queue.leaf, queue.keys)
+
+
+def element_at(ctx: TranslatorState, queue: Place, index: Term) -> Place:
+    """Return the place at ``index``. A negative index counts from the end."""
+    if not ctx.is_in_range(index, z3.IntVal(0), index + 1):
+        index = z3.If(index < 0, index + queue_length(ctx, queue), index)
+    return Place(queue.leaves[1:], queue.kind, (*queue.keys, index), queue.snapshot)
+
+
+def queue_elements(ctx: TranslatorState, queue: Place) -> SymbolicCollection:
+    """Return the current elements as an unordered collection."""
+    size, writes = as_term(queue_length(ctx, queue)), dict(ctx.writes)
+    for leaf in queue.leaves[1:]:
+        ctx.record_read(leaf, (*queue.keys, ctx.fresh("place", queue.leaf.value)))
+
+    def contains(value: Any) -> Term:
+        position = ctx.fresh("place", queue.leaf.value)
+        keys = (*queue.keys, position)
+        parts = [as_term(ctx.value_after(leaf, keys, writes.get(leaf.name, ()))) for leaf in queue.leaves[1:]]
+        equalities = [a == b for a, b in zip(parts, parts_of(queue.kind, value), strict=True)]
+        return z3.Exists([position], z3.And(position >= 0, position < size, *equalities))
+
+    return SymbolicCollection(queue.kind, contains, may_repeat=True, capacity=queue.leaf.value.high - 1)
+
+
+def append_to_queue(ctx: TranslatorState, queue: Place, value: Any) -> None:
+    """Append an element. Appending to a full queue is a model error."""
+    size = as_term(queue_length(ctx, queue))
+    ctx.require(size < queue.leaf.value.high - 1)
+    for leaf, part in zip(queue.leaves[1:], parts_of(queue.kind, value), strict=True):
+        ctx.write(leaf, Write(ctx.path, (*queue.keys, size), part))
+    ctx.write(queue.leaf, Write(ctx.path, queue.keys, size + 1))
+
+
+def delete_from_queue(ctx: TranslatorState, queue: Place, at: Term) -> None:
+    """Delete an element, and shift the later ones forward."""
+    index = element_at(ctx, queue, at).keys[-1]
+    size = as_term(queue_length(ctx, queue))
+    ctx.require(z3.And(index >= 0, index < size))
+    position = ctx.fresh("place", queue.leaf.value)
+    for leaf in queue.leaves[1:]:
+        successor = as_term(ctx.read(leaf, (*queue.keys, position + 1)))
+        later = LoopVariable(position, position >= index)
+        ctx.write(leaf, Write(ctx.path, (*queue.keys, position), successor, (later,)))
+    ctx.write(queue.leaf, Write(ctx.path, queue.keys, size - 1))

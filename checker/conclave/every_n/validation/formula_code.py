@@ -16,7 +16,7 @@ from typing import Any
 import z3
 
 from conclave.every_n.invariants.structures import NONE, enum_index
-from conclave.every_n.translation.formulas import is_determined_havoc, is_havoc, subterms
+from conclave.every_n.translation.formulas import DETERMINED_PREFIX, is_havoc, subterms
 from conclave.every_n.translation.majorities import majority_body
 from conclave.every_n.translation.signature import NIL, Leaf, N, Term
 from conclave.every_n.translation.vocabulary import Vocabulary
@@ -39,7 +39,13 @@ _INFIX_OPERATORS = {
     z3.Z3_OP_IDIV: " // ",
     z3.Z3_OP_MOD: " % ",
 }
-_SET_TEMPLATES = {
+_TEMPLATES = {
+    z3.Z3_OP_TRUE: "True",
+    z3.Z3_OP_FALSE: "False",
+    z3.Z3_OP_NOT: "(not {0})",
+    z3.Z3_OP_IMPLIES: "(not {0} or {1})",
+    z3.Z3_OP_ITE: "({1} if {0} else {2})",
+    z3.Z3_OP_UMINUS: "(-{0})",
     z3.Z3_OP_CONST_ARRAY: "frozenset()",
     z3.Z3_OP_SELECT: "({1} in {0})",
     z3.Z3_OP_STORE: "({0} | {{{1}}} if {2} else {0} - {{{1}}})",
@@ -101,22 +107,12 @@ class FormulaCompiler:
         kind, name = term.decl().kind(), term.decl().name()
         if kind in _INFIX_OPERATORS:
             return (f"({_INFIX_OPERATORS[kind].join(parts)})" if parts else str(kind == z3.Z3_OP_AND)), depth
-        if kind == z3.Z3_OP_NOT:
-            return f"(not {parts[0]})", depth
-        if kind == z3.Z3_OP_IMPLIES:
-            return f"(not {parts[0]} or {parts[1]})", depth
-        if kind == z3.Z3_OP_ITE:
-            return f"({parts[1]} if {parts[0]} else {parts[2]})", depth
-        if kind == z3.Z3_OP_UMINUS:
-            return f"(-{parts[0]})", depth
-        if kind in (z3.Z3_OP_TRUE, z3.Z3_OP_FALSE):
-            return str(kind == z3.Z3_OP_TRUE), 0
+        if kind in _TEMPLATES:
+            return _TEMPLATES[kind].format(*parts), depth
         if z3.is_int_value(term):
             return f"({term.as_long()})", 0
         if kind == z3.Z3_OP_DT_CONSTRUCTOR:
             return str(enum_index(term)), 0
-        if kind in _SET_TEMPLATES:
-            return _SET_TEMPLATES[kind].format(*parts), depth
         if kind != z3.Z3_OP_UNINTERPRETED:
             raise NotImplementedError(f"{name} in a formula")
         key = f"({''.join(f'{part}, ' for part in parts)})"
@@ -211,4 +207,5 @@ def _conjuncts(formula: Term, is_true: bool) -> Iterator[tuple[Term, bool]]:
 
 
 def has_havoc_values(formula: Term, ignore_determined: bool = False) -> bool:
-    return any(is_havoc(term) and not (ignore_determined and is_determined_havoc(term)) for term in subterms(formula))
+    names = (str(term.decl().name()) for term in subterms(formula) if is_havoc(term))
+    return any(not (ignore_determined and name.startswith(DETERMINED_PREFIX)) for name in names)

@@ -6,8 +6,10 @@ ones. Havoc values may be chosen to match the model.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from itertools import islice
 from random import Random
 from typing import Any
@@ -15,18 +17,27 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.errors import ConclaveError, Disabled, ModelFault, ModelMistake, Position
+from conclave.base.errors import ConclaveError, Disabled, ModelFault, ModelMistake
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.translation.evidence import PredicateFormula
 from conclave.every_n.translation.formulas import subterms
-from conclave.every_n.translation.signature import Leaf, Term, as_term
+from conclave.every_n.translation.signature import Term, as_term
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.coded_steps import CodedStep, PreState
 from conclave.every_n.validation.compiled_instance import InstanceSize, with_size
 from conclave.every_n.validation.errors import TranslationMismatch
 from conclave.every_n.validation.formula_code import FormulaCompiler, has_havoc_values
-from conclave.every_n.validation.instances import COUNTER_VALUES, ConcreteInstance, Table, TooManyCases, ValueTable
-from conclave.every_n.validation.points import SamplePoint, is_covered, sample_points
+from conclave.every_n.validation.instances import (
+    COUNTER_VALUES,
+    ConcreteInstance,
+    GhostState,
+    Table,
+    TooManyCases,
+    ValueTable,
+)
+from conclave.language import types
+from conclave.language.counters import counter_values
+from conclave.language.data_types import UnionType
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.source_positions import exception_position, position_of
 from conclave.language.steps import Step as Taken
@@ -45,6 +56,82 @@ STEPS_PER_RULE = 30
 """Number of enabled steps, and of disabled ones, that are compared per rule and instance."""
 
 COMPARED_INITIAL_STATES = 20
+
+MAX_SUCCESSORS = 6
+
+INITIAL_POOL = 200
+"""Number of initial states from which the starting states are chosen."""
+
+
+@dataclass(frozen=True)
+class SamplePoint:
+    """A state with its history variables. Unless ``is_reached``, it is merely well typed."""
+
+    state: State
+    memory: GhostState
+    is_reached: bool
+
+
+def sample_points(instance: ConcreteInstance, limit: int) -> list[SamplePoint]:
+    """Return at most ``limit`` reachable states, and half as many mutated ones."""
+    random, interpreter = Random(instance.nodes), Interpreter(instance.model)
+    initial = list(islice(instance.model.initial_states(), INITIAL_POOL))
+    starts = random.sample(initial, min(len(initial), 1 + limit // 5))
+    seen = dict.fromkeys((state, instance.ghost_state(state)) for state in starts)
+    frontier, taken = list(seen), Counter[str]()
+    while frontier and len(seen) < limit:
+        check_deadlines()
+        state, memory = frontier.pop(random.randrange(len(frontier)))
+        moves = [(out.step.rule, out.state) for out in interpreter.outcomes(state) if out.state is not None]
+        random.shuffle(moves)
+        moves.sort(key=lambda e: taken[e[0]])  # prefer rules that were rarely taken
+        for rule, target in moves[:MAX_SUCCESSORS]:
+            taken[rule] += 1
+            pair = target, instance.ghost_state(target, memory)
+            if pair not in seen and is_covered(instance, target):
+                seen[pair] = None
+                frontier.append(pair)
+    reached = [SamplePoint(state, memory, is_reached=True) for state, memory in seen]
+    mutants = [_mutate_state(instance, point, random) for point in random.choices(reached, k=limit // 2)]
+    return [*reached, *mutants]
+
+
+def is_covered(instance: ConcreteInstance, state: State) -> bool:
+    """Return whether all unbounded counters are within the range that the instance gives the formulas."""
+    values = zip(instance.model.variables.values(), state, strict=True)
+    return all(number < instance.end for typ, value in values for _, number in counter_values(typ, value))
+
+
+def _mutate_state(instance: ConcreteInstance, point: SamplePoint, random: Random) -> SamplePoint:
+    rules, state = instance.rules, list(point.state)
+    names = {leaf.variable for leaf in rules.identifiers}
+    for k, (name, typ) in enumerate(instance.model.variables.items()):
+        variable = rules.vocabulary.variables.get(name)
+        if variable is None or isinstance(variable, ModelMistake) or name in names:
+            continue
+        if all(leaf.name in rules.leaves for leaf in variable.leaves) and random.random() < 0.7:
+            state[k] = _mutate_value(typ, state[k], random)
+    return SamplePoint(tuple(state), instance.ghost_state(tuple(state), point.memory), is_reached=False)
+
+
+def _mutate_value(typ: Any, value: Any, random: Random) -> Any:
+    if isinstance(typ, types.MapType) and type(typ) is types.MapType:
+        return tuple(_mutate_value(typ.element_type, item, random) if random.random() < 0.5 else item for item in value)
+    if isinstance(typ, UnionType):
+        k = random.randrange(len(typ.variants))
+        return typ.inject(k, _mutate_value(typ.variants[k], typ.variants[k].first, random))
+    if isinstance(typ, types.RecordType):
+        return tuple(_mutate_value(part, item, random) for part, item in zip(typ.types, value, strict=True))
+    if isinstance(typ, types.OptionalType):
+        inner = typ.element_type
+        return None if random.random() < 0.3 else _mutate_value(inner, inner.first if value is None else value, random)
+    if isinstance(typ, types.CounterType):
+        return random.randrange(COUNTER_VALUES - 2)
+    if isinstance(typ, types.ScalarType):
+        return typ.at(random.randrange(typ.size))
+    if isinstance(typ, types.SetType):
+        return frozenset(item for item in typ.element_type.values() if random.random() < 0.5)
+    return value if random.random() < 0.5 else typ.first
 
 
 class SampledValidation:
@@ -157,13 +244,15 @@ class SampledValidation:
 
     def _check_facts(self, instance: ConcreteInstance, point: SamplePoint) -> None:
         check_deadlines()
-        tables = instance.tables(point.state, point.memory)
+        tables, vocabulary = instance.tables(point.state, point.memory), self._rules.vocabulary
         if not all(instance.is_true(fact, tables) for fact in self._facts):
             raise TranslationMismatch(f"a variable has a value outside of its type with n={instance.nodes}")
         for leaf in self._rules.identifiers:
             table = instance.table(leaf, point.state)
             if len({*table.values()}) < len(table):
-                raise TranslationMismatch(f"{leaf.title} does not tell nodes apart", self._declaration_position(leaf))
+                raise TranslationMismatch(
+                    f"{leaf.title} does not tell nodes apart", vocabulary.declaration(leaf).position
+                )
         self.check_constants(instance, point.state)
 
     def check_constants(self, instance: ConcreteInstance, state: State) -> None:
@@ -171,11 +260,7 @@ class SampledValidation:
             (expected,) = value((), instance.constants, instance.values(), None)
             if any(value != expected for value in instance.leaf_values(leaf, state)):
                 problem = f"with n={instance.nodes}, {leaf.title} changes, although no formula says so"
-                raise TranslationMismatch(problem, self._declaration_position(leaf))
-
-    def _declaration_position(self, leaf: Leaf) -> Position | None:
-        position: Position | None = self._rules.vocabulary.declaration(leaf).position
-        return position
+                raise TranslationMismatch(problem, self._rules.vocabulary.declaration(leaf).position)
 
 
 class _StepComparison:

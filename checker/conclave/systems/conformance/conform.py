@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
+from collections import Counter, deque
 from collections.abc import Sequence
 from dataclasses import dataclass
+from importlib.util import find_spec
+from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.language.parameter_text import title_of
 from conclave.language.steps import Step
 from conclave.runs.scope_text import belongs_to_environment
-from conclave.systems.conformance.coverage import TransitionCover
-from conclave.systems.conformance.lazy_graph import PackedState
 from conclave.systems.conformance.lockstep import Difference, start_lockstep
-from conclave.systems.conformance.random_runs import check_random_runs, require_hypothesis
-from conclave.systems.conformance.setup import ConformanceSetup
+from conclave.systems.conformance.setup import ConformanceSetup, GraphEdge, PackedState
+
+MAX_RUN_LENGTH = 50
 
 
 @dataclass(frozen=True)
@@ -80,4 +82,122 @@ def replay_steps(setup: ConformanceSetup, start: PackedState, steps: Sequence[St
                     run.take(edge)
     except Difference as difference:
         return difference
+    return None
+
+
+class TransitionCover:
+    """Tests uncovered transitions until none is left or ``max_steps`` steps have been taken.
+
+    Each run takes a shortest path to an uncovered transition and continues greedily, preferring rarely used rules.
+    After a difference only shorter runs are tried, so the last difference has a shortest run, provided that the
+    system's behavior depends only on the model's state.
+    """
+
+    def __init__(self, setup: ConformanceSetup, max_steps: int) -> None:
+        self.setup, self._max_steps, self._step_limit = setup, max_steps, setup.steps + max_steps
+        self.difference: Difference | None = None
+        self.taken: Counter[str] = Counter()
+        """Number of covered transitions per rule."""
+        self.is_complete = False
+        self._uncovered: dict[PackedState, list[GraphEdge]] = {}
+        self._parents: dict[PackedState, tuple[PackedState, GraphEdge] | None] = dict.fromkeys(setup.graph.initial)
+
+    def explore(self) -> None:
+        queue = deque((state, 0) for state in self._parents)
+        while queue:
+            state, depth = queue.popleft()
+            if self._should_stop(depth):
+                return
+            for edge in self.setup.graph.edges_from(state):
+                if edge.target not in self._parents:
+                    self._parents[edge.target] = state, edge
+                    queue.append((edge.target, depth + 1))
+            if self._parents[state] is None:
+                self._run_from(state)
+            while self._uncovered_at(state):
+                if self._should_stop(depth):
+                    return
+                self._run_from(state)
+        self.is_complete = self.difference is None
+
+    @property
+    def states(self) -> int:
+        return len(self._uncovered)
+
+    def _should_stop(self, depth: int) -> bool:
+        difference = self.difference
+        is_enough = difference is not None and (difference.is_timeout or depth >= len(difference.path) - 1)
+        return is_enough or self.setup.steps >= self._step_limit
+
+    def _uncovered_at(self, state: PackedState) -> list[GraphEdge]:
+        if state not in self._uncovered:
+            self._uncovered[state] = list(self.setup.graph.edges_from(state))
+        return self._uncovered[state]
+
+    def _run_from(self, state: PackedState) -> None:
+        start, path = self.shortest_path(state)
+        try:
+            with start_lockstep(self.setup, start) as run:
+                for edge in path:
+                    run.take(edge)
+                while (uncovered := self._uncovered_at(run.packed)) and not self._should_stop(len(run.path)):
+                    edge = min(uncovered, key=lambda edge: self.taken[edge.step.rule])
+                    uncovered.remove(edge)
+                    self.taken[edge.step.rule] += 1
+                    run.take(edge)
+        except Difference as difference:
+            self.difference, self._step_limit = difference, self.setup.steps + self._max_steps
+            if len(difference.path) <= len(path):  # the system fails before it reaches this state
+                self._uncovered[state] = []
+
+    def shortest_path(self, state: PackedState) -> tuple[PackedState, list[GraphEdge]]:
+        path: list[GraphEdge] = []
+        while (parent := self._parents[state]) is not None:
+            state, edge = parent
+            path.append(edge)
+        return state, path[::-1]
+
+
+def require_hypothesis() -> None:
+    if find_spec("hypothesis") is None:
+        raise UsageError("random runs take Hypothesis: pip install hypothesis. Or have none: runs=0")
+
+
+def check_random_runs(setup: ConformanceSetup, runs: int, title: str) -> Difference | None:
+    """Test ``runs`` runs chosen by Hypothesis, which stores a failing run under ``title`` and retries it first.
+
+    Long random runs find behavior that depends on state that the model does not have.
+    Hypothesis's shrinking is turned off: ``shrink`` knows which steps are enabled, and is much faster.
+    """
+    from hypothesis import HealthCheck, Phase, given, settings
+    from hypothesis import strategies as st
+    from hypothesis.errors import Flaky
+
+    differences: list[Difference] = []
+
+    def follow(data: Any) -> None:
+        initial_states = setup.graph.initial
+        start = initial_states[data.draw(st.integers(0, len(initial_states) - 1))]
+        try:
+            with start_lockstep(setup, start) as run:
+                for _ in range(MAX_RUN_LENGTH):
+                    edges = setup.graph.edges_from(run.packed)
+                    if not edges:
+                        break
+                    run.take(edges[data.draw(st.integers(0, len(edges) - 1))])
+        except Difference as difference:
+            differences.append(difference)
+            raise
+
+    test_key = f"{title} {getattr(setup.start, '__qualname__', '')}"
+    # as pytest does to distinguish test cases
+    follow._hypothesis_internal_add_digest = test_key.encode()  # type: ignore[attr-defined]
+    phases, every = [Phase.reuse, Phase.generate], list(HealthCheck)
+    configure = settings(max_examples=runs, phases=phases, deadline=None, suppress_health_check=every, print_blob=False)
+    try:
+        configure(given(st.data())(follow))()
+    except Difference as difference:
+        return difference
+    except Flaky:
+        return differences[0]
     return None

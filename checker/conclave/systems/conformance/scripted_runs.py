@@ -11,9 +11,8 @@ from conclave.language import types
 from conclave.language.model import Model, State, did_you_mean
 from conclave.language.types import Plain, Type
 from conclave.systems.conformance.abstraction import TypeMismatch, to_model_value
-from conclave.systems.conformance.lazy_graph import PackedState
 from conclave.systems.conformance.lockstep import Difference, start_lockstep
-from conclave.systems.conformance.setup import ConformanceSetup
+from conclave.systems.conformance.setup import ConformanceSetup, PackedState
 
 
 def initial_choices(model: Model, initial: State) -> dict[str, Any]:

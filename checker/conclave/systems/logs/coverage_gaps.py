@@ -36,7 +36,7 @@ def _suspect_logs(logs: Logs, blocked: StuckEvent) -> tuple[Sequence[Any], str, 
     """Return the nodes whose logs may be incomplete, the location of the event, and how it depends on them."""
     location = blocked.event.lines[0].location
     if blocked.obstacle.awaits_message:
-        return [blocked.event.sender], location, "tells of a message from it"
+        return [blocked.event.sender], location, "shows a message from it"
     return list(logs.ends), location, "may follow from what it did"
 
 

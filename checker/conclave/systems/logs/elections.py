@@ -94,7 +94,7 @@ def failed_elections(evidence: Evidence) -> list[FailedElection]:
                 attempt.reasons.append(f"{winner} won {evidence.term} {attempt.term}")
                 attempt.end_reason = ""
             elif attempt.is_open:
-                attempt.reasons.append("its log tells no result of the last attempt")
+                attempt.reasons.append("its log shows no result of the last attempt")
             streaks.setdefault((node, bisect_right(times, attempt.line.time)), []).append(attempt)
     return sorted(map(_summarize, streaks.values()), key=lambda failure: failure.first.time)
 

@@ -29,7 +29,6 @@ from conclave.systems.logs.elections import FailedElection, failed_elections
 from conclave.systems.logs.event import HEARD, SEEN, Event, Line, Logs
 from conclave.systems.logs.format import UNREAD
 from conclave.systems.logs.hidden_steps import MatchedStep
-from conclave.systems.logs.in_transit import with_messages_in_transit
 from conclave.systems.logs.leaders import (
     HEARSAY,
     LeaderPeriod,
@@ -40,6 +39,7 @@ from conclave.systems.logs.leaders import (
 )
 from conclave.systems.logs.rules import Breach, disputed, find_breaches, find_cluster_reset
 from conclave.systems.logs.search import Interleaving, SearchPoint, TraceSearch
+from conclave.systems.logs.sent_messages import with_messages_in_transit
 from conclave.systems.logs.step_matcher import StepMatcher, StuckEvent
 from conclave.systems.logs.value_matching import NodeNames, check_event
 
@@ -339,7 +339,7 @@ def doubts(logs: Logs, stuck: Sequence[StuckEvent], is_complete: bool) -> Iterat
         yield f"there is no log of {join_with_and(logs.missing)}: add {'it' if len(logs.missing) == 1 else 'them'}"
     if logs.unidentified and stuck:
         pronoun = "its log" if len(logs.unidentified) == 1 else "their logs"
-        yield f"no log tells anything of {join_with_and(logs.unidentified)}: add {pronoun}"
+        yield f"no log has a line written by {join_with_and(logs.unidentified)}: add {pronoun}"
     if logs.hint:
         yield logs.hint
     if hidden := describe_coverage_gap(logs, stuck):

@@ -9,11 +9,10 @@ from itertools import pairwise, product
 from conclave.base.errors import UsageError
 from conclave.runs.trace_text import join_with_and
 from conclave.systems.logs.acts import ActKind
-from conclave.systems.logs.cluster_size import read_all_members
 from conclave.systems.logs.event import Line, Logs
 from conclave.systems.logs.format import IRRELEVANT, UNREAD, ByFile, LogEntry, LogFormat, formats
 from conclave.systems.logs.lines import LineReader
-from conclave.systems.logs.members import group_by_member
+from conclave.systems.logs.members import group_by_member, read_all_members
 from conclave.systems.logs.unwrap import unwrap
 
 FOLLOW_WINDOW = 1_000
@@ -151,11 +150,11 @@ class LogFiles:
         groups = dict.fromkeys(e.fields["group"] for lines in by_file.values() for e in lines if e.fields.get("group"))
         if self.group and self.group not in groups:
             known = ", ".join(groups) or "no groups"
-            raise UsageError(f"the logs tell of no group {self.group}, only of {known}")
+            raise UsageError(f"the logs contain no group {self.group}; they contain {known}")
         if len(groups) > 1 and not self.group:
             shown = ", ".join(list(groups)[:MAX_LISTED_GROUPS]) + (", …" if len(groups) > MAX_LISTED_GROUPS else "")
             raise UsageError(
-                f"the logs tell of {len(groups)} groups that hold elections of their own: {shown}. "
+                f"the logs contain {len(groups)} groups that hold elections of their own: {shown}. "
                 f"Choose one: --group {next(iter(groups))}"
             )
         chosen = (None, self.group or next(iter(groups), None))

@@ -152,10 +152,9 @@ class HiddenSteps:
         return sum(content == message.content for content in link)
 
     def _message(self, step: Step) -> Message:
-        network = self.matcher.rules[step.rule].network
-        assert network is not None
-        target, source, content = (argument.value for argument in step.arguments)
-        return Message(network, source, target, content)
+        message = self.matcher.received(step)
+        assert message is not None
+        return message
 
     def repair(self, state: State) -> HiddenPath:
         """Let the environment recover: heal links and withdraw wrong suspicions."""

@@ -13,7 +13,7 @@ from conclave.systems.logs.acts import ActKind, Evidence
 from conclave.systems.logs.event import RESTARTED, Event, Fact, FactKind, Line
 from conclave.systems.logs.value_matching import NodeNames
 
-HEARSAY = "only a follower tells of this leader"
+HEARSAY = "only a follower names this leader"
 IMPLIED = "no line shows its election"
 
 CLOCK_SKEW_SECONDS = 2.0

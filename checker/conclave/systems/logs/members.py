@@ -1,18 +1,31 @@
-"""Assigns log entries to members. A file may hold several members, and a member may have several files."""
+"""Finds the members of a cluster: who wrote each entry, and which members the lines only name or imply."""
 
 from __future__ import annotations
 
+import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from itertools import permutations
 from pathlib import Path
 
-from conclave.systems.logs.format import ByFile, Fields, LogEntry, LogFormat, MemberLogs
+from conclave.base.errors import UsageError
+from conclave.systems.logs.acts import Act, ActKind, Evidence
+from conclave.systems.logs.event import FactKind, Logs
+from conclave.systems.logs.format import UNNAMED, ByFile, Fields, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.lines import stem
+
+MAX_PERMUTED_LOGS = 7
+
+MAX_IMPLIED_SIZE = 15
+"""The largest size that is taken from a number in a line, so that a damaged number cannot make the model huge."""
 
 
 def group_by_member(log_format: LogFormat, files: ByFile) -> MemberLogs:
-    """Group the entries by their writer, and replace logged IDs by member names."""
+    """Group the entries by their writer, and replace logged IDs by member names.
+
+    A file may hold several members, and a member may have several files.
+    """
     labels = _labels(files)
     streams: dict[tuple[str, str], list[tuple[int, LogEntry]]] = {}
     for file, entries in files.items():
@@ -99,3 +112,88 @@ def _with_member_names(log_format: LogFormat, entry: LogEntry, names: Mapping[st
         if fields.get(group):
             fields[group] = " ".join(names.get(name, name) for name in fields[group].split())
     return replace(entry, fields=fields)
+
+
+def resolve_addresses(members: MemberLogs, peers_of: Callable[[Sequence[LogEntry]], Iterable[str]]) -> MemberLogs:
+    """Replace addresses by member names.
+
+    An anonymous log gets the address that matches its file name, as in ``rabbit@n1``, or else the one that it never
+    uses for a peer (``peers_of``). If a choice remains and every address has a log, any consistent assignment is taken;
+    no protocol rule relies on such names.
+    """
+    by_member = members.entries
+    unnamed = sorted(members.ambiguous, key=list(by_member).index)
+    addresses = [address for address in members.missing if not address.startswith(UNNAMED)]
+    candidates = {
+        name: {address for address in addresses if name in re.split("[@.:]", address)}
+        or {address for address in addresses if "@" not in address} - set(peers_of(by_member[name]))
+        for name in unnamed
+    }
+    names: dict[str, str] = {}
+    while forced := next(((name, *options) for name, options in candidates.items() if len(options) == 1), None):
+        name, address = forced
+        names[address] = name
+        candidates = {log: options - {address} for log, options in candidates.items() if log != name}
+    remaining = [address for address in addresses if address not in names]
+    if len(remaining) <= len(candidates) <= MAX_PERMUTED_LOGS:
+        guesses = (dict(zip(remaining, logs, strict=True)) for logs in permutations(candidates, len(remaining)))
+        names |= next((g for g in guesses if all(address in candidates[g[address]] for address in g)), {})
+    return _with_names(members, names)
+
+
+def _with_names(members: MemberLogs, names: Mapping[str, str]) -> MemberLogs:
+    if not names:
+        return members
+    entries = {
+        name: [replace(e, fields={key: _renamed(value, names) for key, value in e.fields.items()}) for e in log]
+        for name, log in members.entries.items()
+    }
+    return replace(members, entries=entries, missing=tuple(name for name in members.missing if name not in names))
+
+
+def _renamed(value: object, names: Mapping[str, str]) -> object:
+    return names.get(value, value) if isinstance(value, str) else value
+
+
+def read_all_members(log_format: LogFormat, members: MemberLogs, chosen: int | None) -> Logs:
+    """Read the logs, and add the members that no line names. ``chosen`` is the size that the user gave."""
+    logs = log_format.read(members)
+    if logs.evidence is None:
+        return logs
+    named = len({*logs.nodes, *logs.missing})
+    sizes = [act for acts in logs.evidence.acts.values() for act in acts if act.kind is ActKind.SIZE]
+    largest = max(sizes, key=_min_size, default=None)
+    size, notes, reason = named, logs.notes, f"the logs name {named} members"
+    if largest is not None and _min_size(largest) > named:
+        size = min(_min_size(largest), MAX_IMPLIED_SIZE)
+        reason = f"{largest.line.location} implies at least {_min_size(largest)} members"
+        notes = (*notes, reason)
+    if chosen is not None and chosen < size:
+        raise UsageError(f"n={chosen} is too small: {reason}. Leave out n, or give n={size} or more")
+    if largest is not None and largest.needed and size > named:
+        size |= 1  # a majority fits two sizes, and the odd one is the usual one
+    size = chosen or size
+    if size > named:
+        first = len(members.entries) + len(members.missing)
+        extra = sum(name.startswith(UNNAMED) for name in logs.missing)
+        unnamed = [f"{UNNAMED}{first + k + 1}" for k in range(size - named + extra)]
+        logs = log_format.read(replace(members, missing=(*members.missing, *unnamed)))
+    return replace(logs, notes=notes, is_size_unknown=size == 1 and chosen is None and not _is_alone(logs))
+
+
+def _min_size(act: Act) -> int:
+    return max(act.voters, 2 * act.needed - 2)
+
+
+def _is_alone(logs: Logs) -> bool:
+    """Whether the only member wins an election in which its own vote is known to be the only one."""
+    evidence = logs.evidence or Evidence()
+    if not evidence.has_votes:
+        return any(fact.kind is FactKind.LEADS and not fact.is_implied for fact in logs.facts)
+    sees_all_votes = bool(evidence.voters)
+    for act in (act for acts in evidence.acts.values() for act in acts):
+        if act.kind is ActKind.STAND:
+            sees_all_votes |= act.is_whole or act.voters == 1
+        elif act.kind is ActKind.WIN and not act.is_pre_vote and (sees_all_votes or act.votes == 1):
+            return True
+    return False

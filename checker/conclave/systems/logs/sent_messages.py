@@ -7,7 +7,8 @@ backtrack over the interleaving. Messages are indexed by the fields that events 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from itertools import islice
 from typing import Any
 
@@ -16,6 +17,7 @@ from conclave.language.network import Order
 from conclave.language.types import Plain, RecordType
 from conclave.runs.interpreter import Message
 from conclave.systems.logs.event import Event
+from conclave.systems.logs.hidden_steps import MatchedStep
 from conclave.systems.logs.step_matcher import StepMatcher
 
 MAX_MESSAGES = 100_000
@@ -116,3 +118,40 @@ class SentMessages:
 def _text(value: Plain) -> str:
     """Return a value's form in the index. Logs refer to enum members by name."""
     return str(getattr(value, "name", value))
+
+
+def with_messages_in_transit(history: SentMessages, moves: Sequence[MatchedStep]) -> list[MatchedStep]:
+    """Keep each message in transit from its sending to its last receipt. One that never arrives is lost at once."""
+    sent: dict[Message, int] = {}
+    until: dict[tuple[int, Message], int] = {}  # (sending step, message) -> last receiving step
+    for k, move in enumerate(moves):
+        taken = history.matcher.received(move.outcome.step)
+        if taken is not None and taken in sent:
+            until[sent[taken], taken] = k
+        sent |= dict.fromkeys(move.outcome.sent, k)
+    result = []
+    in_transit: dict[Message, int] = {}
+    for k, move in enumerate(moves):
+        taken = history.matcher.received(move.outcome.step)
+        arriving = [] if taken is None or taken in in_transit else [taken]
+        before = _with_links(history, move.before, [*in_transit, *arriving])
+        in_transit = {message: last for message, last in in_transit.items() if last != k}
+        in_transit |= {message: until[k, message] for message in move.outcome.sent if (k, message) in until}
+        assert move.outcome.state is not None
+        after = _with_links(history, move.outcome.state, list(in_transit))
+        result.append(replace(move, before=before, outcome=replace(move.outcome, state=after)))
+    return result
+
+
+def _with_links(history: SentMessages, state: State, messages: Sequence[Message]) -> State:
+    """Return ``state`` with exactly these messages in transit."""
+    for name, index in history.variable_indexes.items():
+        links = history.networks[name]
+
+        def link(source: Plain, target: Plain, name: str = name) -> Plain:
+            contents = [m.content for m in messages if (m.network, m.source, m.target) == (name, source, target)]
+            return links.link.canonical(contents) if contents else ()  # type: ignore[attr-defined]  # noqa: B023
+
+        table = tuple(tuple(link(source, target) for target in links.node) for source in links.node)
+        state = (*state[:index], table, *state[index + 1 :])
+    return state

@@ -85,6 +85,14 @@ class StepMatcher:
         rule = self.rules[step.rule]
         return None if rule.actor is None else step.arguments[rule.actor].value
 
+    def received(self, step: Step) -> Message | None:
+        """Return the message that a step takes from its link, if any."""
+        network = self.rules[step.rule].network
+        if network is None:
+            return None
+        target, source, content = (argument.value for argument in step.arguments[:3])
+        return Message(network, source, target, content)
+
     def apply_given(self, state: State, event: Event) -> State:
         """Return ``state`` with the variables in ``event.given`` set."""
         if not event.given:

@@ -13,12 +13,11 @@ from dataclasses import dataclass, replace
 from math import inf
 
 from conclave.systems.logs.event import RESTARTED, Event, FactKind, Line, Logs
-from conclave.systems.logs.event_parser import build_logs
+from conclave.systems.logs.event_parser import RAFT, RULES, RaftParser, build_logs
 from conclave.systems.logs.format import UNNAMED, Fields, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.formats.hashicorp_acts import STEPS_DOWN, evidence
 from conclave.systems.logs.formats.hashicorp_lines import OLDER, STOP, find, is_relevant, peer_addresses
-from conclave.systems.logs.naming import resolve_addresses
-from conclave.systems.logs.raft_parser import RAFT, RULES, RaftParser
+from conclave.systems.logs.members import resolve_addresses
 
 SLACK_SECONDS = 1.0
 """Allowance for message delay and clock skew."""

@@ -12,12 +12,11 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from conclave.systems.logs.event import HEARD, FactKind, Logs
-from conclave.systems.logs.event_parser import build_logs, parse_members
+from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
 from conclave.systems.logs.format import Fields, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.formats.mongodb_acts import evidence
 from conclave.systems.logs.formats.mongodb_lines import KEYWORDS, NUMBERED, OLDER, find, is_relevant, prepare
-from conclave.systems.logs.naming import resolve_addresses
-from conclave.systems.logs.raft_parser import RAFT, RaftParser
+from conclave.systems.logs.members import resolve_addresses
 
 
 class _MongoParser(RaftParser):

@@ -245,10 +245,6 @@ def _read(members: MemberLogs) -> Logs:
     return replace(logs, missing=members.missing, needs_order=True, hint=_describe_contention(members))
 
 
-def _is_relevant(line: Line) -> bool:
-    return bool(RELEVANT.search(line.message))
-
-
 def _with_leaders(entries: Sequence[LogEntry]) -> Iterator[LogEntry]:
     """Add the leader to old versions' follower lines, taking it from the preceding line."""
     owners: dict[str, str] = {}
@@ -265,7 +261,7 @@ FORMAT = LogFormat(
     "Patroni",
     KEYWORDS,
     pattern_matcher(PATTERNS),
-    _is_relevant,
+    lambda line: bool(RELEVANT.search(line.message)),
     _read,
     members=("me", "leader", "owner"),
     nobody=("None",),

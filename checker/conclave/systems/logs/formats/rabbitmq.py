@@ -15,11 +15,10 @@ from typing import NamedTuple
 from urllib.parse import unquote
 
 from conclave.systems.logs.event import FactKind, Line, Logs
-from conclave.systems.logs.event_parser import build_logs, parse_members
+from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
 from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry, LogFormat, MemberLogs, pattern_matcher
 from conclave.systems.logs.formats.rabbitmq_acts import STEPS_DOWN, evidence
-from conclave.systems.logs.naming import resolve_addresses
-from conclave.systems.logs.raft_parser import RAFT, RaftParser
+from conclave.systems.logs.members import resolve_addresses
 
 QUEUE = r"queue '(?P<queue>[^']*)' in vhost '(?P<vhost>[^']*)':? "
 SERVER = r"\{'?[^,']*'?, ?'?(?P<sender>[^'}]+)'?\}"
@@ -215,7 +214,7 @@ class _RabbitParser(RaftParser):
 
 class _Cluster:
     def __init__(self, members: MemberLogs, size: int) -> None:
-        self.entries, self.missing = members.entries, members.missing
+        self.missing = members.missing
         self.names = (*members.entries, *members.missing)
         self.won: dict[tuple[str, int], float] = {}
         self.votes: dict[tuple[str, int], dict[str, float]] = {}

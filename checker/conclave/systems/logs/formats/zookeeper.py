@@ -152,14 +152,13 @@ class _ZooKeeperParser(EventParser):
         self.state, self.in_final_wait = "LOOKING", False
         self.votes.clear()
 
-    def on_propose(self, fields: Fields) -> None:
-        self.adopt()
-
     def adopt(self) -> None:
         """Record an entry about a new vote. Later notifications may be responses to it."""
         if not self.adopted:
             self.adopted_at = len(self.steps)
         self.adopted.append(self.entry)
+
+    on_propose = adopt
 
     def on_send(self, fields: Fields) -> None:
         """Handle a sent notification, which has a new vote or repeats the current one."""
@@ -404,7 +403,7 @@ def _parse_steps(members: MemberLogs) -> Logs:
 
 def _debug_level_hint(servers: Sequence[str]) -> str:
     return (
-        f"the log of {', '.join(servers)} is at level INFO, which does not tell how servers vote: set the logger "
+        f"the log of {', '.join(servers)} is at level INFO, which does not show how servers vote: set the logger "
         f"{LOGGER} to DEBUG, with the line log4j.logger.{LOGGER}=DEBUG in log4j.properties (up to 3.7), or "
         f'<logger name="{LOGGER}" level="DEBUG"/> in logback.xml'
     )

@@ -1,4 +1,4 @@
-"""A minimal wrapper of CaDiCaL (A. Biere et al.) via PySAT, light enough to run in a child process."""
+"""Minimal wrappers of CaDiCaL and cvc5. Neither can be interrupted, so they are light enough for a child process."""
 
 from __future__ import annotations
 
@@ -7,6 +7,8 @@ from collections.abc import Iterable, Sequence
 
 
 class Cadical:
+    """CaDiCaL (A. Biere et al.), via PySAT."""
+
     def __init__(self) -> None:
         from pysat.solvers import Solver
 
@@ -26,3 +28,25 @@ class Cadical:
         self._solver.conf_budget(conflicts)
         is_sat = self._solver.solve_limited(assumptions=assumptions)
         return is_sat, self._solver.get_model() if is_sat else []
+
+
+class Cvc5:
+    """Runs SMT-LIB scripts, each in a fresh solver."""
+
+    def answer(self, script: str, options: Sequence[tuple[str, str]]) -> str:
+        """Return cvc5's output for a script with one ``check-sat``."""
+        import cvc5
+
+        solver = cvc5.Solver()
+        for option in options:
+            solver.setOption(*option)
+        parser = cvc5.InputParser(solver)
+        parser.setStringInput(cvc5.InputLanguage.SMT_LIB_2_6, script, "certificate")
+        symbols = parser.getSymbolManager()
+        output = ""
+        try:
+            while not (command := parser.nextCommand()).isNull():
+                output += str(command.invoke(solver, symbols))
+        except RuntimeError as error:
+            return f"with an error: {error}"
+        return output.strip()
