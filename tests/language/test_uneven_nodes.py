@@ -1,4 +1,4 @@
-"""Nodes that are not alike: settings of their own, links that are cut for good, a half that hangs."""
+"""Nodes that are not alike: settings of their own, links that are cut for good, a thread that hangs."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ def test_a_hung_node_takes_its_other_steps_and_time_passes() -> None:
     assert {outcome.step.rule for outcome in interpreter.outcomes(state)} == {"stop_hanging"}
 
 
-def test_hangs_without_a_half_that_may_hang_are_refused() -> None:
+def test_hangs_without_a_thread_that_may_hang_are_refused() -> None:
     class Whole(Waiting):
         @rule(i=Election.Node)
         def give_up(self, i: int) -> None:

@@ -27,12 +27,12 @@ from conclave.language.model import Model, State
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED, Parameter
 from conclave.language.party import Parties, party_argument
+from conclave.language.properties import NEGATION
 from conclave.language.rules import Fairness, RuleKind, Timing
 from conclave.language.sizes import INITIAL_SIZE, SIZES, open_size
 from conclave.language.source_positions import class_position, position_of
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
-from conclave.language.witnesses import NEGATION
 
 _STEP_KINDS = {
     "on_start": LookupKind.START,

@@ -55,12 +55,10 @@ from conclave.language.network import ANY, FIFO, Network, Order
 from conclave.language.overriding import override
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.party import Party
-from conclave.language.properties import LeftOut, left_out, temporal
+from conclave.language.properties import LeftOut, left_out, reachable, refines, step_property, temporal
 from conclave.language.rules import fault, initial, invariant, receive, rule, when, within
-from conclave.language.step_properties import refines, step_property
 from conclave.language.timers import Timer
 from conclave.language.weighted import Weighted
-from conclave.language.witnesses import reachable
 
 __all__ = [
     "AF",

@@ -6,12 +6,16 @@ from collections.abc import Sequence
 from types import FunctionType
 from typing import Any
 
+from conclave.base.errors import Position
 from conclave.compiler import consumers, networks, records
+from conclave.compiler.context import Context
 from conclave.compiler.environment import is_up
 from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import to_list
 from conclave.compiler.methods import call_method
 from conclave.compiler.symbolic_values import (
+    NONE,
     Cases,
     Closure,
     Frame,
@@ -26,9 +30,7 @@ from conclave.compiler.symbolic_values import (
     is_iterator,
     truth,
 )
-from conclave.compiler.tables import table_field
 from conclave.compiler.tabulation import is_enumerable, positional_call, tabulate
-from conclave.compiler.time_passing import any_timer_running, count_down
 from conclave.frontend import core
 from conclave.frontend.core import Node
 from conclave.frontend.foreign_calls import foreign_call
@@ -38,7 +40,7 @@ from conclave.language import timers, types
 from conclave.language.data_types import is_record_class
 from conclave.language.domains import Record
 from conclave.language.model import Model
-from conclave.language.tables import look_up
+from conclave.language.tables import NO_KEY, Table, look_up
 
 _NETWORK_PARAMETERS = {"send": ("source", "target", "message"), "disconnect": ("node", "source"), "is_up": ("party",)}
 
@@ -133,3 +135,45 @@ def _call_library(
     names = [arg.name for arg in (*positional, *(arg for _, arg in keyword_nodes))]
     variables = dict(zip(names, [*arguments, *keywords.values()], strict=True))
     return evaluator.evaluate(lowered, Frame(scope, variables, evaluator.context.path))
+
+
+def table_field(context: Context, table: Table, key: Expr, field: int, position: Position | None) -> Expr:
+    """Return field number ``field`` of the row for ``key``."""
+    terms = context.terms
+    if not table.is_total:
+        # Machine code also evaluates unused keys, such as the head of an empty link. Python must not see them.
+        key = terms.ite(terms.and_(context.enabled, context.path), key, terms.int(NO_KEY))
+    column, shift = table.field_offsets[field]
+    word = terms.entry(column, key)
+    if not table.is_total:
+        context.check(terms.truth(word), table.failure, position)
+    return terms.extract(word, shift, table.widths[field])
+
+
+def any_timer_running(evaluator: Evaluator, arguments: Sequence[Any]) -> Value:
+    """Return the condition that some timer is running, optionally among the timers of one clock."""
+    terms, current = evaluator.terms, evaluator.context.current
+    return truth(terms.or_(*(terms.lt(terms.int(0), current(cell)) for cell in _timer_cells(evaluator, arguments))))
+
+
+def count_down(evaluator: Evaluator, arguments: Sequence[Any]) -> Static:
+    """Decrement every running timer, optionally only the timers of one clock."""
+    terms, context = evaluator.terms, evaluator.context
+    for cell in _timer_cells(evaluator, arguments):
+        remaining = context.current(cell)
+        decremented = terms.narrow(terms.sub(remaining, terms.int(1)), 0, remaining.high)
+        context.put(cell, terms.ite(terms.lt(terms.int(0), remaining), decremented, remaining))
+    return NONE
+
+
+def _timer_cells(evaluator: Evaluator, arguments: Sequence[Any]) -> list[int]:
+    """Return the cells of all timers, or of the timers that follow the clock in ``arguments``."""
+    clocks = [_constant_node(argument) for argument in arguments[1:]]
+    places = evaluator.context.cells.places
+    timers = (timer for timer in evaluator.model._timers if not clocks or timer.clock == clocks[0])
+    return [places[timer.variable].rows[0][timer.leaf] for timer in timers]
+
+
+def _constant_node(value: Any) -> Any:
+    """Return the node that a value denotes. It is a constant, since it comes from a rule parameter or a loop."""
+    return value.type.join((value.leaf.data,)) if isinstance(value, Value) else value.value

@@ -13,11 +13,10 @@ from typing import Any
 
 from conclave.compiler import dicts
 from conclave.compiler.comparison import equal
-from conclave.compiler.context import Footprint
+from conclave.compiler.context import Footprint, interferes, recording
 from conclave.compiler.conversion import NO_ORDER, SORT_REMEDY
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.footprints import interferes, recording
 from conclave.compiler.iteration import Filler, is_ordered, to_list, visit
 from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Method, cases_of, is_iterator, is_set
 from conclave.frontend.core import Node

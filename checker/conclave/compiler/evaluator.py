@@ -28,7 +28,7 @@ from conclave.compiler.conversion import (
     merge_cases,
 )
 from conclave.compiler.expr import Expr
-from conclave.compiler.nested_loops import NestedLoops
+from conclave.compiler.loop_limits import NestedLoops
 from conclave.compiler.symbolic_values import (
     NOTHING,
     Aggregate,
@@ -77,7 +77,7 @@ class Evaluator(ABC):
         self.terms = context.terms
         self.aliases = Aliases(context)
         self.call_stack: list[Frame] = []
-        self.nested_loops = NestedLoops()
+        self.loop_limits = NestedLoops()
         self.mistakes: list[ModelMistake] | None = None
         """If set, mistakes are collected here and execution continues after each."""
         self.in_pure_call = False
@@ -89,7 +89,7 @@ class Evaluator(ABC):
 
     def with_context(self, context: Context) -> Evaluator:
         evaluator = type(self)(self.model, context)
-        evaluator.call_stack, evaluator.nested_loops = self.call_stack, self.nested_loops
+        evaluator.call_stack, evaluator.loop_limits = self.call_stack, self.loop_limits
         return evaluator
 
     @abstractmethod

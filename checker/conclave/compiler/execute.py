@@ -17,7 +17,7 @@ from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Sort, TooLarge
 from conclave.compiler.iteration import is_ordered, visit
 from conclave.compiler.local_variables import Names, merge_names
-from conclave.compiler.loop_termination import RunningStates
+from conclave.compiler.loop_limits import RunningStates
 from conclave.compiler.sequences import require_order
 from conclave.compiler.set_order import OrderCheck
 from conclave.compiler.symbolic_values import (
@@ -304,7 +304,7 @@ class Executor:
     def _while(self, node: core.While) -> None:
         """Nest each iteration inside the previous one, so that interval bounds show when the loop must end."""
         context, frame, false = self.context, self.frame, self.terms.false
-        loops = self.evaluator.nested_loops
+        loops = self.evaluator.loop_limits
 
         def unroll() -> None:
             entered: list[tuple[Fork, Names]] = []

@@ -10,10 +10,10 @@ from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.comparison import Entries, entries_of, equals_any, is_string
+from conclave.compiler.context import unrecorded
 from conclave.compiler.conversion import SORT_REMEDY, ConversionError, as_set, count_present, singleton
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Sort
-from conclave.compiler.footprints import unrecorded
 from conclave.compiler.packing import packed_elements, unpack
 from conclave.compiler.special_methods import as_builtin, custom_method, dispatch
 from conclave.compiler.substitution import substitute_each
@@ -98,7 +98,7 @@ def visit(
         return all(have_order)
     elements = to_list(evaluator, collection, node)
     since, entries = len(context.history), elements.entries(terms)
-    evaluator.nested_loops.enter(len(entries))
+    evaluator.loop_limits.enter(len(entries))
     try:
         for k, (item, present) in enumerate(entries):
             if wants_more is not None and wants_more() is terms.false:
@@ -110,10 +110,10 @@ def visit(
                         f"{node.text} changes while a loop goes through it", f"write list({node.text})", node
                     )
                 item = current.items[k]
-            evaluator.nested_loops.count_iteration(node)
+            evaluator.loop_limits.count_iteration(node)
             on_item(item, present)
     finally:
-        evaluator.nested_loops.leave()
+        evaluator.loop_limits.leave()
     if entries and has_item_writes(evaluator, collection, since, node) and is_dict(evaluator.peek(collection)):
         grown = terms.lt(count_present(terms, entries), evaluator.peek(collection).length(terms))
         evaluator.check(terms.not_(grown), "a dict gets a new key while a loop goes through it", node)

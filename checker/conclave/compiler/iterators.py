@@ -11,10 +11,10 @@ from functools import partial
 from typing import Any
 
 from conclave.compiler.comparison import Entries
+from conclave.compiler.context import interferes, recording
 from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.footprints import interferes, recording
 from conclave.compiler.iteration import (
     Visitor,
     WantsMore,

@@ -10,10 +10,10 @@ from functools import partial
 from types import UnionType
 from typing import Any
 
-from conclave.compiler import bits, counters, dicts, sets
+from conclave.compiler import counters, dicts, sets
 from conclave.compiler.comparison import is_string
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import TooLarge
+from conclave.compiler.expr import Expr, Terms, TooLarge
 from conclave.compiler.formatting import percent_format
 from conclave.compiler.iteration import require_unrollable, to_list
 from conclave.compiler.methods import require_string
@@ -50,6 +50,8 @@ _BINARY: dict[str, Callable[[Any, Any], Any]] = {
 }
 
 _UNARY: dict[str, Callable[[Any], Any]] = {"-": operator.neg, "+": operator.pos, "~": operator.invert}
+
+MAX_SHIFT = 61
 
 
 def unary(evaluator: Evaluator, symbol: str, value: Any, node: Node) -> Any:
@@ -122,15 +124,15 @@ def _integer_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: N
         return integer(terms.sub(x, y))
     if symbol == "*":
         return integer(terms.mul(x, y))
-    if symbol == "**" and y.high > bits.MAX_SHIFT:
+    if symbol == "**" and y.high > MAX_SHIFT:
         raise TooLarge
     if symbol in ("/", "**"):
         return tabulate(evaluator, _BINARY[symbol], [integer(x), integer(y)], node)
     if symbol in "&|^":
-        return integer(bits.bitwise(terms, symbol, x, y))
+        return integer(bitwise(terms, symbol, x, y))
     if symbol in ("<<", ">>"):
         evaluator.check(terms.le(terms.int(0), y), "a negative shift count", node)
-        return integer(bits.shift(terms, symbol, x, y))
+        return integer(shift(terms, symbol, x, y))
     evaluator.check(terms.not_(terms.eq(y, terms.int(0))), "division by zero", node)
     if y.is_const and y.data == 0:
         y = terms.int(1)
@@ -157,3 +159,36 @@ def _sequence_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: 
         )
     result = Aggregate((), kind).with_entries(entries, is_ordered)
     return evaluator.box(result) if kind == "list" else result
+
+
+def bitwise(terms: Terms, op: str, a: Expr, b: Expr) -> Expr:
+    """Return ``a & b``, ``a | b`` or ``a ^ b``. Back ends support these for non-negative operands only."""
+    operation = {"&": terms.bitand, "|": terms.bitor, "^": terms.bitxor}[op]
+    if a.low >= 0 and b.low >= 0:
+        return operation(a, b)
+    width = 1 + max(bound.bit_length() for operand in (a, b) for bound in (operand.low, operand.high))
+    if width > MAX_SHIFT:
+        raise TooLarge
+    result = operation(_twos_complement(terms, a, width), _twos_complement(terms, b, width))
+    half = 1 << width - 1
+    is_negative = terms.le(terms.int(half), result)
+    result = terms.narrow(terms.ite(is_negative, terms.sub(result, terms.int(2 * half)), result), -half, half - 1)
+    masks = [operand.high for operand in (a, b) if operand.low >= 0]
+    return terms.narrow(result, 0, masks[0]) if masks and op == "&" else result
+
+
+def _twos_complement(terms: Terms, a: Expr, width: int) -> Expr:
+    if a.low >= 0:
+        return a
+    mask = (1 << width) - 1
+    is_negative = terms.lt(a, terms.int(0))
+    return terms.narrow(terms.ite(is_negative, terms.add(a, terms.int(mask + 1)), a), 0, mask)
+
+
+def shift(terms: Terms, op: str, a: Expr, count: Expr) -> Expr:
+    """Return ``a << count`` or ``a >> count``. The count must not be negative."""
+    count = terms.narrow(count, 0, max(count.high, 0))
+    if count.high > MAX_SHIFT:
+        raise TooLarge
+    power = terms.bit(count)
+    return terms.mul(a, power) if op == "<<" else terms.floordiv(a, power)

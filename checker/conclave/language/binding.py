@@ -10,18 +10,18 @@ from conclave.base.errors import ModelMistake, Position, UsageError
 from conclave.language.additions import reject_unused_parameters
 from conclave.language.bound_rules import Rule, bound_rules, tick_rule
 from conclave.language.counters import CounterVariable, counter_variables
-from conclave.language.declarations import Declarations, declaration_position
+from conclave.language.declarations import Declarations
 from conclave.language.domains import Domain
 from conclave.language.fault_bounds import with_budget
 from conclave.language.initial_values import InitialValues, declared_values, initial_values
-from conclave.language.mistakes import map_all
+from conclave.language.mistakes import did_you_mean, map_all
 from conclave.language.network import Links, Network
+from conclave.language.overriding import declaration_position
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
 from conclave.language.party_crashes import crash_rules, party_variables
 from conclave.language.sizes import SIZES, Overflow
 from conclave.language.source_positions import as_mistake
-from conclave.language.spelling import did_you_mean
 from conclave.language.timers import TimerLeaf, tick, timers_of
 from conclave.language.types import IntType, Type
 from conclave.language.warnings import init_warnings

@@ -66,7 +66,9 @@ class Clocks(Crashes):
     __has_hangs__ = added("hangs", "hung", "hangs_left", "is_hung", "hang", "stop_hanging", keyword="may_hang")
     __has_drifted__ = added("drifted")
 
-    hangs = Param(0, "times half of a node hangs in a run while its other half goes on", least=0, unlimited=True)
+    hangs = Param(
+        0, "times in a run that one thread of a node hangs while the others continue", least=0, unlimited=True
+    )
     pauses = Param(0, "times a node is paused in a run while time passes", least=0, unlimited=True)
     drift = Param(0, "ticks that the clocks of all nodes together gain or lose in a run", least=0, unlimited=True)
 
@@ -94,7 +96,7 @@ class Clocks(Crashes):
 
     @fault(i=Crashes.Node)
     def hang(self, i: int) -> None:
-        """Half of a node hangs: a thread waits for a disk or a lock. The other half and the clock go on."""
+        """One thread of a node hangs, waiting for a disk or a lock. Its other threads and its clock continue."""
         when(self.hangs != 0 and self.alive[i] and not self.hung[i])
         if self.hangs != UNLIMITED:
             when(self.hangs_left > 0)
@@ -103,13 +105,13 @@ class Clocks(Crashes):
 
     @rule(i=Crashes.Node, by=None)
     def stop_hanging(self, i: int) -> None:
-        """The half that hangs goes on where it stopped."""
+        """The hung thread continues where it stopped."""
         when(self.hung[i])
         self.hung[i] = False
 
     @fault(i=Crashes.Node)
     def pause(self, i: int) -> None:
-        """A node stands still while time goes on: its memory is tidied, or its machine is moved."""
+        """A node is paused while time passes, as by garbage collection or the migration of its machine."""
         when(self.pauses != 0 and self.alive[i] and not self.paused[i])
         if self.pauses != UNLIMITED:
             when(self.pauses_left > 0)
@@ -118,7 +120,7 @@ class Clocks(Crashes):
 
     @rule(i=Crashes.Node, by=None)
     def resume(self, i: int) -> None:
-        """The node goes on where it stopped."""
+        """The paused node continues where it stopped."""
         when(self.paused[i])
         self.paused[i] = False
 

@@ -5,13 +5,15 @@ from __future__ import annotations
 import collections
 import dataclasses
 import inspect
+import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import Enum
 from functools import cached_property, lru_cache
 from types import MemberDescriptorType
-from typing import Any
+from typing import Any, ForwardRef
 
+from conclave.language.source_positions import mistake_here, user_frame
 from conclave.language.types import Leaf, Plain, RecordType, ScalarLeaf, ScalarType, SetType, Type
 
 
@@ -216,3 +218,28 @@ class WideSetType(SetType):
 
     def join(self, leaves: Sequence[Any]) -> Plain:
         return frozenset(self.element_type.at(k) for k, leaf in enumerate(leaves) if leaf)
+
+
+def annotations_of(cls: type) -> dict[str, Any]:
+    """Return the evaluated annotation of each field of a dataclass or named tuple.
+
+    String annotations can refer to the module of the class and to the body of the model that is being declared.
+    """
+    frame = user_frame()
+    caller_scope = {**frame.f_globals, **frame.f_locals} if frame is not None else {}
+    annotations = {}
+    for name in field_names(cls):
+        owner = next((base for base in cls.__mro__ if name in vars(base).get("__annotations__", {})), None)
+        if owner is None:
+            raise mistake_here(f"{cls.__name__}.{name} has no type", "derive the class from typing.NamedTuple")
+        annotation = owner.__annotations__[name]
+        annotation = annotation.__forward_arg__ if isinstance(annotation, ForwardRef) else annotation
+        scope = caller_scope | vars(sys.modules.get(owner.__module__, object))
+        try:
+            for _ in range(2):  # A quoted annotation is stringified again under PEP 563.
+                annotation = eval(annotation, scope) if isinstance(annotation, str) else annotation
+            annotations[name] = annotation
+        except NameError as error:
+            remedy = f"define {error.name} above the place where {cls.__name__} is used"
+            raise mistake_here(f"the type of {cls.__name__}.{name}: {error}", remedy) from None
+    return annotations

@@ -6,7 +6,7 @@ from functools import cache, partial
 from types import FunctionType
 from typing import Any, ClassVar
 
-from conclave.base.errors import ModelMistake, Position
+from conclave.base.errors import ModelMistake
 from conclave.language import domains
 from conclave.language.additions import resolve_additions
 from conclave.language.domains import Domain
@@ -23,9 +23,10 @@ from conclave.language.marks import (
     mark_of,
 )
 from conclave.language.network import Network
+from conclave.language.overriding import declaration_position
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
-from conclave.language.source_positions import mistake_here, position_of
+from conclave.language.source_positions import mistake_here
 
 _VARIABLES = (domains.Variable, domains.Map, domains.Set, domains.Bag, domains.Fifo, Network)
 
@@ -102,12 +103,6 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
     setattr(cls, MARKED, names)
     cls.rule_names, cls.invariant_names, cls.initial_names = names[RULE_MARK], names[INVARIANT], names[INITIAL]
     cls.temporal_names, cls.lemma_names = names[TEMPORAL], names[LEMMA]
-
-
-def declaration_position(value: Any) -> Position | None:
-    if isinstance(value, Domain | Parameter):
-        return value.position
-    return position_of(value) if hasattr(value, "__code__") else None
 
 
 @cache

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from enum import Enum, Flag
 from functools import lru_cache
 from itertools import combinations
@@ -16,7 +17,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Generic, Literal, TypeVar, Uni
 
 from conclave.base.errors import ModelFault, ModelMistake, Position
 from conclave.language import data_types, types
-from conclave.language.annotations import annotations_of
+from conclave.language.data_types import annotations_of
 from conclave.language.expressions import Expression, evaluate
 from conclave.language.sizes import (
     INITIAL_SIZE,
@@ -591,22 +592,18 @@ class Initial:
     """A set of initial values, each of which gives a separate initial state."""
 
 
-class _Permutations(Initial):
-    """As an initial value of a map: every assignment of distinct values to its keys."""
+@dataclass(frozen=True, eq=False, repr=False)
+class _Described(Initial):
+    name: str
 
     def __repr__(self) -> str:
-        return "Permutations"
+        return self.name
 
 
-class _Anything(Initial):
-    """As an initial value: every value of the type."""
-
-    def __repr__(self) -> str:
-        return "Anything"
-
-
-Permutations: Initial = _Permutations()
-Anything: Initial = _Anything()
+Permutations: Initial = _Described("Permutations")
+"""As an initial value of a map: every assignment of distinct values to its keys."""
+Anything: Initial = _Described("Anything")
+"""As an initial value: every value of the type."""
 
 
 class Among(Initial):

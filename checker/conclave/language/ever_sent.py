@@ -28,9 +28,7 @@ class SentSetType(MapType):
     def with_message(self, sent: Plain, message: Plain) -> Plain:
         return tuple(key for key in self.keys if key in sent or key == message)
 
-    @property
-    def first(self) -> Plain:
-        return ()
+    first = ()
 
     def contains(self, value: Plain) -> bool:
         return isinstance(value, tuple) and value == tuple(key for key in self.keys if key in value)

@@ -75,7 +75,10 @@ class Formula(Combined):
 
     def rebuild(self, *parts: Formula) -> Formula:
         """Return a formula with the same operator and the given subformulas."""
-        return type(self)(*parts)
+        return type(self)(*parts) if parts else self
+
+    def __str__(self) -> str:
+        return f"{_CONSTRUCTORS[type(self)].__name__}({', '.join(map(str, self.parts))})"
 
     def walk(self) -> Iterator[Formula]:
         """Yield all subformulas in preorder, starting with this one."""
@@ -87,9 +90,6 @@ class Formula(Combined):
 @dataclass(frozen=True)
 class Constant(Formula):
     value: bool
-
-    def rebuild(self, *parts: Formula) -> Formula:
-        return self
 
     def __str__(self) -> str:
         return "true" if self.value else "false"
@@ -109,9 +109,6 @@ class Atom(Formula):
     arguments: tuple[Any, ...] = field(default=(), repr=False)
     otherwise: str = field(default="", repr=False, compare=False)
 
-    def rebuild(self, *parts: Formula) -> Formula:
-        return self
-
     def __str__(self) -> str:
         return self.name
 
@@ -121,9 +118,6 @@ class StepAtom(Formula):
     """True at a position of a run if the next step has this name."""
 
     name: str
-
-    def rebuild(self, *parts: Formula) -> Formula:
-        return self
 
     def __str__(self) -> str:
         return f"step({self.name})"
@@ -164,8 +158,7 @@ class Or(Binary):
 
 
 class Implies(Binary):
-    def __str__(self) -> str:
-        return f"implies({self.left}, {self.right})"
+    """p -> q"""
 
 
 class LtlUnary(Unary):
@@ -179,50 +172,29 @@ class LtlBinary(Binary):
 class Next(LtlUnary):
     """X p"""
 
-    def __str__(self) -> str:
-        return f"next_({self.operand})"
-
 
 class Eventually(LtlUnary):
     """F p"""
-
-    def __str__(self) -> str:
-        return f"eventually({self.operand})"
 
 
 class Always(LtlUnary):
     """G p"""
 
-    def __str__(self) -> str:
-        return f"always({self.operand})"
-
 
 class Until(LtlBinary):
     """p U q"""
-
-    def __str__(self) -> str:
-        return f"until({self.left}, {self.right})"
 
 
 class WeakUntil(LtlBinary):
     """p W q, that is, (p U q) or G p."""
 
-    def __str__(self) -> str:
-        return f"weak_until({self.left}, {self.right})"
-
 
 class Release(LtlBinary):
     """p R q, the dual of until."""
 
-    def __str__(self) -> str:
-        return f"release({self.left}, {self.right})"
-
 
 class LeadsTo(LtlBinary):
     """G (p implies F q)"""
-
-    def __str__(self) -> str:
-        return f"leads_to({self.left}, {self.right})"
 
 
 @dataclass(frozen=True)
@@ -384,6 +356,19 @@ def next_(p: FormulaLike) -> Formula:
 def implies(p: FormulaLike, q: FormulaLike) -> Formula:
     """If p, then q."""
     return Implies(as_formula(p), as_formula(q))
+
+
+_CONSTRUCTORS: dict[type[Formula], Callable[..., Formula]] = {
+    Implies: implies,
+    Next: next_,
+    Eventually: eventually,
+    Always: always,
+    Until: until,
+    WeakUntil: weak_until,
+    Release: release,
+    LeadsTo: leads_to,
+}
+"""The function as whose call each operator is printed."""
 
 
 def recoverable(p: FormulaLike) -> Formula:

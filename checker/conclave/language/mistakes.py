@@ -1,9 +1,10 @@
-"""Gathers the mistakes of an invalid model, so that one message lists them all."""
+"""Gathers the mistakes of an invalid model, so that one message lists them all, and suggests correct spellings."""
 
 from __future__ import annotations
 
+import difflib
 from collections.abc import Callable, Iterable
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from conclave.base.errors import ModelMistake, Position
 
@@ -51,3 +52,9 @@ def map_all(function: Callable[[T], R], items: Iterable[T]) -> list[R]:
             mistakes.append(mistake)
     raise_all(mistakes)
     return results
+
+
+def did_you_mean(name: str, candidates: Any) -> str:
+    """Return a suffix for an error message that suggests the closest candidate; empty if none is close."""
+    close = difflib.get_close_matches(name, [str(k) for k in candidates], n=1)
+    return f"; did you mean {close[0]}?" if close else ""

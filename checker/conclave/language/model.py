@@ -5,7 +5,7 @@ Each of its bases has one job:
 * ``Declarations`` (``declarations.py``): what the body of the class declares.
 * ``BoundModel`` (``binding.py``): the types, rules and initial values for given parameters.
 * ``ModelState`` (``model_state.py``): the current state and the initial ones.
-* ``Namespace`` (``namespace.py``): how rules read and write that state as attributes of ``self``.
+* ``Namespace`` (also there): how rules read and write that state as attributes of ``self``.
 
 This module adds the methods that an author calls or overrides.
 """
@@ -23,14 +23,13 @@ from conclave.language.bytecode import is_environment_class
 from conclave.language.declarations import read_declarations
 from conclave.language.initial_values import InitialKind, InitialValues
 from conclave.language.marks import MEASURE, MarkedNames
-from conclave.language.model_state import State
-from conclave.language.namespace import Namespace
-from conclave.language.network_view import NetworkView
+from conclave.language.mistakes import did_you_mean
+from conclave.language.model_state import Namespace, State
+from conclave.language.network import NetworkView
 from conclave.language.overriding import overriding_warnings
 from conclave.language.rules import DEFAULT_FAIRNESS, parse_fairness
 from conclave.language.sizes import SIZES
 from conclave.language.source_positions import position_of
-from conclave.language.spelling import did_you_mean
 from conclave.language.values import Slot
 from conclave.language.warnings import warn
 

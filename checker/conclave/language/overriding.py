@@ -161,8 +161,8 @@ def _is_called(cls: type, name: str) -> bool:
 
 def member_position(owner: type, name: str) -> Position | None:
     """Return the source position of a class member, or a nearby one if it cannot be found."""
-    exact = _recorded_position(vars(owner)[name])
-    nearby = exact or class_position(owner) or next(filter(None, map(_recorded_position, vars(owner).values())), None)
+    exact = declaration_position(vars(owner)[name])
+    nearby = exact or class_position(owner) or next(filter(None, map(declaration_position, vars(owner).values())), None)
     if exact is not None or nearby is None:
         return exact
     for k, line in enumerate(linecache.getlines(nearby.file)[nearby.line - 1 :]):
@@ -171,7 +171,7 @@ def member_position(owner: type, name: str) -> Position | None:
     return nearby
 
 
-def _recorded_position(value: object) -> Position | None:
-    if isinstance(value, FunctionType):
-        return position_of(value)
-    return value.position if isinstance(value, Domain | Parameter) else None
+def declaration_position(value: Any) -> Position | None:
+    if isinstance(value, Domain | Parameter):
+        return value.position
+    return position_of(value) if hasattr(value, "__code__") else None

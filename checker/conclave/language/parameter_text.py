@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 import sys
 from collections.abc import Mapping, Sequence
 from contextlib import redirect_stdout
@@ -10,6 +9,7 @@ from dataclasses import is_dataclass
 from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.language.mistakes import did_you_mean
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 
@@ -54,8 +54,7 @@ def _parameter(model: type[Model], name: str) -> Parameter:
     declared = model.declared_parameters
     if name in declared:
         return declared[name]
-    close = difflib.get_close_matches(name.lower(), declared, n=1)
-    hint = f"; did you mean {close[0]}?" if close else ""
+    hint = did_you_mean(name.lower(), declared)
     listed = ", ".join(f"{p.name}={p.show(p.default)}" for p in declared.values()) or "none"
     raise UsageError(f"{model.__name__} has no parameter {name}{hint}\n    its parameters and defaults: {listed}")
 
@@ -67,8 +66,6 @@ def instantiate(model: type[Model], values: Mapping[str, Any]) -> Model:
     try:
         with redirect_stdout(sys.stderr):  # Keep the model's prints out of the results.
             return model(**values)
-    except (UsageError, ModelMistake):
-        raise
     except RecursionError:
         raise UsageError(f"the parameters of {model.__name__} depend on each other in a circle") from None
 

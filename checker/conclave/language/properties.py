@@ -1,4 +1,4 @@
-"""State properties and temporal properties, their decorators, and their discovery in models and modules.
+"""State, step and temporal properties, their decorators, and their discovery in models and modules.
 
 A state property is a Boolean function of the model. A decorator selects the reachable states in which it is checked:
 ``in_every_state``, ``when_quiescent`` or ``when_stuck``. A temporal property (``temporal``) is a function of the bound
@@ -9,21 +9,27 @@ from __future__ import annotations
 
 import inspect
 import sys
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, redirect_stdout
 from dataclasses import dataclass
 from enum import Enum
 from typing import Any, TypeVar, overload
 
-from conclave.base.errors import ConclaveError, ModelMistake
+from conclave.base.errors import ConclaveError, ModelMistake, UsageError
+from conclave.base.stack import raise_recursion_limit
 from conclave.language.formula import Formula, MethodAtom, as_formula, is_ctl
-from conclave.language.formula_depth import check_depth
-from conclave.language.marks import TEMPORAL, mark_value, put_mark
+from conclave.language.marks import REACHABLE, REFINES, STEP_PROPERTY, TEMPORAL, mark_value, marked_names, put_mark
 from conclave.language.model import Model, Rule, position_of
 from conclave.language.rules import RuleKind
+from conclave.language.source_positions import mistake_here
 
 F = TypeVar("F", bound=Callable[..., bool])
 G = TypeVar("G", bound=Callable[..., Any])
+
+MAX_DEPTH = 1000
+
+NEGATION = "__conclave_negation__"
+"""Attribute in which a generated goal stores its negation, since compiled code cannot call the checker's functions."""
 
 
 class Scope(Enum):
@@ -48,20 +54,25 @@ def is_checked_if_enabled(rule: Rule, scope: Scope) -> bool:
 
 def in_every_state(function: F) -> F:
     """The property must hold in every reachable state."""
-    setattr(function, SCOPE, Scope.ALWAYS)
-    return function
+    return _marking(SCOPE, Scope.ALWAYS)(function)
 
 
 def when_quiescent(function: F) -> F:
     """The property must hold in every quiescent state: a reachable one in which only faults are enabled."""
-    setattr(function, SCOPE, Scope.QUIESCENT)
-    return function
+    return _marking(SCOPE, Scope.QUIESCENT)(function)
 
 
 def when_stuck(function: F) -> F:
     """The property must hold in every terminal state: a reachable one in which no step is enabled."""
-    setattr(function, SCOPE, Scope.STUCK)
-    return function
+    return _marking(SCOPE, Scope.STUCK)(function)
+
+
+def _marking(attribute: str, value: object) -> Callable[[F], F]:
+    def mark(function: F) -> F:
+        setattr(function, attribute, value)
+        return function
+
+    return mark
 
 
 DESCRIBER = "__conclave_told_by__"
@@ -70,12 +81,7 @@ VACUITY = "__conclave_lacking__"
 
 def told_by(teller: Callable[[Any], str]) -> Callable[[F], F]:
     """Give a state property a function of the model that describes a violating state."""
-
-    def mark(function: F) -> F:
-        setattr(function, DESCRIBER, teller)
-        return function
-
-    return mark
+    return _marking(DESCRIBER, teller)
 
 
 @dataclass(frozen=True)
@@ -92,12 +98,7 @@ class Vacuity:
 
 def empty_where(what: str, is_left_out: bool = False) -> Callable[[F], F]:
     """Declare what a model lacks if no state could violate this state property; see ``Vacuity``."""
-
-    def mark(function: F) -> F:
-        setattr(function, VACUITY, Vacuity(what, is_left_out))
-        return function
-
-    return mark
+    return _marking(VACUITY, Vacuity(what, is_left_out))
 
 
 @dataclass(frozen=True)
@@ -293,3 +294,76 @@ def temporal_of(model: Model) -> list[TemporalProperty]:
     """Return the model's ``@temporal`` methods as properties, those of base classes first."""
     cls, names = type(model), model.temporal_names
     return [TemporalProperty(name.replace("_", " "), getattr(cls, name), mark_value(cls, name)) for name in names]
+
+
+def check_depth(formula: Formula) -> Formula:
+    """Return ``formula`` after raising the recursion limit for it; raise ``UsageError`` if it is too deep."""
+    level, depth = [formula], 0
+    while level := list({id(part): part for parent in level for part in parent.parts}.values()):
+        depth += 1
+        if depth > MAX_DEPTH:
+            raise UsageError(
+                f"the formula nests more than {MAX_DEPTH} operators; "
+                "count steps in a variable, and join conditions on states in a method"
+            )
+    if depth > MAX_DEPTH // 10:
+        raise_recursion_limit()
+    return formula
+
+
+def reachable(function: G) -> G:
+    """A property that holds if some run reaches a state in which the method returns True; a shortest one is shown."""
+    return put_mark(function, REACHABLE, True)
+
+
+def witnesses_of(model: Model) -> list[Property]:
+    """Return, for each ``@reachable`` method, the invariant whose counterexample is a witness."""
+    goals = {name.replace("_", " "): getattr(type(model), name) for name in marked_names(type(model), REACHABLE)}
+    return [Property(name, Scope.ALWAYS, _negate(goal), is_witness=True) for name, goal in goals.items()]
+
+
+def _negate(goal: Callable[[Any], bool]) -> Callable[[Any], bool]:
+    if NEGATION in vars(goal):
+        return vars(goal)[NEGATION]  # type: ignore[no-any-return]
+
+    def is_elsewhere(model: Any) -> bool:
+        return not goal(model)
+
+    is_elsewhere.__doc__ = goal.__doc__
+    return is_elsewhere
+
+
+def step_property(function: G) -> G:
+    """A property of every step: a method in which ``self`` is the state before it and ``after`` the state after."""
+    marked = put_mark(function, STEP_PROPERTY, True)
+    if function.__code__.co_argcount != 2:
+        remedy = f"write def {function.__name__}(self, after): return after.x >= self.x"
+        raise mistake_here(f"{function.__name__} does not take the state after the step", remedy)
+    return marked
+
+
+@dataclass(frozen=True)
+class Abstraction:
+    """The abstract model of a refinement, with its explicitly given parameters."""
+
+    model: type[Model]
+    parameters: Mapping[str, Any]
+
+
+def refines(abstract: type[Model], /, **parameters: Any) -> Callable[[G], G]:
+    """The property that each step is a step of the model ``abstract``, or stutters in it.
+
+    The method is the refinement mapping: it returns a dict of values for the variables of ``abstract``. Omitted
+    variables and parameters take the values of their namesakes. Fairness is not compared.
+    """
+    if not (isinstance(abstract, type) and issubclass(abstract, Model)):
+        raise mistake_here("@refines takes the class of the more abstract model", "write @refines(Lock)")
+    for name in parameters.keys() - abstract.declared_parameters.keys():
+        listed = ", ".join(abstract.declared_parameters) or "none"
+        raise mistake_here(f"{abstract.__name__} has no parameter {name}", f"its parameters: {listed}")
+    return lambda function: put_mark(function, REFINES, Abstraction(abstract, parameters))
+
+
+def abstractions_of(model: type[Model]) -> dict[str, Abstraction]:
+    """Return the models that ``model`` refines, by the name of the mapping method."""
+    return {name: mark_value(model, name) for name in marked_names(model, REFINES)}

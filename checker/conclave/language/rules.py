@@ -11,7 +11,7 @@ from conclave.base.errors import Disabled
 from conclave.language.domains import Domain, as_domain, finite_domain
 from conclave.language.marks import INITIAL, INVARIANT, RULE_MARK, put_mark
 from conclave.language.source_positions import mistake_here
-from conclave.language.step_limits import exceed_bound
+from conclave.language.steps import exceed_bound
 
 F = TypeVar("F", bound=Callable[..., Any])
 

@@ -40,11 +40,16 @@ def is_environment_file(file: str) -> bool:
     return file in _ENVIRONMENT_FILES or (file.startswith(SHIPPED_DIRS[1]) and not file.startswith(_PROOFS_DIR))
 
 
-def current_position() -> Position | None:
-    """Return the position of the innermost stack frame outside the checker."""
+def user_frame() -> FrameType | None:
+    """Return the innermost stack frame outside the checker."""
     frame: FrameType | None = sys._getframe(1)
     while frame is not None and is_checker_file(frame.f_code.co_filename):
         frame = frame.f_back
+    return frame
+
+
+def current_position() -> Position | None:
+    frame = user_frame()
     if frame is None or frame.f_code.co_filename.startswith("<frozen"):
         return None
     instruction = islice(frame.f_code.co_positions(), frame.f_lasti // 2, None)
@@ -54,10 +59,7 @@ def current_position() -> Position | None:
 
 def local_name_of(value: object) -> str | None:
     """Return the name of ``value`` in the innermost stack frame outside the checker, or None."""
-    frame: FrameType | None = sys._getframe(1)
-    while frame is not None and is_checker_file(frame.f_code.co_filename):
-        frame = frame.f_back
-    names = {} if frame is None else frame.f_locals
+    names = {} if (frame := user_frame()) is None else frame.f_locals
     return next((name for name, local in names.items() if local is value), None)
 
 

@@ -7,11 +7,12 @@ in field order, maps in key order, FIFOs from head to tail, bags in canonical or
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from functools import cached_property
-from itertools import islice, product
+from itertools import accumulate, islice, product
 from typing import Any
 
 from conclave.base.errors import ModelFault, Position
@@ -184,9 +185,7 @@ class Type:
 class ScalarType(Type):
     """A type whose values are one leaf each."""
 
-    @property
-    def is_scalar(self) -> bool:
-        return True
+    is_scalar = True
 
     @property
     def low(self) -> int:
@@ -367,9 +366,7 @@ class OptionalType(Type):
     def size(self) -> int:
         return 1 + self.element_type.size
 
-    @property
-    def first(self) -> Plain:
-        return None
+    first = None
 
     def contains(self, value: Plain) -> bool:
         return value is None or self.element_type.contains(value)
@@ -428,17 +425,11 @@ class RecordType(Type):
     @cached_property
     def starts(self) -> tuple[int, ...]:
         """Index of each field's first leaf, followed by the total number of leaves."""
-        starts = [0]
-        for typ in self.types:
-            starts.append(starts[-1] + len(typ.leaves))
-        return tuple(starts)
+        return tuple(accumulate((len(typ.leaves) for typ in self.types), initial=0))
 
     @cached_property
     def size(self) -> int:
-        total = 1
-        for typ in self.types:
-            total *= typ.size
-        return total
+        return math.prod(typ.size for typ in self.types)
 
     @property
     def first(self) -> Plain:
@@ -553,9 +544,7 @@ class SetType(Type):
     def size(self) -> int:
         return int(2**self.element_type.size)
 
-    @property
-    def first(self) -> Plain:
-        return frozenset()
+    first = frozenset[Plain]()
 
     def contains(self, value: Plain) -> bool:
         return isinstance(value, frozenset) and all(self.element_type.contains(element) for element in value)
@@ -599,15 +588,9 @@ class BagType(Type):
 
     @cached_property
     def size(self) -> int:
-        total = term = 1
-        for k in range(1, self.most + 1):
-            term = term * (self.element_type.size + k - 1) // k
-            total += term
-        return total
+        return math.comb(self.element_type.size + self.most, self.most)
 
-    @property
-    def first(self) -> Plain:
-        return ()
+    first = ()
 
     def canonical(self, elements: Sequence[Plain]) -> Plain:
         """Return the bag of ``elements`` in canonical order."""
@@ -666,9 +649,7 @@ class FifoType(Type):
     def size(self) -> int:
         return sum(self.element_type.size**k for k in range(self.capacity + 1))
 
-    @property
-    def first(self) -> Plain:
-        return ()
+    first = ()
 
     def contains(self, value: Plain) -> bool:
         return isinstance(value, tuple) and len(value) <= self.capacity and all(map(self.element_type.contains, value))

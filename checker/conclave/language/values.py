@@ -16,7 +16,7 @@ from conclave.base.errors import ModelFault
 from conclave.language import types
 from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType
 from conclave.language.ever_sent import SentSetType
-from conclave.language.step_limits import exceed_bound, exceed_range
+from conclave.language.steps import exceed_bound, exceed_range
 from conclave.language.types import Plain, Type
 
 _LIVE = object()

@@ -17,7 +17,7 @@ def resolve_atoms(model: Model, formula: Formula) -> Formula:
     """Attach a function to each atom. A name refers to the model's method; ``UsageError`` if there is none."""
     if isinstance(formula, Atom):
         return replace(formula, predicate=_find_predicate(model, formula))
-    return formula.rebuild(*(resolve_atoms(model, part) for part in formula.parts)) if formula.parts else formula
+    return formula.rebuild(*(resolve_atoms(model, part) for part in formula.parts))
 
 
 def _find_predicate(model: Model, atom: Atom) -> Callable[..., Any]:

@@ -17,8 +17,7 @@ from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import Order
 from conclave.language.rules import Timing
 from conclave.language.source_positions import exception_position, is_checker_file
-from conclave.language.step_limits import LimitRecorder
-from conclave.language.steps import Argument, Step
+from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
 from conclave.language.types import Plain
 from conclave.language.values import to_view

@@ -19,9 +19,9 @@ from conclave.language.properties import (
     invariants_of,
     lemmas_of,
     temporal_of,
+    witnesses_of,
 )
 from conclave.language.tables import has_tables
-from conclave.language.witnesses import witnesses_of
 from conclave.runs.election_properties import (
     election_properties,
     inapplicable_properties,

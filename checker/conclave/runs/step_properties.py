@@ -17,11 +17,10 @@ from conclave.language.counters import ABSOLUTE_SPREAD
 from conclave.language.expressions import evaluate
 from conclave.language.marks import STEP_PROPERTY, marked_names
 from conclave.language.model import Model, State, did_you_mean
-from conclave.language.properties import Property, Scope
+from conclave.language.properties import Abstraction, Property, Scope, abstractions_of
 from conclave.language.referenced_names import reachable_names
 from conclave.language.sizes import SIZES, Overflow, Size, open_size, open_sizes, size_overrides
 from conclave.language.source_positions import position_of
-from conclave.language.step_properties import Abstraction, abstractions_of
 from conclave.language.steps import Step
 from conclave.language.types import Plain, Type
 from conclave.language.values import MapView, to_plain, to_view

@@ -28,7 +28,7 @@ from conclave.checking.loading.sibling_modules import (
 )
 from conclave.language.election import Election
 from conclave.language.model import Model
-from conclave.language.step_properties import abstractions_of
+from conclave.language.properties import abstractions_of
 
 _sources: dict[str, dict[Path, bytes | None]] = {}
 """For each loaded model module: the contents of its file (first) and of the sibling files that it may import."""

@@ -34,7 +34,7 @@ def _weaken(formula: Formula, is_positive: bool) -> Formula:
             return Not(_weaken(operand, not is_positive))
         case Implies(left, right) | LeadsTo(left, right):
             return type(formula)(_weaken(left, not is_positive), _weaken(right, is_positive))
-    return formula.rebuild(*(_weaken(part, is_positive) for part in formula.parts)) if formula.parts else formula
+    return formula.rebuild(*(_weaken(part, is_positive) for part in formula.parts))
 
 
 def away_from_horizon(formula: Formula) -> Formula:

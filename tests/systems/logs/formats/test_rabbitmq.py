@@ -42,7 +42,7 @@ def test_each_queue_is_explained(queue: str) -> None:
 def test_one_of_several_queues_has_to_be_chosen() -> None:
     with pytest.raises(UsageError, match=r"2 groups .* orders, mail.* --group orders"):
         explained(LOGS, "")
-    with pytest.raises(UsageError, match="no group letters, only of orders, mail"):
+    with pytest.raises(UsageError, match="no group letters; they contain orders, mail"):
         explained(LOGS, "letters")
 
 

@@ -152,13 +152,11 @@ class _ZooKeeperParser(EventParser):
         self.state, self.in_final_wait = "LOOKING", False
         self.votes.clear()
 
-    def adopt(self) -> None:
+    def on_propose(self, fields: Fields) -> None:
         """Record an entry about a new vote. Later notifications may be responses to it."""
         if not self.adopted:
             self.adopted_at = len(self.steps)
         self.adopted.append(self.entry)
-
-    on_propose = adopt
 
     def on_send(self, fields: Fields) -> None:
         """Handle a sent notification, which has a new vote or repeats the current one."""
@@ -173,7 +171,7 @@ class _ZooKeeperParser(EventParser):
             merge_value(self.round_start.has, "vote", vote)
             self.round_start = None
         elif self.adopted:
-            self.adopt()
+            self.on_propose(fields)
         elif (vote, round) != (self.vote, self.round):
             self.observe().had.update(round=round, vote=vote)
         self.round, self.vote = round, vote
