@@ -12,10 +12,10 @@ import pytest
 from conclave import Model
 from conclave.base.deadline import Deadline
 from conclave.bdd import confirm, prover
-from conclave.bdd.attempt import Attempt
 from conclave.bdd.diagrams import TransitionRelation
 from conclave.bdd.discharge import Confirmation
 from conclave.bdd.encoding import Encoding
+from conclave.bdd.prover import Attempt
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts import bdd

@@ -11,7 +11,7 @@ from conclave.compiler.compile import compile_model
 from conclave.language.properties import Scope
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.verdict import Outcome
-from conclave.smt import symbolic_engines as module
+from conclave.smt.bmc import BoundedSearch
 from conclave.smt.effort import METHODS, Effort
 from conclave.smt.symbolic_engines import SymbolicEngines
 from tests.smt.mutants import PROPERTIES, Forwarding
@@ -59,7 +59,7 @@ def test_an_interruption_gives_unknown(
     def stop(*_: object) -> None:
         raise problem
 
-    monkeypatch.setitem(module._ENGINES, "bmc", stop)
+    monkeypatch.setattr(BoundedSearch, "search", stop)
     found = TOKEN.check(TOKEN.system.predicates[0], Scope.ALWAYS, "bmc")
     assert found.outcome is Outcome.UNKNOWN
     assert found.reason.startswith(reason) and found.interrupted == interrupted
@@ -69,7 +69,7 @@ def test_a_defect_is_not_hidden(monkeypatch: pytest.MonkeyPatch) -> None:
     def fail(*_: object) -> None:
         raise AssertionError("a defect")
 
-    monkeypatch.setitem(module._ENGINES, "bmc", fail)
+    monkeypatch.setattr(BoundedSearch, "search", fail)
     with pytest.raises(AssertionError, match="a defect"):
         TOKEN.check(TOKEN.system.predicates[0], Scope.ALWAYS, "bmc")
 

@@ -34,21 +34,24 @@ def await_result(work: Future[T], stop: Callable[[], object] | None = None) -> T
     return work.result()
 
 
+def start_in_thread(work: Callable[[], T]) -> Future[T]:
+    """Start ``work`` in a daemon thread, which inherits the active deadlines."""
+    future: Future[T] = Future()
+
+    def run() -> None:
+        try:
+            future.set_result(work())
+        except BaseException as error:
+            future.set_exception(error)
+
+    Thread(target=copy_context().run, args=(run,), daemon=True).start()
+    return future
+
+
 def iterate_in_thread(items: Iterator[T]) -> Iterator[T]:
     """Iterate in another thread, for native code that cannot be stopped. Raises like ``check_deadlines``.
 
     The thread is then abandoned, and runs until it checks the deadlines itself or the process exits.
     """
-
-    def fetch(future: Future[list[T]]) -> None:
-        try:
-            future.set_result([*islice(items, 1)])
-        except BaseException as error:
-            future.set_exception(error)
-
-    while True:
-        future: Future[list[T]] = Future()
-        Thread(target=copy_context().run, args=(fetch, future), daemon=True).start()
-        if not await_result(future):
-            return
-        yield from future.result()
+    while fetched := await_result(start_in_thread(lambda: [*islice(items, 1)])):
+        yield from fetched

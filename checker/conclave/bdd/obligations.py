@@ -15,9 +15,8 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.bdd.encoding import EncodedStep, Encoding
-from conclave.bdd.fairness import FairnessConstraint, fairness_constraints
 from conclave.bdd.proof import Argument, Diagram, Proof, Rank, RankKind
-from conclave.bdd.properties import BadRuns, NegatedProperty
+from conclave.bdd.properties import BadRuns, FairnessConstraint, NegatedProperty, fairness_constraints
 from conclave.bdd.queues import contains
 from conclave.bdd.variables import EncodedVariable
 from conclave.compiler import expr as expressions

@@ -16,8 +16,8 @@ from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.bdd.diagrams import AND
 from conclave.bdd.encoding import EncodedStep
-from conclave.bdd.fairness import FairnessConstraint
 from conclave.bdd.proof import Rank, RankKind
+from conclave.bdd.properties import FairnessConstraint
 from conclave.bdd.queues import contains
 from conclave.bdd.reachable import ReachabilitySearch
 from conclave.bdd.variables import EncodedVariable, Role

@@ -11,9 +11,8 @@ from contextlib import suppress
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.diagrams import Diagrams, TransitionRelation
+from conclave.bdd.diagrams import Diagrams, TransitionRelation, candidate_orders
 from conclave.bdd.encoding import EncodedStep, Encoding
-from conclave.bdd.order import candidate_orders
 
 FIRST_REORDER_NODES, LAST_REORDER_NODES = 1_000, 20_000
 """BDD sizes between which the order is reconsidered. A copy costs one Python call per node."""

@@ -14,7 +14,7 @@ from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 if TYPE_CHECKING:
     from conclave.checking.comparing.change import VersionChange
     from conclave.checking.comparing.changed_models import NotCompared
-    from conclave.checking.comparing.versions import ModelVersion
+    from conclave.checking.comparing.old_tree import ModelVersion
     from conclave.checking.suites.suite import Suite
 
 NAME = "diff"
@@ -83,8 +83,7 @@ def run(args: argparse.Namespace) -> int:
 
 def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange]:
     from conclave.checking.comparing.changed_models import suites_of_repository
-    from conclave.checking.comparing.repository import root_of_repository
-    from conclave.checking.comparing.versions import load_version
+    from conclave.checking.comparing.old_tree import load_version, root_of_repository
 
     old, new = (stack.enter_context(load_version(name)) for name in (args.old, args.new))
     suites: list[Suite] = []

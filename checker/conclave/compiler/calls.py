@@ -33,8 +33,8 @@ from conclave.compiler.symbolic_values import (
 from conclave.compiler.tabulation import is_enumerable, positional_call, tabulate
 from conclave.frontend import core
 from conclave.frontend.core import Node
-from conclave.frontend.foreign_calls import foreign_call
 from conclave.frontend.library import is_tabulated, lower_call
+from conclave.frontend.names import foreign_call
 from conclave.frontend.source import is_foreign
 from conclave.language import timers, types
 from conclave.language.data_types import is_record_class

@@ -11,9 +11,8 @@ from weakref import WeakKeyDictionary
 from conclave.base.errors import ModelMistake
 from conclave.compiler.system import TransitionSystem
 from conclave.frontend.class_body import defined_twice, never_called
-from conclave.frontend.foreign_calls import ForeignCall
 from conclave.frontend.lowering import lower
-from conclave.frontend.names import functions_used, name_mistakes
+from conclave.frontend.names import ForeignCall, functions_used, name_mistakes
 from conclave.frontend.source import expression_at, source_of
 from conclave.language.crashes import Crashes
 from conclave.language.model import Model, RuleAction

@@ -13,8 +13,7 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.frontend import core
-from conclave.frontend.core import Attribute, Function, Local, Outer
-from conclave.frontend.foreign_calls import foreign_call
+from conclave.frontend.core import Attribute, Function, Local, Node, Outer
 from conclave.frontend.library import is_tabulated
 from conclave.frontend.source import is_foreign
 from conclave.language.crashes import Crashes
@@ -26,6 +25,15 @@ from conclave.language.source_positions import is_checker_file
 _UNDEFINED = object()
 _ALIVE_BY_WORD = {"up": True, "live": True, "crashed": False, "down": False, "dead": False, "failed": False}
 """Words that authors try for ``alive`` or for its negation."""
+
+_REMEDIES = {
+    "ever": "ever(...) is about earlier states, which a state does not store: use --engine every-n",
+    "getattr": "write the attribute: self.name",
+    "setattr": "write the assignment: self.name = ...",
+    "hasattr": "every variable that is declared exists; for a union of classes, use isinstance",
+    "id": "compare values with ==",
+    "hash": "compare values with ==",
+}
 
 
 def name_mistakes(function: Function, model: Model, is_method: bool) -> Iterator[ModelMistake]:
@@ -136,3 +144,18 @@ def _resolve_method(name: str, model: type, after: type | None) -> Iterator[tupl
     value = value.fget if isinstance(value, property) else value
     if base is not Model and isinstance(value, FunctionType):
         yield value, True
+
+
+class ForeignCall(ModelMistake):
+    """A call of an unsupported function. It is harmless in a branch that the parameters disable."""
+
+
+def foreign_call(function: Any, name: str, node: Node) -> ModelMistake:
+    """Return the mistake for calling ``function``, which the source refers to as ``name``."""
+    module = getattr(function, "__module__", None) or ""
+    remedy = _REMEDIES.get(name.rpartition(".")[2], "write out what you need as a method or a function of your own")
+    if module == "random" or name.startswith("random.") or ".random." in name:
+        remedy = "draw a parameter of the rule: @rule(i=Node, x=Uniform(Range(6)))"
+    elif module == "time" or name.startswith("datetime."):
+        remedy = "time passes by itself: declare a Timer, and ask whether it has run out"
+    return ForeignCall(f"a call of {name}, which is no function of the model", remedy, node.position)

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass
 from enum import Enum, Flag
 from functools import lru_cache
 from itertools import combinations
@@ -592,18 +591,22 @@ class Initial:
     """A set of initial values, each of which gives a separate initial state."""
 
 
-@dataclass(frozen=True, eq=False, repr=False)
-class _Described(Initial):
-    name: str
+class _Permutations(Initial):
+    """As an initial value of a map: every assignment of distinct values to its keys."""
 
     def __repr__(self) -> str:
-        return self.name
+        return "Permutations"
 
 
-Permutations: Initial = _Described("Permutations")
-"""As an initial value of a map: every assignment of distinct values to its keys."""
-Anything: Initial = _Described("Anything")
-"""As an initial value: every value of the type."""
+class _Anything(Initial):
+    """As an initial value: every value of the type."""
+
+    def __repr__(self) -> str:
+        return "Anything"
+
+
+Permutations: Initial = _Permutations()
+Anything: Initial = _Anything()
 
 
 class Among(Initial):

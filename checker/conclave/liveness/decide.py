@@ -2,14 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
 import numpy as np
 
 from conclave.base.errors import UsageError
-from conclave.language.formula import TRUE, Always, Formula, FormulaLike, as_formula, is_ctl, is_propositional
+from conclave.language.formula import (
+    AG,
+    TRUE,
+    Always,
+    And,
+    Constant,
+    CtlFormula,
+    Formula,
+    FormulaLike,
+    Implies,
+    LeadsTo,
+    as_formula,
+    is_ctl,
+    is_propositional,
+)
 from conclave.liveness.ctl import CtlChecker
 from conclave.liveness.graph.csr import BoolArray, Graph, GraphArrays, Int32Array, Int64Array
 from conclave.liveness.graph.fairness import FairnessGroups
@@ -17,16 +31,17 @@ from conclave.liveness.graph.lasso import Lasso, Path, random_lasso
 from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
 from conclave.liveness.graph.valuation import Valuation
 from conclave.liveness.ltl.buchi import to_buchi
-from conclave.liveness.ltl.emptiness import EMPTY, Arena, FairSccs, find_fair_sccs
+from conclave.liveness.ltl.emptiness import EMPTY, Arena, FairSccs, build_product, find_fair_sccs
 from conclave.liveness.ltl.lasso_check import check_lasso, check_run, observe
-from conclave.liveness.ltl.product import build_product
 from conclave.liveness.ltl.shapes import FormulaShape, conjuncts, shape_of
 from conclave.liveness.ltl.short_lassos import PathStages, shorten_lasso, shortest_lasso
 from conclave.liveness.ltl.streett import abstract_state_formulas, find_streett_lasso, split_negation
-from conclave.liveness.vacuity import find_vacuity
 
 MIN_TRANSITIONS_TO_SAMPLE = 5_000
 """From this size on, one random run is tried before the exhaustive search."""
+
+Decide = Callable[[Formula], bool]
+"""Returns whether a formula holds."""
 
 
 @dataclass(frozen=True)
@@ -203,3 +218,37 @@ class TemporalChecker:
     def fair_sccs(self, arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
         """Return the fair SCCs that are reachable from ``roots``. Symmetry reduction overrides this."""
         return find_fair_sccs(arena, region, roots)
+
+
+def find_vacuity(formula: Formula, decide: Decide) -> str | None:
+    """Return a message that names an antecedent that is never true, or None.
+
+    This checks each ``leads_to`` and ``implies`` that is not nested in ``eventually`` or a similar operator.
+    """
+    for implication, antecedent, is_global in _antecedents(formula, False):
+        if isinstance(antecedent, Constant):
+            continue
+        never: Formula = ~antecedent
+        if is_global:
+            never = AG(never) if is_ctl(formula) else Always(never)
+        if decide(never):
+            where = "at any moment of any fair run" if is_global else "at the start of any fair run"
+            if is_ctl(formula):
+                where = "in any reachable state" if is_global else "in any initial state"
+            return f"{implication} holds only because {antecedent} is never true {where}"
+    return None
+
+
+def _antecedents(formula: Formula, is_global: bool) -> Iterator[tuple[Formula, Formula, bool]]:
+    """Yield each required implication, its antecedent, and whether it must hold globally or only initially."""
+    match formula:
+        case And(left, right):
+            yield from _antecedents(left, is_global)
+            yield from _antecedents(right, is_global)
+        case Always(operand) | CtlFormula(path="A", operator="G", operands=(operand,)):
+            yield from _antecedents(operand, True)
+        case LeadsTo(left, right):
+            yield formula, left, True
+        case Implies(left, right):
+            yield formula, left, is_global
+            yield from _antecedents(right, is_global)

@@ -16,7 +16,7 @@ from conclave.base.deadline import OutOfTime
 from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.system import CutOffStep, Predicate
 from conclave.language.counters import counter_types
-from conclave.language.formula import Atom, Eventually, Formula, is_ctl, is_reachability_only
+from conclave.language.formula import Always, Atom, Eventually, Formula, StepAtom, is_ctl, is_reachability_only
 from conclave.language.model import State
 from conclave.language.rules import Fairness
 from conclave.language.steps import Step
@@ -28,10 +28,9 @@ from conclave.liveness.graph.kernel_calls import call
 from conclave.liveness.graph.kernels_csr import trim_sources
 from conclave.liveness.graph.labels import Labels, queues_with_unstable_head
 from conclave.liveness.graph.lasso import Lasso, Steps
-from conclave.liveness.graph.positions import holds_somewhere
 from conclave.liveness.graph.scc import find_sccs
 from conclave.liveness.graph.stuttering import StutteringGraph, with_stuttering, without_stuttering
-from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.graph.valuation import Valuation, holds_somewhere
 from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
 from conclave.liveness.horizon.sink import CutTransitions, SinkGraph, find_cut_transitions
 from conclave.runs.horizon import HORIZONS
@@ -83,7 +82,7 @@ class RunGraph:
         self.graph = Graph.wrap(replace(raw, labels=self.labels.of_transitions))
         self._values: dict[Atom, AtomValues] = {}
         self._step_masks: dict[str, BoolArray] = {}
-        self._sink_variants: dict[str, StutteringGraph] = {}
+        self._variants: dict[str, StutteringGraph] = {}
 
     @cached_property
     def fairness(self) -> FairnessGroups:
@@ -120,16 +119,6 @@ class RunGraph:
         return with_stuttering(self.graph, self.fairness, copies=True)
 
     @cached_property
-    def ctl_graph(self) -> StutteringGraph:
-        """The graph with stuttering edges for CTL."""
-        return with_stuttering(self.graph, self.fairness, copies=False)
-
-    @cached_property
-    def reachability_graph(self) -> StutteringGraph:
-        """The graph without stuttering edges, for pure reachability formulas."""
-        return without_stuttering(self.graph, self.fairness)
-
-    @cached_property
     def sink(self) -> SinkGraph | None:
         """The graph with a sink state for the steps that a bound cuts off; None if there are none."""
         if not self._beyond.states.size:
@@ -138,18 +127,16 @@ class RunGraph:
 
     def graph_for(self, formula: Formula) -> StutteringGraph:
         """Return the variant of the graph on which ``formula`` is decided."""
-        is_ltl = not is_ctl(formula)
-        is_plain = not is_ltl and is_reachability_only(formula)
-        if self.sink is None:
-            return self.ltl_graph if is_ltl else self.reachability_graph if is_plain else self.ctl_graph
-        kind = "ltl" if is_ltl else "reachability" if is_plain else "ctl"
-        if kind not in self._sink_variants:
-            graph = self.sink.graph
-            if is_plain:
-                self._sink_variants[kind] = without_stuttering(graph, self.fairness)
+        kind = "ltl" if not is_ctl(formula) else "reachability" if is_reachability_only(formula) else "ctl"
+        if kind == "ltl" and self.sink is None:
+            return self.ltl_graph
+        if kind not in self._variants:
+            graph = self.graph if self.sink is None else self.sink.graph
+            if kind == "reachability":
+                self._variants[kind] = without_stuttering(graph, self.fairness)
             else:
-                self._sink_variants[kind] = with_stuttering(graph, self.fairness, copies=is_ltl)
-        return self._sink_variants[kind]
+                self._variants[kind] = with_stuttering(graph, self.fairness, copies=kind == "ltl")
+        return self._variants[kind]
 
     def extend_valuation(self, formula: Formula, valuation: Valuation) -> Valuation:
         """Extend ``valuation`` to the additional states and labels of ``graph_for(formula)``."""
@@ -242,7 +229,7 @@ class RunGraph:
     def decode_path(self, initial: int, steps: Steps) -> tuple[State, list[Step]]:
         """Return the initial state and the model's steps for a path, omitting stuttering and cut-off steps."""
         exploration, number = self.exploration, initial
-        variant = self._sink_variants.get("ltl") or self.ltl_graph
+        variant = self._variants.get("ltl") or self.ltl_graph
         decoded = []
         for label, target in steps:
             if label != STUTTER and label < self.labels.steps:
@@ -355,3 +342,38 @@ def weigh_transitions(exploration: Exploration, values: Sequence[Expr], offsets:
 def _bit(masks: NDArray[np.uint64], bit: int) -> BoolArray:
     byte = masks.view(np.uint8)[bit // 8 :: 8]  # the lowest byte of a word comes first
     return np.asarray(byte & np.uint8(1 << bit % 8) != 0, np.bool_)
+
+
+def check_growing(
+    runs: RunGraph, variant: StutteringGraph, formula: Formula, valuation: Valuation
+) -> TemporalResult | None:
+    """Return a violation of an LTL formula by a run whose counters grow forever, or None.
+
+    States store counters relative to their minimum. While it grows, the relative value of a message changes, and other
+    messages take its place. A label can thus look permanently enabled although no single message stays in transit, so
+    such runs need weaker fairness. Each label is split by the set of counter types whose minimum the transition raises.
+    """
+    graph, labels = variant.graph, variant.label + 1
+    offsets = (runs.graph if runs.sink is None else runs.sink.graph).offsets
+    for fair, raising in runs.growth_cases():
+        growth, growth_of_label = np.zeros(graph.transitions, np.uint32), np.arange(labels << len(raising)) // labels
+        steps = {name: np.tile(values, 1 << len(raising)) for name, values in valuation.steps.items()}
+        goal = runs.weaken(formula)
+        for k, grows in enumerate(raising):
+            raises = np.insert(runs.extend_to_sink(grows), offsets[variant.idle + 1], False)
+            growth |= raises.astype(np.uint32) << np.uint32(k)
+            step = StepAtom(f"minimum {k} grows")
+            steps[step.name] = growth_of_label >> k & 1 == 1
+            goal |= Eventually(Always(~step))
+        split = Graph(graph.offsets, graph.targets, graph.labels + np.uint32(labels) * growth, graph.initial)
+        groups = np.tile(np.append(fair.group_of_label, np.int32(-1)), 1 << len(raising))
+        fairness = FairnessGroups(groups, fair.kinds)
+        result = check(split, goal, valuation.atoms, steps, fairness, finds_vacuity=False, free_memory=runs.free_memory)
+        if result.lasso is not None:
+            return replace(result, lasso=_restore_labels(result.lasso, labels))
+    return None
+
+
+def _restore_labels(lasso: Lasso, labels: int) -> Lasso:
+    prefix, loop = (tuple((label % labels, target) for label, target in part) for part in (lasso.prefix, lasso.loop))
+    return Lasso(lasso.initial, prefix, loop)

@@ -16,9 +16,14 @@ from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.lasso import Path
 from conclave.liveness.graph.shortest_paths import breadth_first
 from conclave.probability.distribution import cost_distribution
-from conclave.probability.end_components import find_traps, maximal_end_components
+from conclave.probability.end_components import (
+    QuotientMdp,
+    collapse,
+    find_traps,
+    maximal_end_components,
+    select_branches,
+)
 from conclave.probability.mdp import MAX_TOTAL_ODDS, ModelMdp
-from conclave.probability.quotient import QuotientMdp, collapse, select_branches
 from conclave.probability.values import MdpSolver, Solution
 from conclave.runs.probabilistic_results import Average, Distribution, Value
 

@@ -1,7 +1,7 @@
 """Optimal probabilities and expected costs of an MDP, as exact fractions or with a proven error bound.
 
 A small MDP is solved exactly (``policy_iteration.py``), and so is a large one that converges slowly. Otherwise
-``value_iteration.py`` approximates the values, from which fractions are guessed and then verified against the Bellman
+value iteration approximates the values, from which fractions are guessed and then verified against the Bellman
 equations in integers.
 
 If no guess succeeds, the result is the fixpoint of rounding down. It is too small by less than one unit per expected
@@ -15,15 +15,17 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from fractions import Fraction
 from functools import partial
-from typing import Any
+from typing import Any, TypeVar
 
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.base.deadline import check_deadlines
 from conclave.liveness.graph.csr import Int64Array, UInt32Array
+from conclave.liveness.graph.kernel_calls import call
+from conclave.probability.end_components import TRAP, QuotientMdp
+from conclave.probability.kernels_mdp import TOO_LARGE, bellman_sweep
 from conclave.probability.policy_iteration import exact_values
-from conclave.probability.quotient import TRAP, QuotientMdp
-from conclave.probability.value_iteration import MAX_VALUE, iterate_values
 from conclave.runs.probabilistic_results import Value
 
 ASSUMED_RUN_LENGTH = 1000
@@ -40,6 +42,16 @@ ValueArray = NDArray[Any]
 
 MAX_UNCERTAINTY = 0.01
 """With more uncertainty, being close to an integer is no evidence."""
+
+FRACTION_BITS = 44, 38, 32
+"""Precisions to try in turn. A coarser one is used if the values overflow."""
+
+MAX_SWEEPS = 2048
+"""This many sweeps take about as long as an exact solution."""
+
+MAX_VALUE = 1 << 62
+
+T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -205,3 +217,51 @@ def simplest_fraction(low: Fraction, high: Fraction) -> Fraction:
     if ceiling <= high:
         return Fraction(ceiling)
     return ceiling - 1 + 1 / simplest_fraction(1 / (high - ceiling + 1), 1 / (low - ceiling + 1))
+
+
+def iterate_values(
+    mdp: QuotientMdp,
+    weights: UInt32Array,
+    maximize: bool,
+    trap_value: int,
+    guess: Callable[[NDArray[np.float64], int], T | None],
+    on_sweep: Callable[[Int64Array, int], None],
+) -> tuple[Int64Array, int, T | None] | None:
+    """Approximate the maximum or minimum expected total weight from each state.
+
+    Return the values, the integer ``scale`` that represents 1, and the result of ``guess``; or None if the values
+    overflow or converge too slowly.
+
+    trap_value: the value of the ``TRAP`` state.
+    guess: called occasionally with the extrapolated limit. A result other than None ends the iteration.
+    on_sweep: called with the current values.
+    """
+    limit = MAX_VALUE // int(mdp.totals.max(initial=1))
+    arrays = *mdp.arrays, weights, mdp.states, maximize
+    for bits in FRACTION_BITS:
+        scale = 1 << bits
+        headroom = limit - int(weights.max(initial=0)) * scale
+        values = np.zeros(mdp.states, np.int64)
+        values[TRAP] = trap_value * scale
+        previous = last = values
+        for sweep in range(1, MAX_SWEEPS + 1):
+            check_deadlines()
+            previous, last = last, values.copy()
+            on_sweep(last, scale)
+            grown = call(bellman_sweep, *arrays, scale, 0, 0, headroom, values) if headroom > 0 else TOO_LARGE
+            if grown == TOO_LARGE:
+                break
+            if grown == 0 or (sweep >= 4 and sweep & (sweep - 1) == 0):
+                exact = guess(_extrapolate(previous, last, values) / scale, scale)
+                if grown == 0 or exact is not None:
+                    return values, scale, exact
+        else:
+            return None
+    return None
+
+
+def _extrapolate(first: Int64Array, second: Int64Array, third: Int64Array) -> NDArray[np.float64]:
+    """Estimate the limit of a geometric sequence by Aitken's delta-squared method (A. C. Aitken, 1926)."""
+    old, new = (second - first).astype(np.float64), (third - second).astype(np.float64)
+    shrinks = old > new
+    return np.asarray(third + np.divide(new * new, old - new, out=np.zeros_like(new), where=shrinks), np.float64)

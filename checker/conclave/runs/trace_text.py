@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Iterator
 from enum import Enum
+from itertools import islice
 from pathlib import Path
 
 from conclave.base.errors import Position
@@ -14,9 +15,14 @@ from conclave.language.party import PartyType
 from conclave.language.rules import RuleKind
 from conclave.language.types import EnumType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.runs.interpreter import Interpreter, Message
-from conclave.runs.needed_values import needed_values
 from conclave.runs.parties import is_party_of, party_types
 from conclave.runs.trace import Trace, TraceStep
+
+_MAX_STEPS = 40
+"""Number of steps, from the start of the run, that are repeated."""
+
+_MAX_ALTERNATIVES = 3
+"""Number of alternative values that are tried per variable."""
 
 
 def printable(text: str) -> str:
@@ -202,3 +208,32 @@ def describe_loop(trace: Trace) -> str:
     first, last = trace.loop_start + 1, len(trace)
     steps = f"step {first} repeats" if first == last else f"steps {first} to {last} repeat"
     return f"end of the loop: {steps} forever"
+
+
+def needed_values(trace: Trace, names: Collection[str]) -> set[str]:
+    """Return those of the unchanging variables ``names`` for which some step differs with another value."""
+    interpreter = Interpreter(trace.model)
+    needed = set()
+    for index, (name, typ) in enumerate(trace.model.variables.items()):
+        values = list(islice(_alternatives(typ, trace.initial[index]), _MAX_ALTERNATIVES)) if name in names else []
+        if any(_affects_step(interpreter, step, index, value) for step in trace.steps[:_MAX_STEPS] for value in values):
+            needed.add(name)
+    return needed
+
+
+def _alternatives(typ: Type, value: Plain) -> Iterator[Plain]:
+    """Yield other values of the type. For a map, every element differs."""
+    if isinstance(typ, MapType):
+        yield from zip(*(_alternatives(typ.element_type, part) for part in value), strict=False)
+    else:
+        yield from (candidate for candidate in typ.values() if candidate != value)
+
+
+def _affects_step(interpreter: Interpreter, step: TraceStep, index: int, value: Plain) -> bool:
+    """Return whether the step has another outcome if variable ``index`` is set to ``value``."""
+    before = (*step.before[:index], value, *step.before[index + 1 :])
+    outcome = interpreter.perform(before, step.step)
+    if outcome is None or outcome.state is None or step.state is None:
+        return outcome is None or (outcome.state is None) != (step.state is None)
+    after = (*outcome.state[:index], step.state[index], *outcome.state[index + 1 :])
+    return after != step.state or outcome.sent != step.sent

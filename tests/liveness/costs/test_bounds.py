@@ -10,8 +10,7 @@ import pytest
 
 from conclave.base.errors import UsageError
 from conclave.language.formula import always, always_eventually, atom, step
-from conclave.liveness.costs.bounds import CostBounds, Extremum, cheapest_run, cost_bounds
-from conclave.liveness.costs.extremes import dijkstra
+from conclave.liveness.costs.bounds import CostBounds, Extremum, cheapest_run, cost_bounds, dijkstra
 from conclave.liveness.graph.csr import Graph
 from conclave.liveness.graph.fairness import WEAK, FairnessGroups
 from conclave.liveness.graph.lasso import Path

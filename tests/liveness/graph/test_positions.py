@@ -8,9 +8,8 @@ import pytest
 
 from conclave.base.errors import UsageError
 from conclave.language.formula import Formula, always, eventually, implies, until
-from conclave.liveness.graph import positions
-from conclave.liveness.graph.positions import holds_somewhere, initially_met_goal
-from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.graph import valuation as valuations
+from conclave.liveness.graph.valuation import Valuation, holds_somewhere, initially_met_goal
 from tests.liveness.generate import arrays, graph_of, random_case, random_state_formula
 from tests.liveness.oracle import Case, core
 from tests.random_cases import cases
@@ -34,7 +33,7 @@ def holds(case: Case, claim: Formula, state: int, label: int) -> bool:
 
 @pytest.mark.parametrize("chunk", [1, 3, 1 << 20])
 def test_random_graphs(monkeypatch: pytest.MonkeyPatch, chunk: int) -> None:
-    monkeypatch.setattr(positions, "CHUNK", chunk)
+    monkeypatch.setattr(valuations, "CHUNK", chunk)
     found = []
     for seed in range(cases(400)):
         rng = Random(f"moments {seed}")

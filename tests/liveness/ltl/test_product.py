@@ -10,10 +10,10 @@ import pytest
 from conclave.language.formula import Atom
 from conclave.liveness.graph.csr import NO_STEP
 from conclave.liveness.graph.valuation import Valuation
-from conclave.liveness.ltl import product as products
+from conclave.liveness.ltl import emptiness
 from conclave.liveness.ltl.buchi import BuchiAutomaton, BuchiTransition, to_buchi
+from conclave.liveness.ltl.emptiness import build_product
 from conclave.liveness.ltl.kernels_product import BYTES_PER_EDGE, BYTES_PER_VERTEX
-from conclave.liveness.ltl.product import build_product
 from tests.liveness import oracle
 from tests.liveness.generate import arrays, fairness_of, graph_of, random_case, random_formula
 from tests.random_cases import cases
@@ -50,9 +50,9 @@ def plain_product(case: oracle.Case, automaton: BuchiAutomaton) -> tuple[list[No
     return nodes, edges
 
 
-@pytest.mark.parametrize("room", [1, products.INITIAL_CAPACITY])
+@pytest.mark.parametrize("room", [1, emptiness.INITIAL_CAPACITY])
 def test_products_of_random_graphs(monkeypatch: pytest.MonkeyPatch, room: int) -> None:
-    monkeypatch.setattr(products, "INITIAL_CAPACITY", room)
+    monkeypatch.setattr(emptiness, "INITIAL_CAPACITY", room)
     for seed in range(EXAMPLES):
         rng = Random(f"product {seed}")
         case = random_case(rng)
@@ -69,9 +69,9 @@ def test_products_of_random_graphs(monkeypatch: pytest.MonkeyPatch, room: int) -
         assert list(found) == [edge for row in edges for edge in row], f"seed {seed}"
 
 
-@pytest.mark.parametrize("room", [1, products.INITIAL_CAPACITY])
+@pytest.mark.parametrize("room", [1, emptiness.INITIAL_CAPACITY])
 def test_a_product_respects_its_memory_limit(monkeypatch: pytest.MonkeyPatch, room: int) -> None:
-    monkeypatch.setattr(products, "INITIAL_CAPACITY", room)
+    monkeypatch.setattr(emptiness, "INITIAL_CAPACITY", room)
     # 0 leads to nine others, which lead to themselves; the automaton reads everything
     case = oracle.Case([[(0, k) for k in range(1, 10)], *([(0, k)] for k in range(1, 10))], [0], {}, {}, [-1], [])
     automaton = BuchiAutomaton((), ((BuchiTransition(0, 0, 0, 0),),), 0)

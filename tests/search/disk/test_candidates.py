@@ -5,8 +5,8 @@ from __future__ import annotations
 import numpy as np
 
 from conclave.native.kernels.load_kernels import load_kernels
-from conclave.search.disk.candidates import Candidates
 from conclave.search.disk.kernels_disk import DiskControl
+from conclave.search.disk.sorted_files import Candidates
 
 BATCH = 64
 PLENTY = 1 << 20

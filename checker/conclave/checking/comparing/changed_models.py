@@ -13,9 +13,14 @@ from pathlib import Path
 from conclave.base.errors import ConclaveError
 from conclave.base.sent_files import PACKAGE
 from conclave.checking.comparing.model_files import model_files
-from conclave.checking.comparing.old_tree import OldTree, old_tree
-from conclave.checking.comparing.repository import changed_since, files_in, root_of_repository
-from conclave.checking.comparing.versions import ModelVersion
+from conclave.checking.comparing.old_tree import (
+    ModelVersion,
+    OldTree,
+    changed_since,
+    files_in,
+    old_tree,
+    root_of_repository,
+)
 from conclave.checking.loading.dependencies import dependencies_of
 from conclave.checking.loading.find_model import models_in_file
 from conclave.checking.suites.suite import Suite, is_suite, read_suite

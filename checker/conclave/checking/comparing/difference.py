@@ -12,7 +12,6 @@ import numpy as np
 from conclave.audit.by_coverage import audit_search
 from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import ModelFault
-from conclave.checking.comparing.bisimulation import ObservedGraph, bisimulation_classes
 from conclave.checking.comparing.observations import (
     MESSAGES,
     PROPERTIES,
@@ -24,7 +23,7 @@ from conclave.checking.comparing.observations import (
     observation_ids,
     temporal_titles,
 )
-from conclave.checking.comparing.trace_inclusion import find_unmatched_run
+from conclave.checking.comparing.trace_inclusion import ObservedGraph, bisimulation_classes, find_unmatched_run
 from conclave.language.tables import has_tables
 from conclave.liveness.run_graph import RunGraph
 from conclave.runs.replay import replay

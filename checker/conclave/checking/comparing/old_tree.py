@@ -1,4 +1,4 @@
-"""A checkout of the repository at an old revision, whose modules are kept separate from the current ones."""
+"""Versions of a model, and the checkout of an old revision, whose modules are kept separate from the current ones."""
 
 from __future__ import annotations
 
@@ -6,22 +6,30 @@ import contextlib
 import inspect
 import os
 import re
+import subprocess
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from dataclasses import dataclass
 from importlib.machinery import ModuleSpec
 from importlib.util import spec_from_file_location
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from types import ModuleType
+from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.sent_files import PACKAGE
-from conclave.checking.comparing.repository import root_of_repository, unpack
 from conclave.checking.loading.dependencies import is_checker_module
+from conclave.checking.loading.find_model import find_model
 from conclave.checking.loading.sibling_modules import NoBytecodeLoader, forget_folders_under, is_library
+from conclave.language.model import Model
+from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters
 
 _MODEL_MODULE = re.compile(r"\bmodel_[0-9a-f]{16}$")
 """Matches the module name of a model file. The name is a hash of the path, so it cannot clash with a current module."""
+
+_SUBMODULE_MODE = "160000"
 
 
 class OldTree:
@@ -159,3 +167,99 @@ def _install_modules(modules: dict[str, ModuleType]) -> None:
         parent, _, child = name.rpartition(".")
         if parent not in modules and parent in sys.modules:
             setattr(sys.modules[parent], child, module)
+
+
+@dataclass(frozen=True)
+class ModelVersion:
+    """A model class under the name that the user gave. ``tree`` is set if it comes from an old revision."""
+
+    name: str
+    model: type[Model]
+    tree: OldTree | None = None
+
+    def entered(self) -> AbstractContextManager[None]:
+        """Return the context in which to evaluate the model, whose code may read files or import at any time."""
+        return nullcontext() if self.tree is None else self.tree.entered()
+
+    def instantiate(self, parameters: Sequence[str] | Mapping[str, Any]) -> Model:
+        """Bind parameters from the command line or from a suite. Raise ``UsageError`` if this version lacks one."""
+        try:
+            with self.entered():
+                if isinstance(parameters, Mapping):
+                    return instantiate(self.model, parameters_from_table(self.model, parameters))
+                return instantiate(self.model, parse_parameters(self.model, parameters))
+        except UsageError as mistake:
+            raise UsageError(f"{self.name}: {mistake}") from None
+
+
+@contextmanager
+def load_version(name: str) -> Iterator[ModelVersion]:
+    """Load the version ``name`` for the duration of the block.
+
+    Raise ``UsageError`` if it does not exist, and ``ModelMistake`` if its file cannot be loaded.
+    """
+    revision, colon, path = name.partition(":")
+    file, _, class_name = path.partition(":")
+    if not colon or Path(revision).suffix == ".py" or not file.endswith(".py"):
+        yield ModelVersion(name, find_model(name))
+        return
+    with old_tree(revision) as tree:
+        old = tree.old_path(file)
+        if old is None or not old.is_file():
+            raise UsageError(f"there is no {file} in {revision}")
+        with tree.entered():
+            model = find_model(f"{old}{f':{class_name}' if class_name else ''}")
+        yield ModelVersion(name, model, tree)
+
+
+def root_of_repository() -> Path:
+    return Path(_git(Path(), "rev-parse", "--show-toplevel").removesuffix("\n")).resolve()
+
+
+def files_in(root: Path, pattern: str) -> list[Path]:
+    """Return the tracked and untracked files that match ``pattern`` and are not ignored."""
+    names = _git_list(root, "ls-files", "--cached", "--others", "--exclude-standard", "--", pattern)
+    return [path for name in sorted({*names}) if (path := root / name).is_file()]
+
+
+def changed_since(root: Path, revision: str) -> set[Path]:
+    """Return the files and submodules that were changed, added or removed since ``revision``."""
+    changed = _git_list(root, "diff", "--name-only", "--no-renames", _tree_of(root, revision), "--")
+    return {root / name for name in (*changed, *_git_list(root, "ls-files", "--others", "--exclude-standard"))}
+
+
+def unpack(root: Path, revision: str, directory: Path) -> None:
+    """Write all files of ``revision`` to ``directory``, including those of checked-out submodules."""
+    tree = _tree_of(root, revision)
+    # git archive would omit or rewrite files according to .gitattributes. A temporary index spares the user's.
+    with TemporaryDirectory(prefix="conclave-") as folder:
+        index = {"GIT_INDEX_FILE": str(Path(folder) / "index")}
+        _git(root, "-c", "core.sparseCheckout=false", "read-tree", tree, environment=index)
+        _git(root, "checkout-index", "--all", f"--prefix={directory}/", environment=index)
+    for entry in _git_list(root, "ls-tree", "-r", tree):
+        header, _, name = entry.partition("\t")
+        if header.startswith(_SUBMODULE_MODE) and (root / name / ".git").exists():
+            unpack(root / name, header.split()[2], directory / name)
+
+
+def _tree_of(root: Path, revision: str) -> str:
+    try:
+        return _git(root, "rev-parse", "--verify", "--end-of-options", f"{revision}^{{tree}}").strip()
+    except UsageError:
+        remedy = "name a branch, a tag or a commit that git log shows; in CI, fetch it first (fetch-depth: 0)"
+        raise UsageError(f"there is no commit {revision} in {root}: {remedy}") from None
+
+
+def _git_list(root: Path, command: str, *args: str) -> list[str]:
+    return _git(root, command, "-z", *args).split("\0")[:-1]
+
+
+def _git(folder: Path, *args: str, environment: dict[str, str] | None = None) -> str:
+    try:
+        variables = {**os.environ, **(environment or {})}
+        process = subprocess.run(["git", *args], cwd=folder, env=variables, capture_output=True, check=False)
+    except OSError:
+        raise UsageError("versions are looked up with git, which is not installed") from None
+    if process.returncode:
+        raise UsageError("git: " + process.stderr.decode(errors="replace").strip().partition("\n")[0])
+    return os.fsdecode(process.stdout)

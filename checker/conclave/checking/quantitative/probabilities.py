@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from decimal import ROUND_FLOOR
 from pathlib import Path
 from types import FunctionType
-from typing import Any, NamedTuple
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -113,18 +113,15 @@ def _has_faults(system: TransitionSystem) -> bool:
 def elects_almost_surely(runs: RunGraph) -> bool:
     """Return whether a leader is agreed on with probability 1; False if that cannot be determined."""
     try:
-        return not _reachability_problem(runs).query.traps.any()
+        return not _reachability_problem(runs)[0].traps.any()
     except (UsageError, ModelMistake, ModelFault, MemoryError):
         return False
 
 
-class _Problem(NamedTuple):
-    query: ReachabilityQuery
-    goal_name: str
-
-
-def _reachability_problem(runs: RunGraph, until: str = "", solver: MdpSolver | None = None) -> _Problem:
-    """Build the problem of reaching the goal. Raise the errors of ``compute_chances``."""
+def _reachability_problem(
+    runs: RunGraph, until: str = "", solver: MdpSolver | None = None
+) -> tuple[ReachabilityQuery, str]:
+    """Return the query for reaching the goal, and the goal's name. Raise the errors of ``compute_chances``."""
     model = runs.exploration.model
     goal = _goal_atom(model, until) if until else election_goal(model)
     if goal is None:
@@ -143,7 +140,7 @@ def _reachability_problem(runs: RunGraph, until: str = "", solver: MdpSolver | N
             f"a run may come to the horizon ({' and '.join(horizon)}), and probabilities beyond it are not known; "
             "choose larger bounds, or a model without"
         )
-    return _Problem(query, goal.name if until else DEFAULT_GOAL)
+    return query, goal.name if until else DEFAULT_GOAL
 
 
 def _goal_atom(model: Model, name: str) -> Atom:

@@ -12,8 +12,7 @@ from conclave.language.network import Order
 from conclave.language.sizes import NEGATIVE_INT_SIZE
 from conclave.language.tables import has_tables
 from conclave.language.types import IntType, Type
-from conclave.runs.increases import Increase
-from conclave.runs.pumping import Pump
+from conclave.runs.pumping import Increase, Pump
 
 ELEMENT_PREFIX = "an element of "
 _USE_COUNTER = (

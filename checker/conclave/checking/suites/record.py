@@ -6,7 +6,7 @@ import contextlib
 import fcntl
 import os
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -26,9 +26,66 @@ from conclave.checking.suites.compare import (
     sizes_entry,
 )
 from conclave.checking.suites.suite import UNTIL, Configuration, read_suite
-from conclave.checking.suites.toml_editing import KeyPath, set_names, set_value
 from conclave.runs.election_properties import normalize_property_name
 from conclave.runs.verdict import Outcome, Run
+
+KeyPath = tuple[str, ...]
+"""The keys that lead to a value in nested tables, such as ``("expect", "uniqueness")``."""
+
+
+def set_value(table: Any, path: KeyPath, value: Any) -> None:
+    """Set the value at ``path``, or remove it if ``value`` is None."""
+    first, *rest = path
+    spellings = (key for key in table if normalize_property_name(key) == normalize_property_name(first))
+    key = next(spellings, first.replace(" ", "_"))
+    trailer = _detach_trailer(table)
+    if rest:
+        inner = table.get(key, {})
+        is_inline = not isinstance(inner, tomlkit.items.Table)
+        changed = dict(inner) if is_inline else inner
+        set_value(changed, tuple(rest), value)
+        value = _inline(changed) if is_inline and changed else changed or None
+    if value is None:
+        table.pop(key, None)
+    else:
+        table[key] = value
+    if trailer:
+        table.value.body.extend(trailer)
+
+
+def set_names(table: Any, key: str, names: Collection[str]) -> None:
+    """Update a list of names. Remaining names keep their comments, and an empty list is removed."""
+    array = table.get(key, [])
+    if not names or not array:
+        set_value(table, (key,), [*names] or None)
+        return
+    wanted = {*map(normalize_property_name, names)}
+    for name in [name for name in array if normalize_property_name(name) not in wanted]:
+        array.remove(name)
+    present = {*map(normalize_property_name, array)}
+    for name in names:
+        if normalize_property_name(name) not in present:
+            array.append(name)
+
+
+def _inline(content: dict[str, Any]) -> Any:
+    """Build a new inline table, because editing one in place ruins its layout."""
+    table = tomlkit.inline_table()
+    table.update(content)
+    return table
+
+
+def _detach_trailer(table: Any) -> list[Any]:
+    """Remove and return the comments and blank lines at the end of a table. They belong to the next table."""
+    if not isinstance(table, tomlkit.items.Table):
+        return []
+    body = table.value.body
+    first = len(body)
+    while first and body[first - 1][0] is None:
+        first -= 1
+    trailer = body[first:]
+    del body[first:]
+    return list(trailer)
 
 
 class _Change(NamedTuple):
@@ -157,27 +214,14 @@ def _complete_result(checked: SuiteResult) -> Run | None:
 def _changes(checked: SuiteResult) -> Iterator[_Change]:
     result = _complete_result(checked)
     if result is not None:
-        old, new = _old_entries(checked.configuration), _new_entries(checked.configuration, result)
+        old, new = _entries(checked.configuration), _entries(_with_results(checked.configuration, result))
         for path in {**new, **old}:
             if old.get(path) != new.get(path):
                 yield _Change(path, old.get(path), new.get(path))
 
 
-def _old_entries(configuration: Configuration) -> dict[KeyPath, Any]:
-    return _flatten(
-        {name: outcome.value for name, outcome in configuration.expect.items() if outcome is not Outcome.HOLDS},
-        configuration.because,
-        configuration.properties,
-        configuration.never,
-        configuration.vacuous,
-        configuration.sizes,
-        configuration.counterexamples,
-        configuration.bounds or {},
-        configuration.chances or {},
-    )
-
-
-def _new_entries(configuration: Configuration, result: Run) -> dict[KeyPath, Any]:
+def _with_results(configuration: Configuration, result: Run) -> Configuration:
+    """Return the configuration as it is after recording."""
     outcomes = {v.property: v.outcome if v.is_final else configuration.expected(v.property) for v in result.verdicts}
     because = dict(configuration.because)
     for name, outcome in outcomes.items():
@@ -185,17 +229,30 @@ def _new_entries(configuration: Configuration, result: Run) -> dict[KeyPath, Any
             because.pop(name, None)
         elif outcome is not Outcome.HOLDS and configuration.expected(name) is Outcome.HOLDS:
             because.setdefault(name, "")
-    return _flatten(
-        {name: outcome.value for name, outcome in outcomes.items() if outcome is not Outcome.HOLDS},
-        because,
-        checked_properties(result),
-        dead_rules(result),
-        _vacuous(configuration, result),
-        sizes_entry(result),
-        counterexample_lengths(result),
-        bounds_entry(result) or configuration.bounds or {},
-        (configuration.chances or {}) if result.chances is None else chances_entry(configuration, result),
+    return replace(
+        configuration,
+        expect=outcomes,
+        because=because,
+        properties=tuple(checked_properties(result)),
+        never=tuple(dead_rules(result)),
+        vacuous=tuple(_vacuous(configuration, result)),
+        sizes=sizes_entry(result),
+        counterexamples=counterexample_lengths(result),
+        bounds=bounds_entry(result) or configuration.bounds,
+        chances=configuration.chances if result.chances is None else chances_entry(configuration, result),
     )
+
+
+def _entries(config: Configuration) -> dict[KeyPath, Any]:
+    """Return all recorded values by key path, in the order in which they are written."""
+
+    def table(key: str) -> dict[KeyPath, Any]:
+        return {(key, name): value for name, value in (getattr(config, key) or {}).items()}
+
+    expect = {path: outcome.value for path, outcome in table("expect").items() if outcome is not Outcome.HOLDS}
+    lists = {(key,): sorted({*names}) for key in ("properties", "never", "vacuous") if (names := getattr(config, key))}
+    sizes = {(size,): number for size, number in config.sizes.items()}
+    return expect | table("because") | lists | sizes | table("counterexamples") | table("bounds") | table("chances")
 
 
 def _vacuous(configuration: Configuration, result: Run) -> list[str]:
@@ -205,35 +262,6 @@ def _vacuous(configuration: Configuration, result: Run) -> list[str]:
         *(v.property for v in result.verdicts if v.vacuous),
         *(name for name in configuration.vacuous if name not in contradicted),
     ]
-
-
-def _flatten(
-    expect: dict[str, str],
-    because: dict[str, str],
-    properties: Sequence[str],
-    never: Sequence[str],
-    vacuous: Sequence[str],
-    sizes: dict[str, int],
-    counterexamples: dict[str, int],
-    bounds: dict[str, list[int | str]],
-    chances: dict[str, str],
-) -> dict[KeyPath, Any]:
-    """Return all recorded values by key path, in the order in which they are written."""
-    named = {"properties": properties, "never": never, "vacuous": vacuous}
-    lists: dict[KeyPath, Any] = {(key,): sorted({*names}) for key, names in named.items() if names}
-    return {
-        **_in_table("expect", expect),
-        **_in_table("because", because),
-        **lists,
-        **{(size,): number for size, number in sizes.items()},
-        **_in_table("counterexamples", counterexamples),
-        **_in_table("bounds", bounds),
-        **_in_table("chances", chances),
-    }
-
-
-def _in_table(key: str, table: Mapping[str, Any]) -> dict[KeyPath, Any]:
-    return {(key, name): value for name, value in table.items()}
 
 
 @contextlib.contextmanager

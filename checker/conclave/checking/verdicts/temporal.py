@@ -17,12 +17,10 @@ from conclave.language.formula import Formula, atoms_of, is_ctl, steps_of
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty
 from conclave.liveness.decide import TemporalResult
-from conclave.liveness.graph.positions import initially_met_goal
-from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.graph.valuation import Valuation, initially_met_goal
 from conclave.liveness.horizon.formulas import has_eventuality
-from conclave.liveness.ltl.growing_counters import check_growing
 from conclave.liveness.resolve import resolve_atoms
-from conclave.liveness.run_graph import RunGraph
+from conclave.liveness.run_graph import RunGraph, check_growing
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import Trace

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-import threading
 from collections.abc import Callable
-from concurrent.futures import Future
 from functools import cache
 from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.waiting import await_result
+from conclave.base.waiting import await_result, start_in_thread
 from conclave.native.kernels.kernel_language import arrays
 from conclave.native.kernels.load_kernels import load_kernels
 
@@ -36,23 +34,11 @@ def call(kernel: Callable[..., int], *arguments: NDArray[Any] | int) -> int:
         raw_arguments.append(argument.ctypes.data)
         size += argument.nbytes
     native: Callable[..., int] = getattr(load_kernels(), kernel.__name__)
-    if size < MIN_BYTES_FOR_THREAD:
+
+    def run(_: object = arguments) -> int:  # an abandoned thread must keep the arrays alive
         return native(*raw_arguments)
-    return _call_in_thread(native, raw_arguments, arguments)
 
-
-def _call_in_thread(native: Callable[..., int], raw_arguments: list[int], arguments: object) -> int:
-    """Call ``native`` in a daemon thread that holds ``arguments``, so that the arrays outlive the call."""
-    future: Future[int] = Future()
-
-    def work(_: object) -> None:
-        try:
-            future.set_result(native(*raw_arguments))
-        except BaseException as error:  # re-raised in the waiting thread
-            future.set_exception(error)
-
-    threading.Thread(target=work, args=(arguments,), name=native.__name__, daemon=True).start()
-    return await_result(future)
+    return run() if size < MIN_BYTES_FOR_THREAD else await_result(start_in_thread(run))
 
 
 @cache

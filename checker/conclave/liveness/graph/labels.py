@@ -95,10 +95,10 @@ class Labels:
             key = self._choice_key(block, label, message)
             if (group := rule.fairness_group(block.arguments)) is not None:
                 key = (group,)
-            elif growing and self._carries_counter(growing, block, label, message):
+            elif growing and (erased := _without_counters(growing, block, label, message)):
                 if rule.fairness is not Fairness.STRONG:
                     continue
-                key = (*key[:2], self._erase_counters(growing, block, label, message))
+                key = (*key[:2], *erased)
             if key not in groups:
                 groups[key] = len(kinds)
                 kinds.append(STRONG if rule.fairness is Fairness.STRONG else WEAK)
@@ -122,21 +122,6 @@ class Labels:
         chosen = tuple(argument for argument in block.arguments if argument.name not in random_names)
         return block.rule, chosen, label - block.first, message
 
-    def _carries_counter(self, kinds: Collection[CounterType], block: LabelBlock, label: int, message: int) -> bool:
-        """Return whether the delivered message contains an unbounded counter of one of these types."""
-        if block.message is None or not counters_in(block.message[1]):
-            return False
-        packed = message if block.queue is not None else label - block.first
-        return any(kind in kinds for kind, _ in counter_values(block.message[1], block.message[1].unpack(packed)))
-
-    def _erase_counters(self, kinds: Collection[CounterType], block: LabelBlock, label: int, message: int) -> Plain:
-        """Return the delivered message with its counters of these types set to 0."""
-        assert block.message is not None
-        message_type = block.message[1]
-        packed = message if block.queue is not None else label - block.first
-        value = message_type.unpack(packed)
-        return map_counters(message_type, value, lambda kind, number: 0 if kind in kinds else number)
-
     def actors(self) -> tuple[BoolArray, NDArray[np.int64]]:
         """Return, for each label, whether it is a fault, and the index of the acting node or -1."""
         faults = np.zeros(self.count, np.bool_)
@@ -151,24 +136,21 @@ class Labels:
 
     def rules(self) -> Int32Array:
         """Return the rule index of each label that occurs."""
-        rule_of_label: Int32Array = np.zeros(self.count, np.int32)
-        for index, _, _, block in self._entries():
-            rule_of_label[index] = block.rule
-        return rule_of_label
+        return self._of_rules(range(len(self.system.rules)), np.int32)
 
     def horizon(self) -> BoolArray:
         """Return the mask of the labels that belong to the ``HORIZONS`` pseudo-rules."""
-        is_horizon = np.zeros(self.count, np.bool_)
-        for index, _, _, block in self._entries():
-            is_horizon[index] = self.system.rules[block.rule] in HORIZONS
-        return is_horizon
+        return self._of_rules([rule in HORIZONS for rule in self.system.rules], np.bool_)
 
     def checked_while_enabled(self, scope: Scope) -> BoolArray:
         """Return, for each label, whether properties of ``scope`` are checked even while its step is enabled."""
-        is_checked = np.zeros(self.count, np.bool_)
+        return self._of_rules([is_checked_if_enabled(rule, scope) for rule in self.system.rules], np.bool_)
+
+    def _of_rules(self, value_of_rule: Sequence[int], dtype: type) -> NDArray[Any]:
+        values: NDArray[Any] = np.zeros(self.count, dtype)
         for index, _, _, block in self._entries():
-            is_checked[index] = is_checked_if_enabled(self.system.rules[block.rule], scope)
-        return is_checked
+            values[index] = value_of_rule[block.rule]
+        return values
 
     def matching(self, text: str) -> BoolArray:
         """Return the mask of the labels that a step name matches. Raise ``UsageError`` for an unknown name."""
@@ -195,6 +177,16 @@ class Labels:
         name, carried = block.message
         message = Argument(name, carried, carried.unpack(label - block.first))
         return (*block.arguments[:2], message, *block.arguments[2:])
+
+
+def _without_counters(kinds: Collection[CounterType], block: LabelBlock, label: int, message: int) -> list[Plain]:
+    """Return the delivered message with its unbounded counters of these types set to 0, or nothing if it has none."""
+    if block.message is None or not counters_in(carried := block.message[1]):
+        return []
+    value = carried.unpack(message if block.queue is not None else label - block.first)
+    if not any(kind in kinds for kind, _ in counter_values(carried, value)):
+        return []
+    return [map_counters(carried, value, lambda kind, number: 0 if kind in kinds else number)]
 
 
 def _renumber(

@@ -1,4 +1,4 @@
-"""The emptiness check: finds the SCCs in which a fair, accepting run can stay forever.
+"""Builds the product of a state graph with a Büchi automaton, and finds its fair SCCs.
 
 An SCC is fair if it contains every acceptance set, and every weakly fair group is taken in it or disabled in one of its
 states. If a strongly fair group is enabled in the SCC but never taken, the states that enable it are removed and the
@@ -15,18 +15,36 @@ from typing import NamedTuple
 
 import numpy as np
 
-from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, UInt32Array
+from conclave.base.errors import UsageError
+from conclave.language.formula import Atom
+from conclave.liveness.graph.csr import NO_STEP, BoolArray, Graph, Int32Array, Int64Array, UInt32Array
 from conclave.liveness.graph.fairness import FairnessGroups, FairnessKind
 from conclave.liveness.graph.kernel_calls import call
 from conclave.liveness.graph.kernels_csr import SETTLED, trim_sources
 from conclave.liveness.graph.kernels_scc import classify_components
 from conclave.liveness.graph.scc import Sccs, find_sccs
 from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
+from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.ltl.buchi import BuchiAutomaton
+from conclave.liveness.ltl.kernels_product import (
+    BYTES_PER_VERTEX,
+    EDGES,
+    FULL,
+    OUT_OF_MEMORY,
+    VERTICES,
+    expand_vertices,
+)
 
 EMPTY = np.empty(0, np.int32)
 
 MAX_CORE_FRACTION = 0.5
 """If trimming leaves at most this fraction of the vertices, the SCC search is restricted to them."""
+
+MAX_STATE_PAIRS = 1 << 34
+"""Limit on the number of graph states times the number of automaton states."""
+
+INITIAL_CAPACITY = 1024
+NO_LIMIT = np.iinfo(np.int64).max
 
 
 @dataclass(frozen=True)
@@ -165,3 +183,73 @@ def classify_sccs(arena: Arena, sccs: Sccs) -> SccClasses:
         *(next_region, next_roots, fair, sizes, counts),
     )
     return SccClasses(next_region, next_roots[: counts[0]].copy(), fair[:members].copy(), sizes[: counts[1]].copy())
+
+
+def build_product(
+    graph: Graph,
+    automaton: BuchiAutomaton,
+    valuation: Valuation,
+    fairness: FairnessGroups,
+    free_memory: int | None = None,
+) -> tuple[Arena, Int64Array]:
+    """Return the product and its initial vertices.
+
+    An edge is a transition of the graph that the automaton can read. A terminal state stutters, which matches no step
+    atom. Raise ``UsageError`` if the product is too large for any machine, and ``MemoryError`` if it exceeds
+    ``free_memory`` bytes.
+    """
+    if graph.states * automaton.states > MAX_STATE_PAIRS:
+        raise UsageError(f"{graph.states} states times an automaton of {automaton.states} states are too many")
+    budget = NO_LIMIT if free_memory is None else free_memory - 4 * graph.states * (automaton.states + 2)
+    if budget < 0:
+        raise MemoryError(f"the product of {graph.states} states with an automaton of {automaton.states} has no room")
+    state_atoms = np.zeros(graph.states, np.int64)
+    label_atoms = np.zeros(int(graph.labels.max()) + 1 if graph.transitions else 0, np.int64)
+    step_mask = 0
+    for k, atom in enumerate(automaton.atoms):
+        if isinstance(atom, Atom):
+            state_atoms |= np.asarray(valuation.atoms[atom.name], np.int64) << k
+        else:
+            label_atoms |= np.asarray(valuation.steps[atom.name], np.int64)[: label_atoms.size] << k
+            step_mask |= 1 << k
+    transitions = [transition for row in automaton.transitions for transition in row]
+    first = np.cumsum([0, *map(len, automaton.transitions)], dtype=np.int64)
+    want = np.array([t.positive for t in transitions], np.int64)
+    care = np.array([t.positive | t.negative for t in transitions], np.int64)
+    successor = np.array([t.target for t in transitions], np.int32)
+    accepts = np.array([t.accepts for t in transitions], np.int32)
+    arrays = (graph.offsets, graph.states, graph.targets, graph.labels)
+    inputs = (*arrays, state_atoms, label_atoms, step_mask, first, want, care, successor, accepts, NO_STEP)
+
+    # The first pass numbers the vertices and counts the edges, so that the second can allocate exactly.
+    initial = np.unique(graph.initial)
+    roots, capacity = initial.size, max(INITIAL_CAPACITY, initial.size)
+    state_of, automaton_of = np.empty(capacity, np.int32), np.empty(capacity, np.int32)
+    state_of[:roots], automaton_of[:roots] = initial, 0
+    vertex_of = np.zeros(graph.states * automaton.states, np.int32)
+    vertex_of[initial] = np.arange(1, roots + 1)
+    progress = np.array([0, roots, 0], np.int64)
+    outcome = FULL if roots * BYTES_PER_VERTEX <= budget else OUT_OF_MEMORY
+    while outcome == FULL:
+        numbering = (vertex_of, state_of, automaton_of, capacity, budget, progress)
+        outcome = call(expand_vertices, *inputs, *numbering, False, *_edge_arrays(0, 0))
+        if outcome == FULL:
+            state_of, automaton_of = (np.append(a, np.empty(capacity, np.int32)) for a in (state_of, automaton_of))
+            capacity *= 2
+    vertices, edges = int(progress[VERTICES]), int(progress[EDGES])
+    if outcome == OUT_OF_MEMORY:
+        raise MemoryError(f"the product with the automaton, {vertices} nodes and more, has no room")
+
+    state_of = state_of[:vertices].copy()
+    offsets, targets, labels, acceptance = outputs = _edge_arrays(vertices, edges)
+    numbering = (vertex_of, state_of, automaton_of, vertices, NO_LIMIT, np.array([0, vertices, 0], np.int64))
+    call(expand_vertices, *inputs, *numbering, True, *outputs)
+    required = (1 << automaton.sets) - 1
+    arena = Arena(graph, fairness, offsets, targets, labels, state_of, EMPTY, acceptance, required, stutters=False)
+    return arena, np.arange(roots, dtype=np.int64)
+
+
+def _edge_arrays(vertices: int, edges: int) -> tuple[Int64Array, UInt32Array, UInt32Array, Int32Array]:
+    """Allocate the offsets, targets, labels and acceptance sets of a product."""
+    targets, labels = np.empty((2, edges), np.uint32)
+    return np.zeros(vertices + 1, np.int64), targets, labels, np.empty(edges, np.int32)

@@ -1,12 +1,4 @@
-"""Kernels that build the product of a state graph with a Büchi automaton: first its vertices, then its edges.
-
-A vertex pairs a state of the graph with a state of the automaton. Common parameters:
-
-state_atoms, label_atoms: the bit set of true atoms for each state and each label.
-step_mask: the bit set of the atoms that describe labels.
-first: the index of the first transition of each automaton state.
-want, care, successor: a transition is enabled if ``atoms & care == want``, and leads to ``successor``.
-"""
+"""The kernel that builds the product of a state graph with a Büchi automaton."""
 
 from __future__ import annotations
 
@@ -28,77 +20,7 @@ def state_matches(atoms: int, want: int, care: int, step_mask: int) -> bool:
 
 
 @export
-def number_vertices(
-    offsets: Longs,
-    states: int,
-    targets: Halves,
-    labels: Halves,
-    state_atoms: Longs,
-    label_atoms: Longs,
-    step_mask: int,
-    first: Longs,
-    want: Longs,
-    care: Longs,
-    successor: Ints,
-    vertex_of: Ints,
-    state_of: Ints,
-    automaton_of: Ints,
-    capacity: int,
-    free_memory: int,
-    progress: Longs,
-) -> int:
-    """Number the reachable vertices breadth first and count their edges, resuming from ``progress``.
-
-    Return ``FULL`` if ``capacity`` is exhausted, ``OUT_OF_MEMORY`` if the product exceeds ``free_memory`` bytes, and
-    otherwise ``ALL_NUMBERED``.
-
-    vertex_of: at ``automaton state * states + state``, the vertex number plus one, or 0 if there is none yet.
-    state_of, automaton_of: the two halves of each vertex, with ``capacity`` slots.
-    """
-    vertex = progress[NEXT]
-    vertices = progress[VERTICES]
-    edges = progress[EDGES]
-    while vertex < vertices:
-        state = state_of[vertex]
-        buchi_state = automaton_of[vertex]
-        begin = offsets[state]
-        end = offsets[state + 1]
-        for transition in range(first[buchi_state], first[buchi_state + 1]):
-            if not state_matches(state_atoms[state], want[transition], care[transition], step_mask):
-                continue
-            step_want = want[transition] & step_mask
-            if begin == end and step_want != 0:
-                continue
-            base = successor[transition] * states
-            tests_step = (care[transition] & step_mask) != 0
-            for edge in range(begin, max(end, begin + 1)):
-                target = state
-                if begin < end:
-                    if tests_step and (label_atoms[labels[edge]] & care[transition]) != step_want:
-                        continue
-                    target = targets[edge]
-                edges += 1
-                if vertex_of[base + target] == 0:
-                    if vertices == capacity:
-                        # On resumption, this vertex's edges are recounted; its targets keep their numbers.
-                        progress[NEXT] = vertex
-                        progress[VERTICES] = vertices
-                        return FULL
-                    state_of[vertices] = target
-                    automaton_of[vertices] = successor[transition]
-                    vertices += 1
-                    vertex_of[base + target] = vertices
-        vertex += 1
-        progress[EDGES] = edges
-        if vertex < vertices and vertices * BYTES_PER_VERTEX + edges * BYTES_PER_EDGE > free_memory:
-            progress[VERTICES] = vertices
-            return OUT_OF_MEMORY
-    progress[VERTICES] = vertices
-    return ALL_NUMBERED
-
-
-@export
-def write_edges(
+def expand_vertices(
     offsets: Longs,
     states: int,
     targets: Halves,
@@ -115,20 +37,34 @@ def write_edges(
     vertex_of: Ints,
     state_of: Ints,
     automaton_of: Ints,
-    vertices: int,
+    capacity: int,
+    free_memory: int,
+    progress: Longs,
+    writes_edges: int,
     out_offsets: Longs,
     out_targets: Halves,
     out_labels: Halves,
     out_accepts: Ints,
 ) -> int:
-    """Write the edges of the numbered vertices, and return their count.
+    """Number the reachable vertices breadth first and count their edges, resuming from ``progress``.
 
+    Return ``FULL`` if ``capacity`` is exhausted, ``OUT_OF_MEMORY`` if the product exceeds ``free_memory`` bytes, and
+    otherwise ``ALL_NUMBERED``.
+
+    state_atoms, label_atoms: the bit set of true atoms for each state and each label.
+    step_mask: the bit set of the atoms that describe labels.
+    first: the index of the first transition of each automaton state.
+    want, care, successor: a transition is enabled if ``atoms & care == want``, and leads to ``successor``.
     accepts: the acceptance sets of each automaton transition.
     no_step: the label of stuttering in a terminal state.
+    vertex_of: at ``automaton state * states + state``, the vertex number plus one, or 0 if there is none yet.
+    state_of, automaton_of: the state of the graph and of the automaton in each vertex, with ``capacity`` slots.
+    writes_edges: whether to store the edges in the ``out_`` arrays, which needs their count from an earlier pass.
     """
-    out_offsets[0] = 0
-    edges = 0
-    for vertex in range(vertices):
+    vertex = progress[NEXT]
+    vertices = progress[VERTICES]
+    edges = progress[EDGES]
+    while vertex < vertices:
         state = state_of[vertex]
         buchi_state = automaton_of[vertex]
         begin = offsets[state]
@@ -149,9 +85,27 @@ def write_edges(
                     if tests_step and (label_atoms[label] & care[transition]) != step_want:
                         continue
                     target = targets[edge]
-                out_targets[edges] = vertex_of[base + target] - 1
-                out_labels[edges] = label
-                out_accepts[edges] = accepts[transition]
+                if writes_edges != 0:
+                    out_targets[edges] = vertex_of[base + target] - 1
+                    out_labels[edges] = label
+                    out_accepts[edges] = accepts[transition]
                 edges += 1
-        out_offsets[vertex + 1] = edges
-    return edges
+                if vertex_of[base + target] == 0:
+                    if vertices == capacity:
+                        # On resumption, this vertex's edges are recounted; its targets keep their numbers.
+                        progress[NEXT] = vertex
+                        progress[VERTICES] = vertices
+                        return FULL
+                    state_of[vertices] = target
+                    automaton_of[vertices] = successor[transition]
+                    vertices += 1
+                    vertex_of[base + target] = vertices
+        vertex += 1
+        progress[EDGES] = edges
+        if writes_edges != 0:
+            out_offsets[vertex] = edges
+        if vertex < vertices and vertices * BYTES_PER_VERTEX + edges * BYTES_PER_EDGE > free_memory:
+            progress[VERTICES] = vertices
+            return OUT_OF_MEMORY
+    progress[VERTICES] = vertices
+    return ALL_NUMBERED

@@ -33,9 +33,8 @@ from conclave.language.formula import (
 )
 from conclave.liveness.graph.csr import NO_STEP, BoolArray, Int64Array
 from conclave.liveness.graph.lasso import Lasso
-from conclave.liveness.graph.positions import evaluate_at
 from conclave.liveness.graph.shortest_paths import breadth_first
-from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.graph.valuation import Valuation, evaluate_at
 from conclave.liveness.ltl.emptiness import Arena, FairSccs, find_fair_sccs
 from conclave.liveness.ltl.shapes import MAX_ACCEPTANCE_SETS
 from conclave.liveness.ltl.short_lassos import PathStages, chained_lasso, shortest_lasso

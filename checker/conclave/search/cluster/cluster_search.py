@@ -13,9 +13,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.search.cluster.partition import PartitionReport, Words
-from conclave.search.disk.external_search import ExternalSearch
 from conclave.search.disk.files import RowFile
-from conclave.search.disk.level_start import Counts, LevelStart, RecordedState
+from conclave.search.disk.level_start import Counts, ExternalSearch, LevelStart, RecordedState
 from conclave.search.memory.memory_search import SHARDS
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.search import SearchStatus

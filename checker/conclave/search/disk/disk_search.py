@@ -20,12 +20,10 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.native.kernels.structs import LANES
-from conclave.search.disk.candidates import Candidates
-from conclave.search.disk.external_search import ExternalSearch
 from conclave.search.disk.files import FileStore, RowFile, Words, rows_per_block
 from conclave.search.disk.kernels_disk import BATCH, DiskControl
-from conclave.search.disk.level_start import Counts, LevelStart, RecordedState
-from conclave.search.disk.sorted_files import VisitedFiles, merge_files
+from conclave.search.disk.level_start import Counts, ExternalSearch, LevelStart, RecordedState
+from conclave.search.disk.sorted_files import Candidates, VisitedFiles, merge_files
 from conclave.search.memory.checks import FirstViolations, PropertyChecks
 from conclave.search.memory.label_kinds import LabelKinds
 from conclave.search.memory.memory_search import SLEEP_SETS_AFTER
@@ -304,29 +302,16 @@ class DiskSearch(ExternalSearch):
         """Write the table to a sorted file and reset it."""
         if not self._candidates.count:
             return
-        self._write(self._spilled, [self._candidates.sorted_rows()])
+        self._spilled.append(self._store.write(self._words + 1, [self._candidates.sorted_rows()]))
         if len(self._spilled) >= MAX_FILES:
             self._candidates.free()
             self._merge(self._spilled, self._spilled[:_MERGE_WIDTH])
         self._candidates.reset(self._limit)  # as large as possible
 
-    def _write(self, files: list[RowFile], blocks: Iterable[Words], index: int | None = None) -> None:
-        """Write the rows to a new file and insert it into ``files``."""
-        writer = None
-        try:
-            for block in blocks:
-                writer = writer or self._store.writer(block.shape[1])
-                writer.append(block)
-        except BaseException:
-            if writer is not None:
-                writer.abandon()
-            raise
-        assert writer is not None
-        files.insert(len(files) if index is None else index, self._store.register(writer.finish()))
-
     def _merge(self, files: list[RowFile], chosen: list[RowFile]) -> None:
         """Merge the ``chosen`` files into one, which replaces them in ``files``."""
-        self._write(files, merge_files(self._kernels, chosen, self._words, self._limit), files.index(chosen[0]))
+        rows = merge_files(self._kernels, chosen, self._words, self._limit)
+        files.insert(files.index(chosen[0]), self._store.write(chosen[0].width, rows))
         for file in chosen:
             files.remove(file)
             if file not in self._levels:
@@ -351,7 +336,7 @@ class DiskSearch(ExternalSearch):
         blocks: Iterable[Words]
         if self._spilled:
             if self._candidates.count:
-                self._write(self._spilled, [self._candidates.sorted_rows()])
+                self._spilled.append(self._store.write(self._words + 1, [self._candidates.sorted_rows()]))
             self._candidates.free()
             blocks = merge_files(self._kernels, self._spilled, self._words, self._limit)
         else:

@@ -1,4 +1,4 @@
-"""The progress of a search at a level boundary, as saved in checkpoints and handed from memory to disk."""
+"""What the searches on disk and on a cluster share: their base class, and their progress at the start of a level."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.search import Search
 
 
 @dataclass(frozen=True)
@@ -70,3 +71,36 @@ def level_start_of(search: MemorySearch) -> LevelStart:
         if number >= 0 and search.level(number) <= search.depth:
             violations[prop] = RecordedState(search.level(number), tuple(map(int, search.state(number))))
     return LevelStart(search.depth, counts, violations)
+
+
+class ExternalSearch(Search):
+    """A search that numbers only the states with a violation or a model error.
+
+    properties: an upper bound on the number of properties.
+    """
+
+    def __init__(self, properties: int) -> None:
+        self._properties = properties
+        self._recorded: list[RecordedState] = []
+        self._violations: dict[int, int] = {}
+        """By violated property, the number of the first violating state."""
+        self._error = -1
+
+    @property
+    def first_violation(self) -> list[int]:
+        return [self._violations.get(k, -1) for k in range(self._properties)]
+
+    @property
+    def error_state(self) -> int:
+        return self._error
+
+    def state(self, index: int) -> NDArray[np.uint64]:
+        return np.array(self._recorded[index].words, np.uint64)
+
+    def level(self, index: int) -> int:
+        return self._recorded[index].level
+
+    def _record(self, state: RecordedState) -> int:
+        """Store a state and return its number."""
+        self._recorded.append(state)
+        return len(self._recorded) - 1
