@@ -219,7 +219,7 @@ def test_optimized_code_replaces_unoptimized_code() -> None:
     quick = (native.step, native.check)
     assert native.optimization_seconds > 0
     better = native.compile_optimized()
-    better.wait()
+    better._process.wait()
     assert better.is_ready
     native.switch_to(better)
     assert native.optimization_seconds == 0

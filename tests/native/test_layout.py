@@ -70,7 +70,7 @@ def test_states_survive(cells: list[Leaf], data: st.DataObject, random: Random) 
         words = layout.pack(state)
         assert words.shape == (layout.words,)
         assert layout.unpack(words) == state
-        assert all(int(word) & ~layout.used_mask(k) == 0 for k, word in enumerate(words) if layout.places)
+        assert all(int(word) & ~layout.used[k] == 0 for k, word in enumerate(words) if layout.places)
 
 
 @settings(max_examples=cases(100))
@@ -86,7 +86,7 @@ def test_fields_do_not_overlap(cells: list[Leaf], data: st.DataObject) -> None:
             assert taken[field.word] & field.shifted_mask == 0
             taken[field.word] |= field.shifted_mask
             bits += field.width
-    assert [layout.used_mask(word) for word in range(layout.words)] == taken
+    assert layout.used == taken
     for place in layout.places.values():
         for field in place.fields:
             assert not field.is_top or taken[field.word] >> field.shift + field.width == 0

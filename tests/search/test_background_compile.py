@@ -38,7 +38,7 @@ def rich(expected_seconds: float = 1000.0) -> Budget:
 def finish(better: BackgroundCompile) -> None:
     """Wait for the code that is being made, if any is, and have it used."""
     if better._compilation is not None:
-        better._compilation.wait()
+        better._compilation._process.wait()
         better.poll(0.0)
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 from abc import ABC, abstractmethod
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cache
 from importlib import import_module
@@ -16,20 +16,16 @@ from pkgutil import iter_modules
 from typing import Any, ClassVar
 
 from conclave.language.formula import Formula
+from conclave.language.model import Model
+from conclave.language.parameter_text import shown_parameters
 from conclave.runs.request import Option, Request
-from conclave.runs.verdict import Run
+from conclave.runs.verdict import Run, Verdict
 
 EXPLORER = "explorer"
 """The explicit-state engine. It decides every property, and suites rely on it."""
 AUTO = "auto"
 BDD = "bdd"
 """The engine that proves properties with binary decision diagrams."""
-PHASE_SETS, PHASE_EXACT, PHASE_CONFIRM = (
-    "decision diagrams, links as sets",
-    "decision diagrams, exact",
-    "Z3 confirms a proof",
-)
-"""The phases that the engine ``bdd`` reports as its progress."""
 
 
 @dataclass(frozen=True)
@@ -58,8 +54,6 @@ class Engine(ABC):
     summary: ClassVar[str]
     """A one-line description for the help text."""
     options: ClassVar[tuple[Option[Any], ...]] = ()
-    can_prove: ClassVar[bool] = False
-    """Whether it can prove a property without enumerating states."""
     is_cross_checker: ClassVar[bool] = False
     """Whether cross-checks compare its verdicts with those of the explorer."""
     role: ClassVar[PortfolioRole | None] = None
@@ -75,6 +69,12 @@ class Engine(ABC):
 
         Raise ``UsageError`` for an invalid request, and ``ModelMistake`` if the model is outside the language.
         """
+
+
+def timed_run(request: Request, model: Model, verdicts: Iterable[Verdict], notes: Iterable[str], **more: Any) -> Run:
+    """Return the result of an engine that has no statistics, so that a note gives its time."""
+    notes = (*notes, f"{request.deadline.elapsed:.2f} s in all")
+    return Run(model, request.name, shown_parameters(request.model), tuple(verdicts), notes=notes, **more)
 
 
 @cache

@@ -24,7 +24,7 @@ def changed_words(translator: NativeTranslator, updates: Mapping[int, Expr]) -> 
                 keep_masks[field.word] &= ~field.shifted_mask
     new_words = {}
     for number, values in parts.items():
-        if keep_masks[number] & layout.used_mask(number):
+        if keep_masks[number] & layout.used[number]:
             values.append(function.emit(f"and i64 {translator.load_word(number)}, {const_i64(keep_masks[number])}"))
         value = values[0]
         for part in values[1:]:

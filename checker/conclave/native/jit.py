@@ -40,7 +40,7 @@ class JitModule:
     def _compile(self, assembly: str, level: int) -> None:
         try:
             machine = host_processor().target_machine(level)
-            engine = binding.create_mcjit_compiler(_parse_module(assembly, machine), machine)
+            engine = binding.create_mcjit_compiler(parse_module(assembly, machine), machine)
             engine.finalize_object()
             self._engine = engine
         except BaseException as error:  # Re-raised by ``address``.
@@ -87,19 +87,12 @@ class SubprocessJitModule:
         """Whether compilation has succeeded. Loads the object file on first success."""
         if self._engine is None and self._process.poll() == 0:
             self._code.seek(0)
-            machine = host_processor().target_machine(OPTIMIZED)
-            engine = binding.create_mcjit_compiler(_parse_module("", machine), machine)
-            engine.add_object_file(binding.object_file.ObjectFileRef.from_data(self._code.read()))
-            engine.finalize_object()
-            self._engine = engine
+            self._engine = load_object(self._code.read())
         return self._engine is not None
 
     def address(self, name: str) -> int:
         """Return a function's address. Requires ``is_ready``."""
         return int(self._engine.get_function_address(name))
-
-    def wait(self) -> None:
-        self._process.wait()
 
     def stop(self) -> None:
         self._process.kill()
@@ -107,13 +100,22 @@ class SubprocessJitModule:
         self._code.close()
 
 
+def load_object(code: bytes) -> Any:
+    """Return an execution engine with the functions of an object file."""
+    machine = host_processor().target_machine(OPTIMIZED)  # The engine takes ownership.
+    engine = binding.create_mcjit_compiler(parse_module("", machine), machine)
+    engine.add_object_file(binding.object_file.ObjectFileRef.from_data(code))
+    engine.finalize_object()
+    return engine
+
+
 def write_object() -> None:
     """Compile IR from standard input to an object file on standard output, for ``SubprocessJitModule``."""
     machine = host_processor().target_machine(OPTIMIZED)
-    sys.stdout.buffer.write(machine.emit_object(_parse_module(sys.stdin.read(), machine)))
+    sys.stdout.buffer.write(machine.emit_object(parse_module(sys.stdin.read(), machine)))
 
 
-def _parse_module(assembly: str, machine: Any) -> Any:
+def parse_module(assembly: str, machine: Any) -> Any:
     module = binding.parse_assembly(assembly)
     module.triple = machine.triple
     module.data_layout = str(machine.target_data)

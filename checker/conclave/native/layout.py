@@ -54,6 +54,7 @@ class StateLayout:
 
     places: the location of each non-constant cell, by cell number.
     words: the number of words per state, at least 1.
+    used: the mask of the bits in use, for each word.
     """
 
     def __init__(self, system: TransitionSystem) -> None:
@@ -68,7 +69,7 @@ class StateLayout:
             for item in word:
                 fields[item.cell, item.part] = BitField(number, shift, item.width, item is word[-1])
                 shift += item.width
-        self._used = [(1 << sum(item.width for item in word)) - 1 for word in words] or [0]
+        self.used = [(1 << sum(item.width for item in word)) - 1 for word in words] or [0]
         empty_field = BitField(0, 0, 0)
         self.places: dict[int, CellPlace] = {}
         for cell, widths in parts:
@@ -81,10 +82,7 @@ class StateLayout:
     @property
     def bits(self) -> int:
         """The number of bits in use per state."""
-        return sum(used.bit_length() for used in self._used)
-
-    def used_mask(self, word: int) -> int:
-        return self._used[word]
+        return sum(used.bit_length() for used in self.used)
 
     def masks(self, cells: Iterable[int]) -> list[int]:
         """Return, for each word, the mask of the bits that store the given cells."""

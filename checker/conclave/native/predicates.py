@@ -28,32 +28,18 @@ def add_check(
     Bit k is set if the part's k-th predicate equals ``polarity``. A predicate with a model error counts as false and
     sets ``ERROR_BIT``. With ``probes``, the function also records the predicates' values and branches.
     """
-    parts = [predicates[k : k + PER_CHECK] for k in range(0, len(predicates), PER_CHECK)]
-    if len(parts) <= 1:
-        _add_part(module, f"i64 @{name}", predicates, layout, polarity, probes)
-        return
-    for number, part in enumerate(parts):
-        _add_part(module, f"internal i64 @{name}.{number}", part, layout, polarity, probes)
+    parts = [predicates[k : k + PER_CHECK] for k in range(0, len(predicates) or 1, PER_CHECK)]
     function = FunctionBuilder(module, f"i64 @{name}(ptr readonly %state, i64 %part) nounwind")
-    cases = " ".join(f"i64 {number}, label %part{number}" for number in range(len(parts)))
+    cases = " ".join(f"i64 {number}, label %part{number}" for number in range(1, len(parts)))
     function.emit_void(f"switch i64 %part, label %part0 [{cases}]")
-    for number in range(len(parts)):
+    for number, part in enumerate(parts):
         function.start_block(f"part{number}")
-        function.emit_void(f"ret i64 {function.emit(f'call i64 @{name}.{number}(ptr %state, i64 %part)')}")
+        _emit_part(NativeTranslator(function, layout), part, polarity, probes)
     module.add(function)
 
 
-def _add_part(
-    module: ModuleBuilder,
-    name: str,
-    predicates: Sequence[Predicate],
-    layout: StateLayout,
-    polarity: bool,
-    probes: Probes | None,
-) -> None:
-    function = FunctionBuilder(module, f"{name}(ptr readonly %state, i64 %part) nounwind")
-    translator = NativeTranslator(function, layout)
-    result = "0"
+def _emit_part(code: NativeTranslator, predicates: Sequence[Predicate], polarity: bool, probes: Probes | None) -> None:
+    function, result = code.function, "0"
 
     def set_bit_if(condition: str, bit: int) -> None:
         nonlocal result
@@ -61,9 +47,9 @@ def _add_part(
         result = function.emit(f"or i64 {result}, {mask}")
 
     for bit, predicate in enumerate(predicates):
-        value = translator.scalar(predicate.value)
+        value = code.scalar(predicate.value)
         if not (predicate.error.is_const and not predicate.error.data):
-            error = translator.scalar(predicate.error)
+            error = code.scalar(predicate.error)
             set_bit_if(error, ERROR_BIT)
             is_defined = function.emit(f"xor i1 {error}, true")
             value = function.emit(f"and i1 {value}, {is_defined}")
@@ -72,6 +58,5 @@ def _add_part(
         set_bit_if(value, bit)
     for predicate in predicates:
         if probes is not None and predicate.python is not None:
-            probes.add_predicate(translator, predicate, with_value=True)
+            probes.add_predicate(code, predicate, with_value=True)
     function.emit_void(f"ret i64 {result}")
-    module.add(function)

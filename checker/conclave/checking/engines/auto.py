@@ -132,10 +132,8 @@ class Portfolio:
         old, self._schedule = self._schedule, new
         for name in new.running - self._workers.keys():
             role = self._statuses[name].role
-            request, memory = (
-                replace(self._request, options=role.options),
-                int(role.memory_share * self._request.memory),
-            )
+            request = replace(self._request, options=role.options)
+            memory = int(role.memory_share * request.memory)
             self._workers = {**self._workers, name: PortfolioWorker(request, name, memory, self._received.append)}
         for name in old.running ^ new.running:
             self._workers[name].set_paused(name not in new.running)
@@ -173,9 +171,7 @@ class Portfolio:
         """Stop the explorer once it can decide nothing more in the available memory."""
         chosen, progress, received = self._request.selection, self._progress, list(self._received)
         temporal = {prop.name for prop, _ in chosen.temporal}
-        requested = (
-            {prop.name for prop in chosen.states} | temporal | ({NO_MODEL_ERROR.name} if chosen.errors else set())
-        )
+        requested = temporal | {prop.name for prop in (*chosen.states, *([NO_MODEL_ERROR] if chosen.errors else ()))}
         if requested <= {*progress.violated}:
             return  # the explorer stops by itself once it has the clearest counterexample
         left_out = (name for worker in self._workers.values() if worker.progress for name in worker.progress.left_out)

@@ -27,7 +27,6 @@ class BddEngine(Engine):
     name = BDD
     summary = "decision diagrams: proves safety and liveness without lemmas"
     options = (CERTIFICATE,)
-    can_prove = True
     role = PortfolioRole(trial_seconds=6, memory_share=0.5, outlasts_search=True) if has_bdd_library() else None
 
     def check(self, request: Request) -> Run:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.checking.certificates.writing import parameters_except_n, write_every_n_certificate
-from conclave.checking.engine import Engine
+from conclave.checking.engine import Engine, timed_run
 from conclave.checking.engines.symbolic import CERTIFICATE
 from conclave.checking.verdicts.small_instances import small_violations
 from conclave.checking.verdicts.termination import TerminationVerdicts
@@ -38,7 +38,6 @@ class EveryNEngine(Engine):
     name = "every-n"
     summary = "proofs for every number of nodes (ignores n=); no violations"
     options = (CERTIFICATE,)
-    can_prove = True
 
     def supports(self, formula: Formula | None) -> bool:
         return formula is None
@@ -88,16 +87,9 @@ class EveryNEngine(Engine):
         given = request.model.parameters.get("n")
         if given != getattr(request.model.declared_parameters.get("n"), "default", given):
             notes.append(f"n={given} is ignored: the proof is for every n")
-        notes.append(f"{request.deadline.elapsed:.2f} s in all")
-        return Run(
-            request.model,
-            request.name,
-            parameters_except_n(request.model),
-            tuple(verdicts),
-            notes=tuple(notes),
-            interrupted=interrupted,
-            left_out=request.selection.left_out,
-        )
+        left_out = request.selection.left_out
+        result = timed_run(request, request.model, verdicts, notes, interrupted=interrupted, left_out=left_out)
+        return replace(result, parameters=parameters_except_n(request.model))
 
 
 def translation_error(model: Model) -> str | None:

@@ -13,14 +13,15 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from conclave.base.deadline import Cause, GaveUp, OutOfTime, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
-from conclave.checking.engine import EXPLORER, Engine, PortfolioRole
+from conclave.checking.engine import EXPLORER, Engine, PortfolioRole, timed_run
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
 from conclave.compiler.compile import compile_model
 from conclave.compiler.size_limits import compile_limits
 from conclave.language.formula import is_ctl
-from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
+from conclave.runs.refutation import confirm_violation
+from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Option, Request
 from conclave.runs.scope_text import Extent, Method
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
@@ -156,16 +157,9 @@ class SymbolicEngine(Engine):
                 request.on_verdict(verdict)
             if result.interrupted and request.deadline.remaining != 0:
                 break
-        notes.append(f"{request.deadline.elapsed:.2f} s in all")
-        return Run(
-            engines.system.model if engines.is_compiled else request.model,
-            request.name,
-            shown_parameters(request.model),
-            tuple(verdicts.values()),
-            notes=tuple(notes),
-            interrupted=any(verdict.cause is Cause.INTERRUPT for verdict in verdicts.values()),
-            left_out=left_out,
-        )
+        model = engines.system.model if engines.is_compiled else request.model
+        interrupted = any(verdict.cause is Cause.INTERRUPT for verdict in verdicts.values())
+        return timed_run(request, model, verdicts.values(), notes, interrupted=interrupted, left_out=left_out)
 
 
 def _state_properties(request: Request) -> tuple[Property, ...]:
@@ -203,7 +197,6 @@ def _schedule(
 @lru_cache(maxsize=1)
 def _engines_for(model: Model, states: tuple[Property, ...]) -> SymbolicEngines:
     """Return the solvers for a model. They are cached because several engines often check the same model in turn."""
-    from conclave.compiler.compile import compile_model
     from conclave.smt.symbolic_engines import SymbolicEngines
 
     return SymbolicEngines(partial(compile_model, model, list(states)))
@@ -236,9 +229,6 @@ def _check_state_property(query: SymbolicQuery, k: int, effort: Effort) -> tuple
 
 def state_verdict(query: SymbolicQuery, k: int, effort: Effort) -> tuple[Verdict, SymbolicResult]:
     """Decide state property ``k``. The interpreter confirms a counterexample."""
-    from conclave.runs.refutation import confirm_violation
-    from conclave.runs.replay import ReplayError, replay
-
     started, model, prop, method = time.perf_counter(), query.model, query.states[k], query.method
     result, horizon = _check_state_property(query, k, effort)
     by_method = f"by Z3 and a list of {format_count(result.listed)} states" if result.listed else "by Z3"
@@ -268,35 +258,28 @@ def lasso_verdict(
     ``ModelMistake`` if the formula cannot be decided.
     """
     from conclave.checking.verdicts.finite_runs import FinalStateCheck
-    from conclave.checking.verdicts.temporal import confirm_violation, formula_errors
+    from conclave.checking.verdicts.temporal import confirm_violation as confirm_lasso
+    from conclave.checking.verdicts.temporal import formula_errors
     from conclave.liveness.graph.step_names import matches_step_name
     from conclave.liveness.horizon.formulas import away_from_horizon
     from conclave.liveness.resolve import resolve_atoms
-    from conclave.runs.replay import ReplayError, replay
 
-    started, model = time.perf_counter(), query.model
+    started, model, engines = time.perf_counter(), query.model, query.engines
     with formula_errors(prop):
         formula = resolve_atoms(model, formula)
         half = effort if effort.seconds is None else replace(effort, seconds=effort.seconds / 2)
         if query.growing is not None:
             by_ends = query.growing.decide_by_ends(formula, half)
         else:
-            by_ends = query.engines.decide_by_final_states(
-                FinalStateCheck(query.engines.system, formula).predicate, half
-            )
-    cut = (
-        ""
-        if query.growing is not None and not (by_ends and by_ends.listed)
-        else " and ".join(query.engines.system.horizon)
-    )
+            by_ends = engines.decide_by_final_states(FinalStateCheck(engines.system, formula).predicate, half)
+    cut = " and ".join(engines.system.horizon) if query.growing is None or (by_ends and by_ends.listed) else ""
     builder = VerdictBuilder(BOUNDED, model, Extent(Method.SYMBOLIC, details=("by Z3",)), horizon=cut)
 
     def verdict_of(result: SymbolicResult) -> tuple[Verdict, SymbolicResult]:
         verdict = builder.build(prop, result.outcome, result.reason, cause=result.cause)
         if result.initial is not None:
-            verdict = confirm_violation(
-                verdict, replay(query.model_of(result), result.initial, result.steps, result.loop_start), prop, formula
-            )
+            trace = replay(query.model_of(result), result.initial, result.steps, result.loop_start)
+            verdict = confirm_lasso(verdict, trace, prop, formula)
         return replace(verdict, depth=result.depth, seconds=time.perf_counter() - started), result
 
     if by_ends is not None and by_ends.outcome is Outcome.HOLDS and cut and not _holds_at_horizon(query, formula, half):
@@ -307,7 +290,6 @@ def lasso_verdict(
             return verdict_of(by_ends)
     if by_ends is not None and effort.rounds_only:
         return verdict_of(replace(by_ends, outcome=Outcome.UNKNOWN, initial=None))
-    engines = query.engines
     if effort.known_depth is not None:  # a lasso may visit every state once in its prefix and once in its loop
         effort = replace(effort, depth=2 * effort.depth + 2)
     with formula_errors(prop):
@@ -363,7 +345,6 @@ class PdrEngine(SymbolicEngine):
 
     name = REACHABILITY
     summary = "IC3/PDR with Z3's Spacer: an invariant, or a violation"
-    can_prove = True
 
 
 class InductionEngine(SymbolicEngine):
@@ -372,4 +353,3 @@ class InductionEngine(SymbolicEngine):
     name = INDUCTION
     summary = "k-induction with Z3 and the model's lemmas, up to --depth"
     options = (*SymbolicEngine.options, NO_LEMMAS)
-    can_prove = True

@@ -35,6 +35,7 @@ from conclave.search.exploration import Exploration
 
 _PROGRESS_PROPERTIES = ("no stuck state", "agreement", "termination", "recovery", "no dead end")
 _TERM_NAME = re.compile(r"term|epoch|ballot|round|view|generation|era\b|token|version", re.IGNORECASE)
+_NOBODY_LEADS = "no node leads in any reachable state"
 _LEADER_SAMPLES = 30
 """Number of states in which the interpreter looks for a leader before compiled code scans all states."""
 
@@ -53,16 +54,13 @@ def warn_if_trivial(exploration: Exploration) -> None:
         problem = f"the model has only one state: {cause}"
         warn(model, ModelWarning(EMPTY_MODEL, problem, remedy, class_position(type(model))))
     elif has_tables(model):
-        if len(unclaimed_properties(type(model))) < len(election_property_names(type(model))) and _nobody_leads(
-            exploration
-        ):
+        is_election = len(unclaimed_properties(type(model))) < len(election_property_names(type(model)))
+        if is_election and _nobody_leads(exploration):
             remedy = "a leader sets self.leader = self.me; if this is no election, write claims = ()"
-            place = class_position(type(model))
-            warn(model, ModelWarning(EMPTY_MODEL, "no node leads in any reachable state", remedy, place))
+            warn(model, ModelWarning(EMPTY_MODEL, _NOBODY_LEADS, remedy, class_position(type(model))))
     elif isinstance(model, Election) and _nobody_leads(exploration):
         remedy = "check is_leader, and the guards of the steps that make a leader"
-        place = position_of(type(model).is_leader)
-        warn(model, ModelWarning(EMPTY_MODEL, "no node leads in any reachable state", remedy, place))
+        warn(model, ModelWarning(EMPTY_MODEL, _NOBODY_LEADS, remedy, position_of(type(model).is_leader)))
 
 
 def _idle_actors_remedy(model: Any) -> str:

@@ -55,9 +55,7 @@ def _stuttering_rules(rules: Sequence[Rule], exploration: Exploration) -> list[s
     """Return the names of the user's fair rules that have a self-loop in a sampled state."""
     user_rules = [rule for rule in rules if rule.function and not rule.function.__module__.startswith("conclave.")]
     fair = {rule.name for rule in user_rules if rule.kind is RuleKind.RULE and not rule.is_delivery_optional}
-    if not fair:
-        return []
-    if not exploration.has_random_access:
+    if not fair or not exploration.has_random_access:
         return []
     search = exploration.search
     interpreter, last = Interpreter(exploration.model), search.representatives or search.states

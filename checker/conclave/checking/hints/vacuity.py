@@ -19,12 +19,7 @@ MAX_STATES = 5000
 def vacuous_invariants(exploration: Exploration) -> Iterator[str]:
     """Yield a message for each of the user's invariants whose premise is false in all reachable states."""
     states, model = exploration.search.states, exploration.model
-    if (
-        not exploration.is_complete
-        or exploration.is_reduced
-        or states > MAX_STATES
-        or not exploration.has_random_access
-    ):
+    if states > MAX_STATES or exploration.is_reduced or not (exploration.is_complete and exploration.has_random_access):
         return
     checked = {prop.name for prop in exploration.request.selection.states}
     interpreter = Interpreter(model)

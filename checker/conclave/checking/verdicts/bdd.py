@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from conclave.audit.random_runs import RandomRunAudit
@@ -16,7 +17,7 @@ from conclave.bdd.queues import COUNTING_UNSUPPORTED
 from conclave.bdd.subject import ProofSubject, counter_limit_for, subject_of
 from conclave.bdd.variables import Unsupported
 from conclave.checking.certificates.writing import save_certificate
-from conclave.checking.engine import BDD, PHASE_CONFIRM, PHASE_EXACT, PHASE_SETS
+from conclave.checking.engine import BDD, timed_run
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
 from conclave.checking.verdicts.unknown import STOPPED_AT_ERROR, compilation_stopped, stopped_by
@@ -71,23 +72,17 @@ class BddCheck:
                 subjects = list(self._subjects())
         except GaveUp as problem:
             return compilation_stopped(request, BDD, problem)
-        self._model = subjects[-1].system.model
-        left_out = {
-            **request.selection.left_out,
-            **inapplicable_properties(request.selection.states, subjects[-1].system),
-        }
+        system, chosen = subjects[-1].system, request.selection
+        self._model, left_out = system.model, {**chosen.left_out, **inapplicable_properties(chosen.states, system)}
         self._left_out = frozenset(left_out)
         names = [name for name, p in self._properties.items() if name not in left_out and getattr(p, "is_plain", True)]
-        self._audit = RandomRunAudit(subjects[-1].system, request.selection.states)
+        self._audit = RandomRunAudit(system, chosen.states)
         prover = BddProver(subjects, names, request.memory, self._on_search)
         try:
             with interruptible(request.deadline):
                 for item in prover.findings():
-                    for verdict in (
-                        self._proof_verdicts(item, prover)
-                        if isinstance(item, Proved)
-                        else self._violation_verdicts(item)
-                    ):
+                    found = self._proof_verdicts(item, prover) if isinstance(item, Proved) else [self._violation(item)]
+                    for verdict in found:
                         self._accept(verdict, prover)
                 if prover.open:  # if a compiler bug made a proof fail, the audit locates it
                     self._audit.confirm((), request.deadline.elapsed)
@@ -102,15 +97,8 @@ class BddCheck:
                 stop = stop._replace(cause=Cause.MODEL_ERROR)
             self._verdicts[name] = self._builder.unknown(self._properties[name], stop)
         order = dict.fromkeys([NO_MODEL_ERROR.name, *self._properties])
-        return Run(
-            self._model,
-            request.name,
-            shown_parameters(request.model),
-            tuple(self._verdicts[name] for name in order if name in self._verdicts),
-            notes=(*self._notes, f"{request.deadline.elapsed:.2f} s in all"),
-            interrupted=is_interrupted,
-            left_out=left_out,
-        )
+        verdicts = (self._verdicts[name] for name in order if name in self._verdicts)
+        return timed_run(request, self._model, verdicts, self._notes, interrupted=is_interrupted, left_out=left_out)
 
     def _subjects(self) -> Iterator[ProofSubject]:
         """Yield the model once per encoding of links. The last encoding is exact, as in the explorer."""
@@ -135,34 +123,30 @@ class BddCheck:
             self._request.on_verdict(verdict)
 
     def _on_search(self, has_sets: bool, is_compact: bool, nodes: int) -> None:
-        self._report_progress(PHASE_SETS if has_sets else PHASE_EXACT, is_compact, nodes)
+        self._report_progress(f"decision diagrams, {'links as sets' if has_sets else 'exact'}", is_compact, nodes)
 
     def _report_progress(self, phase: str, is_promising: bool, nodes: int) -> None:
-        request = self._request
-        if request.on_progress is not None and (
-            phase != self._phase or request.deadline.elapsed > self._reported_at + _PROGRESS_SECONDS
-        ):
-            self._phase, self._reported_at = phase, request.deadline.elapsed
-            seconds = self._reported_at
-            memory = nodes * BYTES_PER_NODE
+        request, seconds = self._request, self._request.deadline.elapsed
+        if request.on_progress and (phase != self._phase or seconds > self._reported_at + _PROGRESS_SECONDS):
+            self._phase, self._reported_at, memory = phase, seconds, nodes * BYTES_PER_NODE
             progress = Progress(request.title, 0, 0, 0, 0, memory, request.memory, 0, seconds, activity=phase)
             request.on_progress(replace(progress, left_out=self._left_out, is_promising=is_promising))
 
-    def _violation_verdicts(self, refutation: Refuted) -> list[Verdict]:
+    def _violation(self, refutation: Refuted) -> Verdict:
         trace = replay(self._model, refutation.initial, refutation.steps)
         builder = replace(self._builder, extent=Extent(Method.SYMBOLIC, details=("by decision diagrams",)))
         if trace.fault is not None:
-            return [builder.model_error(NO_MODEL_ERROR, trace.fault, trace)]
+            return builder.model_error(NO_MODEL_ERROR, trace.fault, trace)
         prop = self._properties.get(refutation.name)
         if not isinstance(prop, Property) or prop is NO_MODEL_ERROR:
             raise ReplayError(f"{BDD} reports a model error; the interpreter does not")
-        return [confirm_violation(builder, prop, trace)]
+        return confirm_violation(builder, prop, trace)
 
     def _proof_verdicts(self, proved: Proved, prover: BddProver) -> list[Verdict]:
         subject = proved.subject
         names = [p.name for p in self._errors if p.name in prover.open and not subject.may_overflow]
         names += proved.proof.arguments
-        self._report_progress(PHASE_CONFIRM, True, 0)
+        self._report_progress("Z3 confirms a proof", True, 0)
         self._audit.confirm((), self._request.deadline.elapsed)  # its random runs come first: Z3 may use up the time
         limits = self._confirmation_limits(prover, names)
         script = None if self._certificate is None else ConfirmationScript(subject, proved.proof)
@@ -179,11 +163,10 @@ class BddCheck:
             return []
         self._audit.confirm(names, self._request.deadline.elapsed)
         horizon = " and ".join(subject.system.horizon) if proved.meets_horizon else ""
-        extent = Extent(
-            Method.SYMBOLIC, is_confirmed=check.stopped is None, details=(_describe_method(subject, check),)
-        )
+        method = _describe_method(subject, check)
+        extent = Extent(Method.SYMBOLIC, is_confirmed=check.stopped is None, details=(method,))
         builder = replace(self._builder, extent=extent, horizon=horizon)
-        self._notes.append(f"{', '.join(names)}: {_describe_method(subject, check)}")
+        self._notes.append(f"{', '.join(names)}: {method}")
         if check.stopped is not None:
             total = check.count or "the"  # the time may end before the obligations are built
             self._notes.append(f"Z3 has confirmed {check.proved} of {total} obligations: {check.stopped}")
@@ -193,15 +176,8 @@ class BddCheck:
                 self._certificate, script.certificate(CertificateSubject(self._request.name, settings, names[0]))
             )
             self._notes.append(f"the certificate is in {self._certificate}")
-        return [
-            builder.build(
-                self._properties[name],
-                Outcome.HOLDS,
-                vacuous=self._vacuity_reason(proved, name),
-                certificate=self._certificate,
-            )
-            for name in names
-        ]
+        holds = partial(builder.build, outcome=Outcome.HOLDS, certificate=self._certificate)
+        return [holds(self._properties[name], vacuous=self._vacuity_reason(proved, name)) for name in names]
 
     def _confirmation_limits(self, prover: BddProver, names: list[str]) -> Limits:
         """Return Z3's limits, which leave time to report the proof of ``names`` and to find the other proofs."""

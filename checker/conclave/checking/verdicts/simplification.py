@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError
@@ -89,7 +90,7 @@ def _add_explanation(
 
 def _reorder_safety(verdict: Verdict, trace: Trace, prop: Property) -> Verdict:
     """Reorder the trace to a bad state. If it gets shorter, rewrite the reason."""
-    simpler = reorder_trace(trace, _safety_oracle(prop))
+    simpler = reorder_trace(trace, partial(_violates, prop))
     reason = verdict.reason if len(simpler) == len(trace) else why_refuted(prop, simpler, is_shortest=False)
     return replace(verdict, trace=simpler, reason=reason)
 
@@ -98,28 +99,20 @@ def _reorder_lasso(verdict: Verdict, trace: Trace, prop: TemporalProperty, formu
     """Reorder a lasso and rewrite its reason, which refers to steps by number."""
     if is_ctl(formula) or trace.loop_start is None:
         return verdict
-    trace = reorder_trace(trace, _lasso_oracle(formula))
+    trace = reorder_trace(trace, partial(_is_counterexample, formula))
     return replace(verdict, trace=trace, reason=describe_violation(trace, prop, formula))
 
 
-def _safety_oracle(prop: Property) -> Callable[[Trace], bool]:
-    def refutes(trace: Trace) -> bool:
-        check_deadlines()
-        try:
-            return not holds_at_end(prop, trace)
-        except ConclaveError:
-            return False
-
-    return refutes
+def _violates(prop: Property, trace: Trace) -> bool:
+    check_deadlines()
+    with suppress(ConclaveError):
+        return not holds_at_end(prop, trace)
+    return False
 
 
-def _lasso_oracle(formula: Formula) -> Callable[[Trace], bool]:
-    def refutes(trace: Trace) -> bool:
-        check_deadlines()
-        try:
-            confirm_lasso(trace, formula)
-        except ReplayError:
-            return False
+def _is_counterexample(formula: Formula, trace: Trace) -> bool:
+    check_deadlines()
+    with suppress(ReplayError):
+        confirm_lasso(trace, formula)
         return True
-
-    return refutes
+    return False

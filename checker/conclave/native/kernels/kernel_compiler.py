@@ -13,6 +13,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+from conclave.native.assembly import const_i64
 from conclave.native.kernels import kernel_machine
 from conclave.native.kernels.fields import structs
 from conclave.native.kernels.kernel_language import Kernel, arrays
@@ -76,23 +77,15 @@ class KernelSignature:
     @property
     def llvm(self) -> str:
         """The LLVM return type."""
-        if not self.results:
-            return "void"
-        if len(self.results) == 1:
-            return _llvm(self.results[0])
-        return "{ " + ", ".join(_llvm(result) for result in self.results) + " }"
+        kinds = ", ".join(map(_llvm, self.results))
+        return f"{{ {kinds} }}" if len(self.results) > 1 else kinds or "void"
 
 
 def _signature(function: Callable[..., Any]) -> KernelSignature:
     hints = function.__annotations__
     names = function.__code__.co_varnames[: function.__code__.co_argcount]
     result = hints["return"]
-    if result == "None":
-        results: tuple[str, ...] = ()
-    elif result.startswith("tuple["):
-        results = tuple(part.strip() for part in result[6:-1].split(","))
-    else:
-        results = (result,)
+    results = () if result == "None" else tuple(result[6:-1].split(", ") if result.startswith("tuple[") else [result])
     return KernelSignature(tuple(hints[name] for name in names), results)
 
 
@@ -140,15 +133,10 @@ class _KernelTranslator:
             arguments.append(f"{_llvm(kind)} %{argument.arg}")
             self.assign(argument.arg, KernelValue(f"%{argument.arg}", kind), tree)
         self.block(tree.body)
-        if not self.is_terminated:
-            if self.signature.results:
-                self.emit_void("unreachable")
-            else:
-                self.emit_void("ret void")
+        self.emit_void("unreachable" if self.signature.results else "ret void")
         linkage = "" if self.kernel.is_exported else "internal "
         header = f"define {linkage}{self.signature.llvm} @{self.kernel.name}({', '.join(arguments)}) nounwind"
-        header += f" {self.kernel.hint}"
-        return "\n".join([header + " {", "entry.:", *self.allocations, *self.lines, "}", ""])
+        return "\n".join([f"{header} {self.kernel.hint} {{", "entry.:", *self.allocations, *self.lines, "}", ""])
 
     # Emitting instructions
 
@@ -157,6 +145,7 @@ class _KernelTranslator:
         return f"%t{self.next_id}"
 
     def emit_void(self, line: str) -> None:
+        """Append an instruction, unless the block has ended."""
         if not self.is_terminated:
             self.lines.append("  " + line)
 
@@ -178,8 +167,7 @@ class _KernelTranslator:
         self.is_terminated = True
 
     def start_block(self, label: str) -> None:
-        if not self.is_terminated:
-            self.jump(label)
+        self.jump(label)
         self.is_terminated = False
         self.lines.append(f"{label}:")
 
@@ -298,8 +286,7 @@ class _KernelTranslator:
         self.start_block(then_label)
         self.block(node.body)
         then_terminated = self.is_terminated
-        if not self.is_terminated:
-            self.jump(after)
+        self.jump(after)
         self.start_block(else_label)
         self.block(node.orelse)
         if not (then_terminated and self.is_terminated):
@@ -317,8 +304,7 @@ class _KernelTranslator:
         self.loops.append((header, after))
         self.block(node.body)
         self.loops.pop()
-        if not self.is_terminated:
-            self.jump(header)
+        self.jump(header)
         self.start_block(after)
         if is_infinite and not any(isinstance(child, ast.Break) for part in node.body for child in ast.walk(part)):
             self.emit_void("unreachable")
@@ -447,10 +433,7 @@ class _KernelTranslator:
         for part in node.values[1:]:
             next_label = self.new_label()
             so_far = self.load_local(slot)
-            if isinstance(node.op, ast.And):
-                self.branch(so_far, next_label, after)
-            else:
-                self.branch(so_far, after, next_label)
+            self.branch(so_far, *((next_label, after) if isinstance(node.op, ast.And) else (after, next_label)))
             self.start_block(next_label)
             self.assign(slot, self.condition(part), node)
         self.start_block(after)
@@ -522,5 +505,4 @@ class _KernelTranslator:
 
 def _literal(value: int) -> KernelValue:
     """Return a literal, wrapped to a signed 64-bit integer."""
-    value &= (1 << 64) - 1
-    return KernelValue(str(value - (1 << 64) if value >> 63 else value), LITERAL)
+    return KernelValue(const_i64(value), LITERAL)

@@ -48,11 +48,12 @@ def _intrinsic(instructions: str) -> Callable[[Operation], Operation]:
     return declare
 
 
-def _to_pointer(address: str) -> str:
-    return f"{{r}}.p = inttoptr i64 {address} to ptr\n"
+def _pointer(name: str, argument: int) -> str:
+    return f"{{r}}.{name} = inttoptr i64 {{{argument}}} to ptr\n"
 
 
-_P = _to_pointer("{0}")
+_P = _pointer("p", 0)
+_PQ = _P + _pointer("q", 1)
 
 
 @_intrinsic(_P + "{r} = load i64, ptr {r}.p, align 8")
@@ -124,7 +125,7 @@ def claim_half(address: int, value: int) -> int:  # type: ignore[empty-body]
 
 
 @_intrinsic(
-    _P + _to_pointer("{1}").replace(".p", ".q") + "{r}.a = load <8 x i64>, ptr {r}.p, align 8\n"
+    _PQ + "{r}.a = load <8 x i64>, ptr {r}.p, align 8\n"
     "{r}.b = load <8 x i64>, ptr {r}.q, align 8\n{r}.c = icmp ne <8 x i64> {r}.a, {r}.b\n"
     "{r}.m = bitcast <8 x i1> {r}.c to i8\n{r} = zext i8 {r}.m to i64"
 )
@@ -133,10 +134,7 @@ def compare_eight(a: int, b: int) -> Word:  # type: ignore[empty-body]
 
 
 @_intrinsic(
-    _P
-    + _to_pointer("{1}").replace(".p", ".q")
-    + _to_pointer("{2}").replace(".p", ".s")
-    + "{r}.a = load <8 x i64>, ptr {r}.p, align 8\n"
+    _PQ + _pointer("s", 2) + "{r}.a = load <8 x i64>, ptr {r}.p, align 8\n"
     "{r}.b = load <8 x i64>, ptr {r}.q, align 8\n{r}.c = load <8 x i64>, ptr {r}.s, align 8\n"
     "{r}.x = xor <8 x i64> {r}.a, {r}.b\n{r}.y = and <8 x i64> {r}.x, {r}.c\n"
     "{r}.n = icmp ne <8 x i64> {r}.y, zeroinitializer\n{r}.m = bitcast <8 x i1> {r}.n to i8\n"
@@ -146,16 +144,13 @@ def compare_eight_masked(a: int, b: int, masks: int) -> Word:  # type: ignore[em
     """Like ``compare_eight``, but compare only the bits in the eight words at ``masks``."""
 
 
-@_intrinsic(
-    _P + _to_pointer("{1}").replace(".p", ".q") + "{r}.a = load <8 x i64>, ptr {r}.q, align 8\n"
-    "store <8 x i64> {r}.a, ptr {r}.p, align 8"
-)
+@_intrinsic(_PQ + "{r}.a = load <8 x i64>, ptr {r}.q, align 8\nstore <8 x i64> {r}.a, ptr {r}.p, align 8")
 def copy_eight(target: int, source: int) -> None:
     """Copy eight words."""
 
 
 @_intrinsic(
-    _P + _to_pointer("{1}").replace(".p", ".q") + "{r}.a = load <8 x i64>, ptr {r}.q, align 8\n"
+    _PQ + "{r}.a = load <8 x i64>, ptr {r}.q, align 8\n"
     "{r}.m8 = trunc i64 {2} to i8\n{r}.m = bitcast i8 {r}.m8 to <8 x i1>\n"
     "call void @llvm.masked.store.v8i64.p0(<8 x i64> {r}.a, ptr {r}.p, i32 8, <8 x i1> {r}.m)"
 )
@@ -174,7 +169,7 @@ def match_bytes(address: int, byte: Word) -> Word:  # type: ignore[empty-body]
 
 
 @_intrinsic(
-    _P + _to_pointer("{2}").replace(".p", ".q") + "{r}.q2 = getelementptr i8, ptr {r}.q, i64 64\n"
+    _P + _pointer("q", 2) + "{r}.q2 = getelementptr i8, ptr {r}.q, i64 64\n"
     "{r}.w = load <8 x i64>, ptr {r}.p, align 8\n"
     "{r}.c = load <8 x i64>, ptr {r}.q, align 8\n"
     "{r}.d = load <8 x i64>, ptr {r}.q2, align 8\n"
@@ -227,11 +222,7 @@ def folded_multiply(a: Word, b: Word) -> Word:  # type: ignore[empty-body]
 
 
 @_intrinsic(
-    _P
-    + _to_pointer("{1}").replace(".p", ".x")
-    + _to_pointer("{2}").replace(".p", ".y")
-    + _to_pointer("{3}").replace(".p", ".z")
-    + _to_pointer("{5}").replace(".p", ".k")
+    "".join(map(_pointer, "pxyzk", (0, 1, 2, 3, 5)))
     + "{r} = call i64 {r}.p(ptr {r}.x, ptr {r}.y, ptr {r}.z, i64 {4}, ptr {r}.k)"
 )
 def call_step(  # type: ignore[empty-body]
@@ -240,7 +231,7 @@ def call_step(  # type: ignore[empty-body]
     """Call ``int64 step(const uint64*, uint64*, uint32*, uint64, const uint32*)`` at an address."""
 
 
-@_intrinsic(_P + _to_pointer("{1}").replace(".p", ".x") + "{r} = call i64 {r}.p(ptr {r}.x, i64 {2})")
+@_intrinsic(_P + _pointer("x", 1) + "{r} = call i64 {r}.p(ptr {r}.x, i64 {2})")
 def call_check(address: int, state: int, part: int) -> Word:  # type: ignore[empty-body]
     """Call ``uint64 check(const uint64*, uint64)`` at an address."""
 

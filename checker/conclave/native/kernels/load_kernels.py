@@ -36,7 +36,9 @@ class Kernels:
     """
 
     def __init__(self, code: bytes, poll_optimized: Callable[[], bytes | None] | None = None) -> None:
-        self._engines = [_load_object(code)]  # A thread may still be running old code.
+        from conclave.native.jit import load_object
+
+        self._engines = [load_object(code)]  # A thread may still be running old code.
         self._poll_optimized = poll_optimized
         self._seconds_since_poll = 0.0
         self._slots: dict[str, ctypes.c_int64] = {}
@@ -75,27 +77,15 @@ class Kernels:
         return call
 
     def _try_upgrade(self) -> None:
+        from conclave.native.jit import load_object
+
         self._seconds_since_poll, poll = 0.0, self._poll_optimized
         code = None if poll is None else poll()
         if code is not None:
             self._poll_optimized = None
-            self._engines.append(_load_object(code))
+            self._engines.append(load_object(code))
             for name, slot in list(self._slots.items()):
                 slot.value = self.address(name)
-
-
-def _load_object(code: bytes) -> Any:
-    from llvmlite import binding
-
-    from conclave.native.kernels.processor import host_processor
-
-    machine = host_processor().target_machine(3)  # The engine takes ownership.
-    module = binding.parse_assembly("")
-    module.triple = machine.triple
-    engine = binding.create_mcjit_compiler(module, machine)
-    engine.add_object_file(binding.object_file.ObjectFileRef.from_data(code))
-    engine.finalize_object()
-    return engine
 
 
 _loaded: list[Kernels] = []
@@ -149,15 +139,14 @@ def compile_object(assembly: str, processor: Processor | None = None, optimized:
     """Compile LLVM IR to an object file, by default for the host."""
     from llvmlite import binding
 
+    from conclave.native.jit import parse_module
     from conclave.native.kernels.kernel_machine import pause_definition
     from conclave.native.kernels.processor import host_processor
 
     processor = processor or host_processor()
     machine = processor.target_machine(3 if optimized else 0)
-    module = binding.parse_assembly(assembly + pause_definition(processor.architecture))
+    module = parse_module(assembly + pause_definition(processor.architecture), machine)
     module.verify()
-    module.triple = machine.triple
-    module.data_layout = str(machine.target_data)
     if optimized:
         options = binding.create_pipeline_tuning_options(speed_level=3)
         options.loop_vectorization = False  # Kernel loops are short.

@@ -170,8 +170,7 @@ class QuotientSearch(Search):
 
     def state(self, index: int) -> NDArray[np.uint64]:
         """Return the concrete state at the end of ``path``."""
-        states, _ = self.path(index)
-        last: NDArray[np.uint64] = states[-1]
+        last: NDArray[np.uint64] = self.path(index)[0][-1]
         return last
 
     def path(self, index: int) -> tuple[NDArray[np.uint64], NDArray[np.uint32]]:
