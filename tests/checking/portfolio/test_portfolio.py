@@ -187,3 +187,21 @@ def test_json_has_the_cause_and_the_extent(engine, changes, cause, method) -> No
     asked = replace(Request(Randomized(n=2), properties=["uniqueness"]), **changes)
     printed = json.loads(json.dumps(run_as_dict(run_engine(asked, engine))))["properties"][asked.properties[0]]
     assert (printed["cause"], printed["extent"]["method"]) == (cause, method)
+
+
+@pytest.mark.parametrize("engine", ["explorer", "auto"])
+def test_an_unfinished_search_keeps_its_counts_if_the_alarm_follows(engine, monkeypatch) -> None:
+    deadline = Deadline(1000)
+
+    def end_the_time(progress: Progress) -> None:
+        deadline.started -= 1000 * (progress.states > 0)
+
+    def alarm(*_) -> None:
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(auto, "schedule", lambda *_: scheduler.Schedule())
+    monkeypatch.setattr(graph_analysis, "analyze_graph", alarm)
+    monkeypatch.setattr(auto, "Deadline", lambda *_: deadline)
+    run = run_engine(replace(request([]), deadline=deadline, on_progress=end_the_time), engine)
+    assert run.figures.states > 0 and "in the frontier" in run.verdict("in range").reason
+    assert run.verdict("ends").cause is Cause.TIME

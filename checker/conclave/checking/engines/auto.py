@@ -112,11 +112,13 @@ class Portfolio:
 
     def _tick_until(self, is_over: threading.Event) -> None:
         """Apply the scheduler's decisions. This runs in a thread, since the explorer does not always report."""
-        last = time.perf_counter()
+        last, last_work = time.perf_counter(), time.process_time()
         while not is_over.wait(_TICK_SECONDS):
             interval, last = time.perf_counter() - last, time.perf_counter()
+            # On a busy machine, a worker gets about as little processor time as the explorer, so its trial is longer.
+            work, last_work = min(interval, time.process_time() - last_work), time.process_time()
             for name, worker in self._workers.items():
-                status = advanced(self._statuses[name], name in self._schedule.running, interval)
+                status = advanced(self._statuses[name], name in self._schedule.running, work)
                 is_promising = worker.progress is not None and worker.progress.is_promising
                 self._statuses[name] = replace(status, is_finished=worker.is_finished, is_promising=is_promising)
             seconds = max(0.0, self._deadline.elapsed - self._search_started)

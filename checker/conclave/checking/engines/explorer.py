@@ -101,8 +101,9 @@ class ExplorerEngine(Engine):
             result = _state_results(exploration)
             if exploration.is_complete and not has_tables(request.model):  # the steps of actors are not compiled
                 result = replace(result, unreached=audit_search(exploration))
-                if request.on_partial_result is not None:
-                    request.on_partial_result(replace(result, left_out={**result.left_out, **chosen.left_out}))
+            stands = not has_tables(request.model) if exploration.is_complete else not exploration.is_over
+            if stands and request.on_partial_result is not None:
+                request.on_partial_result(replace(result, left_out={**result.left_out, **chosen.left_out}))
             if chosen.temporal or bounds or chances:
                 from conclave.checking.verdicts.graph_analysis import analyze_graph
 

@@ -38,7 +38,9 @@ def analyze_graph(
     chances: Chances | None = None
     notes: list[str] = []
     interrupted, so_far = result.interrupted, ""
-    stopped = stop_reason(exploration) or (_stop_reason(exploration) if interrupted else None)
+    first = result.verdicts[0]  # on model errors; its advice takes time, which may be up
+    stopped = Stop(first.cause, first.reason) if first.cause else stop_reason(exploration)
+    stopped = stopped or (_stop_reason(exploration) if interrupted else None)
     if not stopped:
         try:
             if exploration.is_reduced:
