@@ -13,7 +13,7 @@ import conclave
 PACKAGE = Path(conclave.__file__).parent
 LAYERS = (
     "base", "language", "frontend", "runs", "compiler", "native", "smt", "search", "audit", "liveness", "bdd",
-    "every_n", "probability", "counterexamples", "actors", "checking", "reports", "systems", "command",
+    "confluence", "every_n", "probability", "counterexamples", "actors", "checking", "reports", "systems", "command",
 )  # fmt: skip
 """From the lowest up, as in ARCHITECTURE.md."""
 

@@ -46,7 +46,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     else:
         RandomRunAudit(exploration.system, ()).confirm((), exploration.seconds)
     is_resumed = exploration.persistent is not None and exploration.persistent.resumed is not None
-    if is_resumed or not is_user_class(type(exploration.model)):
+    if is_resumed or exploration.system.reduction or not is_user_class(type(exploration.model)):
         return ()
     from conclave.audit.unreached import unreached_lines
 
@@ -77,7 +77,7 @@ class _SearchAudit:
     def __init__(self, exploration: Exploration) -> None:
         self._native, self._system = exploration.native, exploration.system
         self._comparison = StateComparison(self._system)
-        self._step = self._native.step
+        self._step = self._native.address("step")
         self._check = ctypes.CFUNCTYPE(ctypes.c_uint64, ctypes.c_void_p, ctypes.c_uint64)(self._native.check)
         self._kinds = np.zeros(self._system.labels + 1, np.uint32)
         model = type(self._system.model)
@@ -126,7 +126,9 @@ class _SearchAudit:
     ) -> bool:
         """Compare Python's ``steps`` with the compiled ones of some blocks; True if the state is at the horizon."""
         transitions = successors(self._step, words, self._native.fanout, self._kinds.ctypes.data)
-        assert transitions is not None, "a complete search has met no model error"
+        if transitions is None:
+            assert self._system.reduction, "a complete search has met no model error"
+            return False  # a link is full in a state between two eager steps
         system, is_at_horizon = self._system, False
         compiled: dict[Step, CellState | None] = {}
         for after, label in zip(transitions[0], transitions[1].tolist(), strict=True):

@@ -27,6 +27,8 @@ from conclave.language.types import MapType, Type
 
 AND = BooleanOperator.AND
 
+BYTES_PER_NODE = 40
+"""Memory of an OxiDD node, including its share of the tables."""
 STACK_BYTES = 64 << 20
 """Stack of a manager's worker thread. OxiDD's default is 1 GiB, and it aborts if it cannot reserve that much."""
 
@@ -79,6 +81,12 @@ def _keys(value_type: Type) -> Iterator[SortKey]:
     return ((k, *rest) for k in range(len(value_type.keys)) for rest in inner)
 
 
+def new_manager(max_nodes: int, cache_entries: int = 1 << 20) -> BCDDManager:
+    """Return a manager with one thread, whose operations raise ``MemoryError`` beyond ``max_nodes`` nodes."""
+    os.environ.setdefault("OXIDD_STACK_SIZE", str(STACK_BYTES))
+    return BCDDManager(max_nodes, min(max_nodes, cache_entries), 1)
+
+
 @dataclass(frozen=True)
 class TransitionRelation:
     """The transition relation of one step, over only the bits that it writes.
@@ -111,8 +119,7 @@ class Diagrams:
     """
 
     def __init__(self, variables: VariableTable, order: Order, max_nodes: int) -> None:
-        os.environ.setdefault("OXIDD_STACK_SIZE", str(STACK_BYTES))
-        self.manager = BCDDManager(max_nodes, min(max_nodes, 1 << 20), 1)
+        self.manager = new_manager(max_nodes)
         self.true, self.false = self.manager.true(), self.manager.false()
         self.arithmetic = Arithmetic(self.true)
         self.variables, self.order = variables, order

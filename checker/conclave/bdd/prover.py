@@ -17,6 +17,7 @@ from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope
 from conclave.base.waiting import iterate_in_thread
+from conclave.bdd.diagrams import BYTES_PER_NODE
 from conclave.bdd.encoding import EncodedStep, Encoding
 from conclave.bdd.proof import Argument, Proof, Rank
 from conclave.bdd.properties import BadRuns, NegatedProperty, fairness_constraints
@@ -32,8 +33,6 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.steps import Step
 from conclave.runs.memory_limit import fit_address_space
 
-BYTES_PER_NODE = 40
-"""Memory of an OxiDD node, including its share of the tables."""
 HEAD_START = 1_000_000_000
 """Work (in visited nodes, about a minute) before the exact encoding starts. One exact step may take as long."""
 NON_COMPACT_PENALTY = 8

@@ -202,7 +202,7 @@ class QueueFlattener:
         terms, is_any = self._terms, expr.op is Op.OR
         quantifiers: dict[tuple[Expr, Expr], dict[int, int]] = {}
         for index, arg in enumerate(expr.args):
-            slot = _match_slot(arg, is_any)
+            slot = match_slot(arg, is_any)
             if slot is None or not isinstance(queue := self.queue(slot[1].args[0]), MessageSet):
                 continue
             used, item = slot
@@ -220,7 +220,7 @@ class QueueFlattener:
         return args
 
 
-def _match_slot(expr: Expr, is_any: bool) -> tuple[Expr, Expr] | None:
+def match_slot(expr: Expr, is_any: bool) -> tuple[Expr, Expr] | None:
     """Match ``k < length(q) and p(item(q, k))`` or its dual, and return the comparison and the item."""
     for used in expr.args if expr.op is (Op.AND if is_any else Op.OR) else ():
         if used.op is (Op.LT if is_any else Op.LE):

@@ -72,7 +72,7 @@ def subject_of(
         model = absolute_model(model, counter_limit)
     if networks:
         model = resized(model, dict.fromkeys(networks, SLOTS))
-    terms = _OpenLinkTerms(_cells_of(model, networks))
+    terms = OpenLinkTerms(_cells_of(model, networks))
     states = [prop for prop in states if prop.is_plain or not has_sets]  # others are not proved, and may read slots
     system = compile_model(model, states, terms)
     compiled = zip(states, system.predicates, strict=True)
@@ -92,7 +92,7 @@ def subject_of(
     return ProofSubject(system, properties, refused, has_sets, counter_limit, links)
 
 
-class _OpenLinkTerms(Terms):
+class OpenLinkTerms(Terms):
     """Builds expressions in which the links of some networks have no capacity.
 
     Their lengths have no upper bound that could decide a comparison. They still have ``SLOTS`` slots, which represent

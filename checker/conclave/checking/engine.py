@@ -24,6 +24,8 @@ from conclave.runs.verdict import Run, Verdict
 EXPLORER = "explorer"
 """The explicit-state engine. It decides every property, and suites rely on it."""
 AUTO = "auto"
+POR = "por"
+"""The explorer with partial-order reduction."""
 BDD = "bdd"
 """The engine that proves properties with binary decision diagrams."""
 

@@ -22,10 +22,8 @@ def confirm_dead_end(trace: Trace, formula: Formula) -> None:
     """
     observer = Observer(trace.model)
     last = trace.states[-1]
-    match formula:
-        case CtlFormula(path="A", operator="G", operands=(Implies(premise, _),)) if is_propositional(premise):
-            if not holds_in_state(observer, premise, last):
-                raise ReplayError(f"the run that is to refute {formula} ends in a state where {premise} does not hold")
+    if (premise := premise_of(formula)) is not None and not holds_in_state(observer, premise, last):
+        raise ReplayError(f"the run that is to refute {formula} ends in a state where {premise} does not hold")
     goal = reachability_goal(formula)
     if goal is None:
         match formula:
@@ -62,6 +60,14 @@ def explain_dead_end(trace: Trace, formula: Formula, wording: ReportHints) -> st
         case CtlFormula(path="A", operator="G", operands=(invariant,)):
             return f"{when} {describe_false(invariant)}{details}"
     return f"'{formula}' fails in the initial state of this run{details}"
+
+
+def premise_of(formula: Formula) -> Formula | None:
+    """Return ``q`` if the formula is ``AG (q -> ...)`` with a propositional ``q``."""
+    match formula:
+        case CtlFormula(path="A", operator="G", operands=(Implies(premise, _),)) if is_propositional(premise):
+            return premise
+    return None
 
 
 def reachability_goal(formula: Formula) -> Formula | None:

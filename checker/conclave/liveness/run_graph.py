@@ -74,9 +74,10 @@ class RunGraph:
         self.exploration = exploration
         raw = build_graph(search, request.threads, _reporter(exploration))
         self._beyond = self._find_cut_steps()
-        self._is_acyclic = bool(exploration.model.counting) and _is_acyclic(raw, self._first_horizon)
-        """Computed only for models with counters, where it saves the analysis of growth and of FIFO heads."""
-        ignores_messages = self._is_acyclic and not self._beyond.steps
+        may_pay = bool(exploration.model.counting or exploration.system.reduction)
+        self.is_acyclic = may_pay and _is_acyclic(raw, self._first_horizon)
+        """Computed only for a reduced search, and with counters, where it saves the analysis of growth and of heads."""
+        ignores_messages = self.is_acyclic and not self._beyond.steps
         messages = None if ignores_messages else _delivered_messages(exploration, raw.offsets)
         self.labels = Labels(exploration.system, raw.labels, messages, self._beyond.steps)
         self.graph = Graph.wrap(replace(raw, labels=self.labels.of_transitions))
@@ -101,7 +102,7 @@ class RunGraph:
         from conclave.search.memory.state_graph import weigh
 
         exploration, kinds = self.exploration, counter_types(self.exploration.model)
-        if not kinds or self._is_acyclic:
+        if not kinds or self.is_acyclic:
             return {}
         search, max_mask = exploration.search.all_in_memory, (1 << len(kinds)) - 1
         masks = weigh(search, exploration.native.advances, self.graph.offsets, max_mask, exploration.request.threads)
@@ -228,15 +229,15 @@ class RunGraph:
 
     def decode_path(self, initial: int, steps: Steps) -> tuple[State, list[Step]]:
         """Return the initial state and the model's steps for a path, omitting stuttering and cut-off steps."""
-        exploration, number = self.exploration, initial
-        variant = self._variants.get("ltl") or self.ltl_graph
-        decoded = []
+        variant, number = self._variants.get("ltl") or self.ltl_graph, initial
+        sources, labels = [], []
         for label, target in steps:
             if label != STUTTER and label < self.labels.steps:
-                cells = exploration.native.layout.unpack(exploration.search.state(number))
-                decoded.append(exploration.system.step(self.labels.original(label), cells))
+                sources.append(number)
+                labels.append(self.labels.original(label))
             number = variant.original(target)
-        return exploration.state(initial), decoded
+        states = np.stack([self.exploration.search.state(source) for source in sources or [initial]])
+        return self.exploration.decode_path(states, np.array(labels, np.uint32))
 
     def is_cut_short(self, lasso: Lasso) -> bool:
         """Return whether a counterexample enters the sink state."""

@@ -65,8 +65,14 @@ class NativeSystem:
 
     @property
     def step(self) -> int:
-        """The address of the function that writes all successors and their labels; see ``add_step``."""
-        return self._code.address("step")
+        """The address of the function that writes all successors and their labels; see ``add_step``.
+
+        If the system has a reduction, that is applied to them; see ``add_reduced_step``.
+        """
+        return self.address("reduced_step" if self.system.reduction else "step")
+
+    def address(self, function: str) -> int:
+        return self._code.address(function)
 
     @property
     def advances(self) -> int:
@@ -192,6 +198,6 @@ class NativeWeights:
         pairs = zip(system.instances, values, strict=True)
         weighted = [replace(step, label=0, updates={}, message_code=value, raw_updates=None) for step, value in pairs]
         module = ModuleBuilder()
-        add_step(module, replace(system, instances=tuple(weighted), normalizer=None), native.layout)
+        add_step(module, replace(system, instances=tuple(weighted), normalizer=None, reduction=None), native.layout)
         self._code = JitModule(module.text(), optimized=False)
         self.address = self._code.address("step")

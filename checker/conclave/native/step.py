@@ -10,7 +10,7 @@ detects at once that the state is already in normal form.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import groupby
+from itertools import groupby, pairwise
 from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
@@ -18,6 +18,7 @@ from conclave.compiler.expr import Expr, Op, subterms
 from conclave.compiler.system import Instance, TransitionSystem
 from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i32, const_i64
 from conclave.native.changes import changed_words
+from conclave.native.eager import add_reduced_step
 from conclave.native.expressions import NativeTranslator
 from conclave.native.kernels.structs import GROUP_BITS
 from conclave.native.layout import StateLayout
@@ -56,10 +57,13 @@ def add_step(
         probes.add_observer(system)
     if system.normalizer is not None and any(is_normalized_separately(step, layout) for step in system.instances):
         add_normalize(module, system.normalizer(), layout)
-    chunks = range(0, len(system.instances), INSTANCES_PER_FUNCTION)
-    for number, first in enumerate(chunks):
+    # An eager instance has a function of its own, which ``settle`` calls too.
+    eager = {} if system.reduction is None else system.reduction.eager
+    starts = {*range(0, len(system.instances), INSTANCES_PER_FUNCTION), *eager, *(k + 1 for k in eager)}
+    chunks = list(pairwise(sorted({*starts, len(system.instances)})))
+    for number, (first, end) in enumerate(chunks):
         emitter = _ChunkEmitter(module, layout, number, system.normalizer is not None, probes)
-        emitter.write(system.instances[first : first + INSTANCES_PER_FUNCTION], first)
+        emitter.write(system.instances[first:end], first)
     function = FunctionBuilder(module, "i64 @step(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
     count = skipped = "0"
     if probes is not None:
@@ -81,6 +85,9 @@ def add_step(
         function.start_block("error")
         function.emit_void("ret i64 -1")
     module.add(function)
+    if system.reduction is not None:
+        names = {first: f"@chunk{number}" for number, (first, _) in enumerate(chunks) if first in eager}
+        add_reduced_step(module, system, layout, names)
     if system.normalizer is not None:
         function = FunctionBuilder(module, "i64 @advances(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
         arguments = f"ptr %state, ptr %out, ptr %labels, i64 {const_i64(_ADVANCES_BIT)}, ptr %kinds"

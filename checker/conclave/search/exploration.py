@@ -6,7 +6,7 @@ import sys
 import time
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING
 
@@ -24,6 +24,7 @@ from conclave.runs.progress import Progress, RateMeter
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
 from conclave.runs.trace import Trace
+from conclave.search.eager_runs import reduction_pays_off, with_eager_steps
 from conclave.search.search import PersistentSearch, Search, SearchDriver, SearchStatus
 
 if TYPE_CHECKING:
@@ -122,8 +123,11 @@ class Exploration:
     def decode_path(self, states: NDArray[np.uint64], labels: NDArray[np.uint32]) -> tuple[State, list[Step]]:
         """Return the initial state and the steps of a run that is given as packed states and labels."""
         cells = [self.native.layout.unpack(row) for row in states]
+        initial = self.system.decode(cells[0])
+        if self.system.reduction:
+            cells, labels = with_eager_steps(self.native, cells, labels)
         steps = [self.system.step(int(label), before) for label, before in zip(labels, cells, strict=False)]
-        return self.system.decode(cells[0]), steps
+        return initial, steps
 
 
 def _compile_reporter(request: Request) -> Callable[[Rule, int], None]:
@@ -144,9 +148,10 @@ def explore(
     properties: Sequence[Property] = (),
     stop_when_decided: bool = False,
     persistence: Persistence | OnCluster | None = None,
-    on_violation: Callable[[Exploration, int], None] | None = None,
+    on_violation: Callable[[Exploration, int], object] | None = None,
     may_reduce: bool = False,
     for_graph: bool = False,
+    transform: Callable[[TransitionSystem], TransitionSystem] | None = None,
 ) -> Exploration:
     """Explore all states of a model, or as many as memory, the deadline and Ctrl-C allow.
 
@@ -155,6 +160,7 @@ def explore(
     on_violation: called during the search with the index of each violated property.
     may_reduce: allow symmetry reduction.
     for_graph: the state graph will be needed afterwards.
+    transform: returns the system to search, given the compiled one.
 
     Raises ``ModelMistake`` for an invalid model, ``UsageError`` if it is too large to start, ``GaveUp`` if compilation
     does not finish, and ``MemoryError`` if the initial states do not fit.
@@ -168,6 +174,7 @@ def explore(
         compile_system = partial(compile_model, properties=list(properties), for_search=persistence is None)
         with compile_limits(model, compile_system, deadline):
             system = compile_system(model, on_rule=_compile_reporter(request))
+        system = system if transform is None else transform(system)
         # On the first call in a process, optimization is free: it overlaps with the imports below.
         has_time = not has_company and "conclave.search.memory.memory_search" not in sys.modules
         native = compile_native(system, None if has_time else False, is_probed=not has_tables(model))
@@ -180,9 +187,9 @@ def explore(
     from conclave.search.memory.sleep_sets import footprints_of
     from conclave.search.symmetry.symmetry_reduction import SymmetryReduction
 
-    footprints = cache(partial(footprints_of, system))
+    footprints = None if system.reduction else cache(partial(footprints_of, system))  # sleep sets need single steps
     with interruptible(deadline):
-        if native.is_being_compiled:  # otherwise they are computed only if the search grows large
+        if footprints and native.is_being_compiled:  # otherwise they are computed only if the search grows large
             footprints()
         step = native.step
     masks = dict.fromkeys(Scope, 0)
@@ -205,6 +212,7 @@ def explore(
     driver: SearchDriver
     persistent: PersistentSearch | None = None
     if persistence is not None:
+        assert footprints is not None
         driver = persistent = persistence.begin(request, properties, native, problem, footprints, decided_after)
     else:
         new_search = partial(problem.search, request.memory, request.threads, footprints, decided_after, for_graph)
@@ -216,6 +224,7 @@ def explore(
     started = time.perf_counter()
     optimizer = BackgroundCompile(native, driver, request.budget, has_company)
     violated: list[str] = []
+    pays_off: bool | None = None
     witnesses = {prop.name for prop in properties if prop.is_witness}
     forecast, search_seconds = Forecast(deadline.elapsed, for_graph), 0.0
     try:
@@ -236,6 +245,9 @@ def explore(
             speed, refuted = rate.update(now, search.transitions), tuple(n for n in violated if n not in witnesses)
             progress = Progress(request.title, *counts, speed, deadline.elapsed, search.is_resizing, refuted)
             progress = request.budget.explorer = forecast.added_to(progress, search_seconds)
+            if system.reduction and pays_off is None and not search.is_resizing:
+                pays_off = reduction_pays_off(native, search.all_in_memory)
+            progress = replace(progress, is_promising=bool(pays_off))
             optimizer.poll(now - started)
             if request.on_progress is not None:
                 request.on_progress(progress)

@@ -158,7 +158,9 @@ class Walker:
             "labels": np.empty(native.fanout + 1, np.uint32),
             "path": np.empty(steps, np.uint32),
         }
-        self._walk = RandomWalk.new(step=native.step, checks=self._checks.fields, words=native.words, planned=-1)
+        self._walk = RandomWalk.new(
+            step=native.address("step"), checks=self._checks.fields, words=native.words, planned=-1
+        )
         self._walk.set(**self._arrays)
 
     @property

@@ -89,12 +89,12 @@ def test_an_engine_without_progress_pauses_after_its_trial_and_gets_a_tenth_late
 
 def test_all_work_if_the_states_will_not_fit():
     ticks = play(steady(1e6, will_fit=False), 30)
-    assert (ticks[20], ticks[110]) == ({"explorer"}, {"explorer", "bmc", "bdd", "simulate"})
+    assert (ticks[10], ticks[110]) == ({"explorer"}, {"explorer", "por", "bmc", "bdd", "simulate"})
     assert ticks[-1] == {"explorer", "bmc", "bdd"}
 
 
 def test_an_engine_ends_when_the_explorer_needs_its_memory():
-    assert set().union(*play(steady(1e6, will_fit=False, memory=0.6 * MEMORY), 5)) == {"explorer", "bmc"}
+    assert set().union(*play(steady(1e6, will_fit=False, memory=0.6 * MEMORY), 5)) == {"explorer", "por", "bmc"}
 
 
 def test_a_new_engine_needs_only_a_role():

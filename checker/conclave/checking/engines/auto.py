@@ -16,7 +16,7 @@ from typing import Any
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, cancel_alarm, check_deadlines
 from conclave.base.errors import ConclaveError
-from conclave.checking.engine import AUTO, BDD, EXPLORER, Engine, engines
+from conclave.checking.engine import AUTO, BDD, EXPLORER, POR, Engine, engines
 from conclave.checking.engines.explorer import ExplorerEngine
 from conclave.checking.engines.symbolic import TRY_PROOFS, BoundedSearchEngine
 from conclave.checking.portfolio.scheduler import EngineStatus, Schedule, advanced, schedule
@@ -41,6 +41,8 @@ _MIN_EXPECTED_FACTOR = 1.5
 """Whatever the forecast says, a search that is still running is expected to take this many times as long."""
 _MAX_COMPILE_SECONDS = 10.0
 """Compiling for up to this long earns the other engines no time, since each would have to compile too."""
+_PROVERS = (BDD, POR)
+"""The engines whose proofs may hold for links without a capacity, and so say nothing of model errors."""
 _TICK_SECONDS = 0.1
 """Interval between two decisions of the scheduler."""
 
@@ -49,7 +51,7 @@ class AutoEngine(Engine):
     """Runs the portfolio, or the explorer alone if options or resources call for that."""
 
     name = AUTO
-    summary = "the default: explorer, joined by bmc, bdd and simulate if slow"
+    summary = "the default: explorer, joined by other engines if slow"
     options = ExplorerEngine.options
 
     def check(self, request: Request) -> Run:
@@ -204,8 +206,8 @@ class Portfolio:
         from conclave.checking.suites.cross_check import contradictions
 
         others = list(map(_reassign_model_error, self._worker_verdicts()))
-        if any(v.overflow is not None for v in (*result.verdicts, *others)):  # BDDs may ignore a full link
-            others = [v for v in others if v.engine != BDD or v.outcome is not Outcome.HOLDS]
+        if any(v.overflow is not None for v in (*result.verdicts, *others)):  # some proofs ignore a full link
+            others = [v for v in others if v.engine not in _PROVERS or v.outcome is not Outcome.HOLDS]
         for clash in contradictions(result, others):
             raise ConclaveError(
                 f"{clash.first.engine} and {clash.second.engine} contradict each other about {clash.property}"
@@ -225,7 +227,7 @@ class Portfolio:
 
         verdicts = [v if v.is_final else best.get(v.property, stopped(v)) for v in result.verdicts]
         requested = [v for v in verdicts if v.property != NO_MODEL_ERROR.name]
-        is_proved = all(v.outcome is Outcome.HOLDS for v in requested) and any(v.engine == BDD for v in requested)
+        is_proved = all(v.outcome is Outcome.HOLDS for v in requested) and any(v.engine in _PROVERS for v in requested)
         if is_proved and not self._request.selection.errors:  # then an unknown about model errors is no failure
             verdicts = [v for v in verdicts if v.outcome is not Outcome.UNKNOWN]
         by_engine: dict[str, list[str]] = {}
@@ -236,10 +238,10 @@ class Portfolio:
 
 
 def _credit(verdict: Verdict) -> str:
-    """Describe which engine decided a property and, for a BDD proof, its scope."""
+    """Describe which engine decided a property and, for a proof, its scope."""
     credit = f"decided by {verdict.engine}, which searched beside the explorer"
     scope = ", ".join(verdict.extent.details)
-    return f"{credit}: {scope}" if verdict.engine == BDD and verdict.outcome is Outcome.HOLDS else credit
+    return f"{credit}: {scope}" if verdict.engine in _PROVERS and verdict.outcome is Outcome.HOLDS else credit
 
 
 def _reassign_model_error(verdict: Verdict) -> Verdict:

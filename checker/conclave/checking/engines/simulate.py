@@ -20,17 +20,14 @@ from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property
-from conclave.language.steps import Step
-from conclave.runs.interpreter import Interpreter
 from conclave.runs.progress import Progress, RateMeter
 from conclave.runs.random_states import random_initial_state
 from conclave.runs.refutation import confirm_violation
-from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Option, Request
 from conclave.runs.scope_text import Extent, Method, belongs_to_environment
-from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
 from conclave.search.random_walk import Walker
+from conclave.search.shrinking import replay_labels, shrink
 
 if TYPE_CHECKING:
     from conclave.language.model import State
@@ -46,9 +43,6 @@ SEED = Option("seed", 0, "seed of the random runs (default: 0)", "K", int)
 
 _PROGRESS_SECONDS = 0.1
 _BYTES_PER_STEP = 16
-_SHRINK_STEPS = 1_000_000
-_SHRINK_FACTOR = 100
-"""Shrinking a run may take about ``_SHRINK_STEPS + _SHRINK_FACTOR * length`` steps."""
 
 
 class Simulation:
@@ -115,7 +109,8 @@ class Simulation:
                 self._report_violation(prop, start, walker.path(end))
 
     def _report_violation(self, prop: Property, start: State, path: Labels) -> None:
-        trace = self._replay(start, self._shrink(prop, start, path), prop is NO_MODEL_ERROR)
+        path = shrink(self.native, self.properties, prop, self._pack(start), path)
+        trace = replay_labels(self.native.system, start, path, prop is NO_MODEL_ERROR)
         if trace.fault is None:
             verdict = confirm_violation(self._builder, prop, trace)
         else:
@@ -123,48 +118,6 @@ class Simulation:
         self.violations[prop] = verdict
         if self.request.on_verdict is not None:
             self.request.on_verdict(verdict)
-
-    def _shrink(self, prop: Property, start: State, path: Labels) -> Labels:
-        """Shrink a counterexample by deleting chunks of steps of decreasing size, as in delta debugging."""
-        import numpy as np
-
-        walker, words = Walker(self.native, self.properties, len(path)), self._pack(start)
-        budget, size = _SHRINK_STEPS + _SHRINK_FACTOR * len(path), len(path) // 2
-        while size and budget > 0:
-            old_length, first = len(path), 0
-            while first < len(path) and budget > 0:
-                budget -= len(path)
-                try:
-                    failed = walker.follow(words, np.delete(path, slice(first, first + size)))
-                except GaveUp:
-                    return path
-                if prop is NO_MODEL_ERROR:
-                    end = walker.length if failed else -1
-                else:
-                    end = int(walker.violations.first[self.properties.index(prop)])
-                if end >= 0:
-                    path = walker.path(end)
-                else:
-                    first += size
-            size = 1 if size == 1 and len(path) < old_length else size // 2
-        return path
-
-    def _replay(self, start: State, path: Labels, fails: bool) -> Trace:
-        """Replay ``path`` in the interpreter. If ``fails`` is set, append a step that causes a model error."""
-        model, system = self.native.system.model, self.native.system
-        interpreter, state, steps = Interpreter(model), start, list[Step]()
-        for label in path.tolist():
-            steps.append(system.step(label, system.encode(state)))
-            outcome = interpreter.perform(state, steps[-1])
-            if outcome is None or outcome.state is None:
-                raise ReplayError(f"step {len(steps)} of a random run, {steps[-1]}, is not possible")
-            state = outcome.state
-        if fails:
-            failing = [outcome.step for outcome in interpreter.outcomes(state) if outcome.fault is not None]
-            if not failing:
-                raise ReplayError("a random run ends in a model error where the interpreter finds none")
-            steps.append(failing[0])
-        return replay(model, start, steps)
 
     def _on_pause(self) -> None:
         check_deadlines()

@@ -14,7 +14,7 @@ from typing import Any
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
-from conclave.checking.engine import AUTO, BDD, EXPLORER, engines
+from conclave.checking.engine import AUTO, BDD, EXPLORER, POR, engines
 from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.frontend.source import body_of, node_position
@@ -54,7 +54,7 @@ def check_with_sizing(request: Request, engine: str) -> Run:
     """Run an engine on a model with open sizes, enlarging them until they suffice."""
     reject_open_iteration(request.model)
     chosen = request.selection
-    if engine in (EXPLORER, AUTO) or chosen.errors or not chosen.temporal or "certificate" in request.options:
+    if engine in (EXPLORER, AUTO, POR) or chosen.errors or not chosen.temporal or "certificate" in request.options:
         return _SizeSearch(request, engine).check()
     # A lasso search ignores failing steps, so overflows must be checked separately.
     result = _SizeSearch(replace(request, properties=(NO_MODEL_ERROR.name, *request.properties)), engine).check()
@@ -258,7 +258,7 @@ class _SizeSearch:
             return replace(earlier, trace=replay_in(result.model, earlier.trace))
 
         if result.figures is not None:
-            is_enough = result.figures.complete
+            is_enough = result.figures.complete and result.verdicts[0].engine != POR  # it keeps links short
         else:
             errors = (v.outcome for v in result.verdicts if v.property == NO_MODEL_ERROR.name)
             is_enough = Outcome.HOLDS in errors and self._engine != BDD  # BDDs may ignore capacities

@@ -27,7 +27,7 @@ from conclave.actors.unreached import unreached_lines
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
-from conclave.checking.engine import AUTO, EXPLORER
+from conclave.checking.engine import AUTO, EXPLORER, POR
 from conclave.checking.sizes.sizing import check_with_sizing
 from conclave.checking.verdicts.endless_actors import search_or_simulate
 from conclave.language.model import Model
@@ -126,7 +126,7 @@ def tabulate_all_steps(model: Model, properties: Sequence[str]) -> Model:
 
 def _reject_unsupported(request: Request, engine: str) -> None:
     unsupported = [f"--{name}" for name in ("cluster", "checkpoint") if request.options.get(name)]
-    if engine not in (EXPLORER, "simulate"):
+    if engine not in (EXPLORER, POR, "simulate"):
         unsupported.append(f"--engine {engine}")
     if unsupported:
         feature = _MODEL_ONLY_FEATURES.get(unsupported[0].split()[-1].removeprefix("--"), "can be given to a solver")

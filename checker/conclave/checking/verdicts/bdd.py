@@ -11,8 +11,9 @@ from conclave.audit.random_runs import RandomRunAudit
 from conclave.base.deadline import Cause, GaveUp, Interrupted, deadline_scope, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.bdd.confirm import ConfirmationScript, read_proof, verify
+from conclave.bdd.diagrams import BYTES_PER_NODE
 from conclave.bdd.discharge import Confirmation
-from conclave.bdd.prover import BYTES_PER_NODE, BddProver, Proved, Refuted
+from conclave.bdd.prover import BddProver, Proved, Refuted
 from conclave.bdd.queues import COUNTING_UNSUPPORTED
 from conclave.bdd.subject import ProofSubject, counter_limit_for, subject_of
 from conclave.bdd.variables import Unsupported

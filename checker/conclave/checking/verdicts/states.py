@@ -33,11 +33,9 @@ def inapplicable_properties(properties: Sequence[Property], system: TransitionSy
     }
 
 
-def exploration_result(exploration: Exploration) -> Run:
-    """Return the verdicts, statistics and notes of a search."""
+def search_statistics(exploration: Exploration) -> Statistics:
     search, long = exploration.search, exploration.persistent
-    rules = _rule_statistics(exploration)
-    stats = Statistics(
+    return Statistics(
         search.states,
         search.transitions - (int(search.taken[-2:].sum()) if exploration.system.horizon else 0),
         search.depth,
@@ -53,6 +51,11 @@ def exploration_result(exploration: Exploration) -> Run:
         search.representatives,
         len(exploration.native.initial),
     )
+
+
+def exploration_result(exploration: Exploration) -> Run:
+    """Return the verdicts, statistics and notes of a search."""
+    rules = _rule_statistics(exploration)
     never = [rule.name for rule in rules if exploration.is_complete and rule.enabled == 0]
     notes = [f"rules that were never enabled, and so not checked: {', '.join(never)}"] if never else []
     notes += [*lint_model(exploration, rules), *reading_notes(exploration.model)]
@@ -64,7 +67,7 @@ def exploration_result(exploration: Exploration) -> Run:
         name,
         shown_parameters(model),
         verdicts,
-        stats,
+        search_statistics(exploration),
         rules,
         tuple(notes),
         interrupted=exploration.interrupted,
@@ -157,11 +160,11 @@ def _verdicts(exploration: Exploration, left_out: Container[str]) -> list[Verdic
         elif stopped:
             verdicts.append(builder.unknown(prop, stopped))
         else:
-            verdicts.append(builder.build(prop, Outcome.HOLDS, vacuous=_vacuity_reason(exploration, k, prop)))
+            verdicts.append(builder.build(prop, Outcome.HOLDS, vacuous=vacuity_reason(exploration, k, prop)))
     return verdicts
 
 
-def _vacuity_reason(exploration: Exploration, k: int, prop: Property) -> str | None:
+def vacuity_reason(exploration: Exploration, k: int, prop: Property) -> str | None:
     """Return why a property without violations holds only vacuously, or None."""
     search = exploration.search
     if prop.scope is Scope.QUIESCENT and search.quiescent_states == 0:

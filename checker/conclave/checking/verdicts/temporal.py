@@ -39,7 +39,7 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
 
 
 def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
-    witness = _witness(runs, prop)
+    witness = witness_of(runs, prop)
     formulas = [formula] if witness is None else [formula, witness]
     runs.evaluate([atom for f in formulas for atom in atoms_of(f).values()])
     for part in formulas:
@@ -51,9 +51,9 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     if not result.holds:
         return _replay_violation(runs, prop, formula, result, verdict)
     vacuous = result.vacuous
-    if vacuous is None and witness is not None and not runs.holds_somewhere(witness, _valuation(runs, witness)):
+    if vacuous is None and witness is not None and not runs.holds_somewhere(witness, valuation_of(runs, witness)):
         vacuous = prop.hints.lacking or f"no run has a moment with {witness}"
-    if vacuous is None and (met := initially_met_goal(runs.graph, formula, _valuation(runs, formula))) is not None:
+    if vacuous is None and (met := initially_met_goal(runs.graph, formula, valuation_of(runs, formula))) is not None:
         vacuous = f"{met} {TRUE_INITIALLY}"
     if vacuous is None and not is_ctl(formula) and has_eventuality(formula) and runs.all_end_at_horizon:
         vacuous = "every run gets to the horizon"
@@ -62,10 +62,10 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
         return verdict
     from conclave.checking.verdicts.horizon import downgrade_without_progress
 
-    return downgrade_without_progress(runs, formula, _valuation(runs, formula), verdict)
+    return downgrade_without_progress(runs, formula, valuation_of(runs, formula), verdict)
 
 
-def _witness(runs: RunGraph, prop: TemporalProperty) -> Formula | None:
+def witness_of(runs: RunGraph, prop: TemporalProperty) -> Formula | None:
     model = runs.exploration.model
     witness = prop.witness(model)
     return None if witness is None else resolve_atoms(model, witness)
@@ -76,7 +76,7 @@ def evaluate_all(runs: RunGraph, properties: Sequence[tuple[TemporalProperty, Fo
     atoms = []
     for prop, formula in properties:
         with formula_errors(prop):
-            witness = _witness(runs, prop)
+            witness = witness_of(runs, prop)
             formula = resolve_atoms(runs.exploration.model, formula)
         atoms += [*atoms_of(formula).values(), *(atoms_of(witness).values() if witness is not None else ())]
     runs.evaluate(atoms)
@@ -84,7 +84,7 @@ def evaluate_all(runs: RunGraph, properties: Sequence[tuple[TemporalProperty, Fo
 
 def decide(runs: RunGraph, formula: Formula) -> TemporalResult:
     """Decide a formula whose predicates have been evaluated."""
-    valuation = runs.extend_valuation(formula, _valuation(runs, formula))
+    valuation = runs.extend_valuation(formula, valuation_of(runs, formula))
     try:
         result = runs.decide(formula, valuation)
         if result.holds and not is_ctl(formula):
@@ -94,7 +94,7 @@ def decide(runs: RunGraph, formula: Formula) -> TemporalResult:
         raise ReplayError(str(bug)) from None
 
 
-def _valuation(runs: RunGraph, formula: Formula) -> Valuation:
+def valuation_of(runs: RunGraph, formula: Formula) -> Valuation:
     return Valuation(
         {name: runs.values(atom).holds for name, atom in atoms_of(formula).items()},
         {name: runs.step_mask(name) for name in steps_of(formula)},
@@ -122,7 +122,7 @@ def _predicate_error(
 def unreached_goal_note(runs: RunGraph, prop: TemporalProperty, formula: Formula) -> str:
     """Return a note if a goal that should stay reachable holds in no state before the horizon."""
     goal = reachability_goal(resolve_atoms(runs.exploration.model, formula)) if runs.sink is not None else None
-    if goal is None or runs.holds_somewhere(goal, _valuation(runs, goal)):
+    if goal is None or runs.holds_somewhere(goal, valuation_of(runs, goal)):
         return ""
     return f"{prop.name} holds only because runs get to the horizon: before it, {describe_true(goal)} in no state"
 

@@ -1,0 +1,61 @@
+"""The engine ``por``: the explorer with partial-order reduction. It stores few states if many messages commute."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from conclave.base.deadline import Cause
+from conclave.checking.engine import EXPLORER, POR, Engine, PortfolioRole, engines
+from conclave.checking.engines.bdd import has_bdd_library, require_bdd_library
+from conclave.checking.engines.explorer import NO_SYMMETRY
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.request import Option, Request
+from conclave.runs.verdict import Outcome, Run
+
+REDUCED_ONLY = Option("reduced_only", False, "leave unknown what the reduced search cannot decide")
+
+_CAPACITY_STATES = 1_000_000
+"""So many states are searched just to check the capacities of links, unless ``no model error`` is named."""
+
+
+class PartialOrderEngine(Engine):
+    """Searches with confluence reduction, and asks the explorer about the properties that this leaves open."""
+
+    name = POR
+    summary = "partial-order reduction: the explorer, with far fewer states"
+    options = (NO_SYMMETRY, REDUCED_ONLY)
+    role = (
+        PortfolioRole(trial_seconds=6, memory_share=0.25, start_seconds=1.5, options={REDUCED_ONLY.name: True})
+        if has_bdd_library()
+        else None
+    )
+
+    def check(self, request: Request) -> Run:
+        require_bdd_library()
+        from conclave.checking.verdicts.reduced import ReducedCheck
+
+        reduced = ReducedCheck(request, not request.option(NO_SYMMETRY), request.option(REDUCED_ONLY)).check()
+        left = [verdict for verdict in reduced.verdicts if verdict.cause is Cause.UNSUPPORTED]
+        has_error = any(verdict.outcome is Outcome.MODEL_ERROR for verdict in reduced.verdicts)
+        if not left or has_error or reduced.interrupted or request.option(REDUCED_ONLY):
+            return reduced
+        options = {name: value for name, value in request.options.items() if name == NO_SYMMETRY.name}
+        request, explorer = replace(request, options=options), engines()[EXPLORER]
+        if reduced.figures is None:
+            result = explorer.check(request)
+            return replace(result, notes=(*result.notes, f"all states were searched: {left[0].reason.split(';')[0]}"))
+        names = [verdict.property for verdict in left]
+        is_optional = names == [NO_MODEL_ERROR.name] and not request.properties
+        limit = _CAPACITY_STATES if is_optional else None
+        full = explorer.check(replace(request, properties=names, max_states=limit))
+        errors = {v.property: v for v in full.verdicts if v.outcome is Outcome.MODEL_ERROR}
+        decided = {v.property: v for v in full.verdicts if v.property in names and (v.is_final or not is_optional)}
+        verdicts = {verdict.property: verdict for verdict in reduced.verdicts} | decided | errors
+        note = [f"{', '.join(decided)}: by a search without the reduction"] if decided else []
+        return replace(
+            reduced,
+            verdicts=tuple(verdicts.values()),
+            figures=replace(reduced.figures, total=request.deadline.elapsed),
+            notes=(*reduced.notes, *note),
+            interrupted=full.interrupted,
+        )

@@ -1,0 +1,259 @@
+"""Verdicts of a search with confluence reduction. ``confluence/conditions.py`` says what such a search preserves."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
+from conclave.base.errors import ModelMistake
+from conclave.base.numerals import format_count
+from conclave.bdd.encoding import links_of
+from conclave.bdd.queues import COUNTING_UNSUPPORTED
+from conclave.bdd.subject import OpenLinkTerms, subject_of
+from conclave.bdd.variables import Unsupported
+from conclave.checking.engine import EXPLORER, POR
+from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped, stopped_by
+from conclave.compiler.expr import Expr
+from conclave.compiler.state_formulas import StateFormulas
+from conclave.compiler.system import Condition, Reduction, TransitionSystem
+from conclave.confluence.conditions import find_reduction
+from conclave.language.formula import atoms_of
+from conclave.language.negation_normal_form import to_nnf
+from conclave.language.parameter_text import shown_parameters
+from conclave.language.properties import NO_MODEL_ERROR, Scope
+from conclave.language.sizes import open_sizes
+from conclave.language.tables import has_tables
+from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.progress import Progress
+from conclave.runs.refutation import confirm_violation
+from conclave.runs.request import Request
+from conclave.runs.scope_text import Extent, Method
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.search.exploration import Exploration, explore
+from conclave.search.search import SearchStatus
+
+_FULL_LINK = Stop(
+    Cause.UNSUPPORTED,
+    "the reduction can hide a full link, and there is no other model error; "
+    f"leave capacity= out, or check it with --engine {EXPLORER}",
+)
+
+
+def left_to_explorer(reason: str) -> Stop:
+    return Stop(Cause.UNSUPPORTED, f"{reason}; use --engine {EXPLORER}")
+
+
+class ReducedCheck:
+    """One reduced search. What it cannot decide is unknown, with the cause ``UNSUPPORTED``.
+
+    is_alone: no explorer follows, as in a worker of the default engine, which forwards only reports of an activity.
+    """
+
+    def __init__(self, request: Request, may_use_symmetry: bool, is_alone: bool) -> None:
+        self._request, self._may_use_symmetry, self._is_alone = request, may_use_symmetry, is_alone
+        model = request.model
+        self._has_open_links = any(size.name in model.networks for size in open_sizes(model))
+        self._states = [prop for prop in request.selection.states if prop.is_plain or not self._has_open_links]
+        self._hides_full_link = False
+        self._violations: dict[str, Verdict] = {}
+
+    def check(self) -> Run:
+        request, chosen = self._request, self._request.selection
+        try:
+            if has_tables(request.model):
+                raise Unsupported("the steps of actors are not known before the search")
+            exploration = explore(
+                replace(request, on_progress=self._on_progress),
+                self._states,
+                not (chosen.errors or chosen.temporal),
+                on_violation=lambda search, k: self._report(self._violation(search, k)),
+                may_reduce=self._may_use_symmetry,
+                for_graph=bool(chosen.temporal),
+                transform=self._with_reduction,
+            )
+        except Unsupported as problem:
+            return all_unknown(request, POR, left_to_explorer(f"there is no reduction, since {problem}"))
+        except MemoryError:
+            return all_unknown(request, POR, left_to_explorer("there is no reduction, since its proof grows too large"))
+        except GaveUp as problem:
+            return compilation_stopped(request, POR, problem)
+        exploration.request = replace(request, on_progress=None) if self._is_alone else request
+        if exploration.is_out_of_time:
+            cancel_alarm()  # what is decided must get out
+        result = self._state_results(exploration)
+        if exploration.is_complete and request.on_partial_result is not None:
+            request.on_partial_result(result)
+        if self._is_alone and exploration.is_complete and (stats := result.figures) is not None:
+            progress = Progress(request.title, stats.states, stats.transitions, 0, 0, 0, request.memory, 0, stats.total)
+            self._on_progress(replace(progress, left_out=frozenset(result.left_out), is_promising=True))
+        result = self._with_temporal_results(exploration, result)
+        assert result.figures is not None
+        return replace(result, figures=replace(result.figures, total=request.deadline.elapsed))
+
+    def _on_progress(self, progress: Progress) -> None:
+        if self._request.on_progress is not None:
+            activity = f"partial-order reduction, {format_count(progress.transitions)} transitions"
+            self._request.on_progress(replace(progress, activity=progress.activity or activity * self._is_alone))
+
+    def _report(self, verdict: Verdict) -> Verdict:
+        if self._request.on_verdict is not None and verdict.is_final:
+            self._request.on_verdict(verdict)
+        return verdict
+
+    # The transformation
+
+    def _with_reduction(self, system: TransitionSystem) -> TransitionSystem:
+        """Prove which steps are eager. Raise ``Unsupported`` if none is."""
+        proved, open_links = system, frozenset[int]()
+        if self._has_open_links:
+            try:
+                subject = subject_of(self._request.model, self._states, {}, True, None)
+            except ModelMistake:  # an unbounded length does not fit into a type
+                raise Unsupported(COUNTING_UNSUPPORTED) from None
+            proved, open_links = subject.system, subject.open_links
+        visible, observed = self._questions(proved)
+        if isinstance(proved.terms, OpenLinkTerms) and proved.terms.is_indexed:
+            raise Unsupported(COUNTING_UNSUPPORTED)
+        reduction = find_reduction(proved, visible, observed, open_links, self._request.memory)
+        # The search may have fewer steps and more constants than the proof.
+        indices = {(instance.rule, instance.arguments): k for k, instance in enumerate(system.instances)}
+
+        def is_stored(condition: Condition) -> bool:
+            return all(decision.cell not in system.constants for decision in condition)
+
+        eager = {
+            indices[key]: condition
+            for k, condition in reduction.eager.items()
+            if (key := (proved.instances[k].rule, proved.instances[k].arguments)) in indices and is_stored(condition)
+        }
+        resets = [
+            (condition, {cell: value for cell, value in values.items() if cell not in system.constants})
+            for condition, values in reduction.resets
+            if is_stored(condition)
+        ]
+        if not eager and not resets:
+            raise Unsupported("no step commutes with all others")
+        self._hides_full_link = not open_links.issuperset(links_of(proved))
+        return replace(system, reduction=Reduction(eager, resets))
+
+    def _questions(self, system: TransitionSystem) -> tuple[list[Expr], list[Expr]]:
+        """Return the conditions that an eager step must not make false, and all that is asked of a state."""
+        formulas, visible = StateFormulas(system), list[Expr]()
+        for prop, predicate in zip(self._states, system.predicates, strict=True):
+            if prop.scope is Scope.ALWAYS:
+                visible.append(formulas.terms.or_(predicate.error, formulas.terms.not_(predicate.value)))
+        for temporal, formula in self._request.selection.temporal:
+            from conclave.checking.verdicts.temporal import formula_errors
+            from conclave.counterexamples.dead_end import premise_of
+
+            with formula_errors(temporal):
+                parts = [part for part in (formula, temporal.witness(system.model)) if part is not None]
+                parts = [resolve_atoms(system.model, part) for part in parts]
+            for atom in (atom for part in parts for atom in atoms_of(part).values()):
+                formulas.value(to_nnf(atom))
+            if (premise := premise_of(parts[0])) is not None:
+                visible.append(formulas.value(to_nnf(premise)))
+        predicates = [*system.predicates, *formulas.predicates.values()]
+        errors = [predicate.error for predicate in predicates]
+        return [*visible, *errors], [*errors, *(predicate.value for predicate in predicates)]
+
+    # Verdicts
+
+    def _builder(self, exploration: Exploration) -> VerdictBuilder:
+        search, system = exploration.search, exploration.system
+        stored = search.representatives or search.states
+        details = ["with partial-order reduction" + " and symmetry" * exploration.is_reduced, "counting stored states"]
+        details += ["for links of any capacity"] * self._hides_full_link
+        coverage = Method.EXHAUSTIVE if exploration.is_complete else Method.PARTIAL
+        extent = Extent(coverage, stored, details=tuple(details))
+        return VerdictBuilder(POR, system.model, extent, finds_shortest=False, horizon=" and ".join(system.horizon))
+
+    def _violation(self, exploration: Exploration, k: int | None) -> Verdict:
+        """Return the shortened counterexample of the k-th state property, or for None that of the model error."""
+        from conclave.search.eager_runs import with_eager_steps
+        from conclave.search.shrinking import replay_labels, shrink
+
+        search, native, builder = exploration.search, exploration.native, self._builder(exploration)
+        prop = NO_MODEL_ERROR if k is None else self._states[k]
+        states, labels = search.path(search.error_state if k is None else search.first_violation[k])
+        cells = [native.layout.unpack(state) for state in states]
+        labels = shrink(native, self._states, prop, states[0], with_eager_steps(native, cells, labels)[1])
+        trace = replay_labels(native.system, native.system.decode(cells[0]), labels, k is None)
+        if trace.fault is not None:
+            return builder.model_error(prop, trace.fault, trace)
+        return confirm_violation(builder, prop, trace)
+
+    def _state_results(self, exploration: Exploration) -> Run:
+        from conclave.audit.by_coverage import audit_search
+        from conclave.audit.random_runs import RandomRunAudit
+        from conclave.checking.verdicts.states import (
+            inapplicable_properties,
+            search_statistics,
+            stop_reason,
+            vacuity_reason,
+        )
+
+        request, search, builder = self._request, exploration.search, self._builder(exploration)
+        stopped, left_out = stop_reason(exploration), inapplicable_properties(self._states, exploration.system)
+        if stopped is None:
+            audit_search(exploration)
+        verdicts = []
+        if search.status is SearchStatus.MODEL_ERROR:
+            verdicts.append(self._violation(exploration, None))
+        elif stopped or (self._hides_full_link and request.selection.errors):
+            verdicts.append(builder.unknown(NO_MODEL_ERROR, stopped or _FULL_LINK))
+        elif not self._hides_full_link:
+            verdicts.append(builder.build(NO_MODEL_ERROR, Outcome.HOLDS))
+        for prop in (prop for prop in request.selection.states if prop.name not in left_out):
+            k = self._states.index(prop) if prop in self._states else None
+            if k is not None and search.first_violation[k] >= 0:
+                verdicts.append(self._violation(exploration, k))
+            elif stopped:
+                verdicts.append(builder.unknown(prop, stopped))
+            elif k is None or (prop.is_witness and builder.horizon):
+                verdicts.append(builder.unknown(prop, left_to_explorer("the reduction does not decide this property")))
+            else:
+                verdicts.append(builder.build(prop, Outcome.HOLDS, vacuous=vacuity_reason(exploration, k, prop)))
+        if stopped is None:  # the proof also rests on compiled steps in states that the search skips
+            proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS and not v.has_witness]
+            RandomRunAudit(exploration.system, self._states).confirm(proved, exploration.seconds)
+        figures = replace(search_statistics(exploration), states=search.representatives or search.states)
+        return Run(
+            exploration.model,
+            request.name,
+            shown_parameters(exploration.model),
+            tuple(map(self._report, verdicts)),
+            figures,
+            notes=tuple(_reset_notes(exploration.system)),
+            interrupted=exploration.interrupted,
+            left_out={**left_out, **request.selection.left_out},
+        )
+
+    def _with_temporal_results(self, exploration: Exploration, result: Run) -> Run:
+        from conclave.checking.verdicts.states import stop_reason
+
+        request, builder = self._request, self._builder(exploration)
+        temporal, stopped, verdicts = request.selection.temporal, stop_reason(exploration), dict[str, Verdict]()
+        if temporal and stopped is None:
+            from conclave.checking.verdicts.reduced_temporal import temporal_verdicts
+
+            try:
+                with interruptible(request.deadline):
+                    for verdict in temporal_verdicts(exploration, builder):
+                        verdicts[verdict.property] = self._report(verdict)
+            except GaveUp as problem:
+                cancel_alarm()
+                stopped = stopped_by(problem, request.deadline)
+        stopped = stopped or left_to_explorer("the states of the reduced search do not decide this property")
+        ordered = (verdicts[p.name] if p.name in verdicts else builder.unknown(p, stopped) for p, _ in temporal)
+        is_interrupted = result.interrupted or stopped.cause is Cause.INTERRUPT
+        return replace(result, verdicts=(*result.verdicts, *ordered), interrupted=is_interrupted)
+
+
+def _reset_notes(system: TransitionSystem) -> Iterator[str]:
+    assert system.reduction is not None
+    cells = sorted(cell for _, values in system.reduction.resets for cell in values)
+    if cells:
+        names = ", ".join(dict.fromkeys(system.cells[cell].variable for cell in cells))
+        yield f"the search forgets these variables where they are never read again: {names}"

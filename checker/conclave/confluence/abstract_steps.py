@@ -1,0 +1,307 @@
+"""Steps and predicates as BDDs, in an abstraction that holds for FIFO links of any length.
+
+A step may test whether a link is empty, read its head, and ask whether ``any`` message on it has some fixed property.
+It may drop the head, clear the link, and append to it. Whatever else it reads of a queue is *opaque*: a free variable,
+which stays the same only while no step writes that queue. Whatever else it writes is *scrambled*.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from itertools import zip_longest
+from typing import Any, NamedTuple, cast
+
+from oxidd.bcdd import BCDDFunction as Bdd
+
+from conclave.bdd.bit_vectors import BitVector
+from conclave.bdd.encoding import spine
+from conclave.bdd.queues import COUNTING_UNSUPPORTED, UNBOUNDED, match_slot
+from conclave.bdd.variables import Unsupported
+from conclave.compiler.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
+from conclave.compiler.system import Instance, Normalizer
+from conclave.confluence.variables import Variables, written_cells
+from conclave.language.types import ScalarLeaf
+
+
+class Slot(NamedTuple):
+    """A message that is appended if ``is_used``. Its bits are zero otherwise."""
+
+    is_used: Bdd
+    bits: Sequence[Bdd]
+
+
+class LinkEffect(NamedTuple):
+    """What a step does to a link: it clears it or drops its head, and then appends. Used slots come first."""
+
+    clears: Bdd
+    pops: Bdd
+    appends: Sequence[Slot]
+
+
+@dataclass(eq=False)
+class AbstractStep:
+    """A rule instance as functions of the state before it.
+
+    succeeds: it is enabled and has no model error, apart from a full link.
+    fails: it has such a model error.
+    scalars: the new bits of each scalar cell that it writes.
+    frozen: the queues that it scrambles, and the cells on which their new contents depend.
+    reads: the cells that it looks at. A link to which it only appends is not among them.
+    after: the new value of each variable that it changes.
+    """
+
+    succeeds: Bdd
+    fails: Bdd
+    scalars: Mapping[int, Sequence[Bdd]]
+    links: Mapping[int, LinkEffect]
+    reads: frozenset[int]
+    writes: frozenset[int]
+    frozen: frozenset[int] = frozenset()
+    after: Mapping[int, Bdd] = field(default_factory=dict)
+
+
+class _Quantifier(NamedTuple):
+    """Whether any message of a link satisfies ``test``, a function of the head; and whether a later one does."""
+
+    link: int
+    test: Bdd
+    anywhere: Bdd
+    behind_head: Bdd
+
+
+def appended(slots: Sequence[Slot], message: Slot) -> list[Slot]:
+    """Return the slots with ``message`` in the first free one, if it is used itself."""
+    false = message.is_used & ~message.is_used
+    result, is_next = [], message.is_used
+    for is_used, bits in [*slots, Slot(false, [false] * len(message.bits))]:
+        lands = is_next & ~is_used
+        result.append(Slot(is_used | lands, [lands.ite(new, old) for new, old in zip(message.bits, bits, strict=True)]))
+        is_next &= is_used
+    return result if result[-1].is_used.satisfiable() else result[:-1]
+
+
+def side_by_side(first: Sequence[Slot], second: Sequence[Slot], false: Bdd) -> Iterator[tuple[Slot, Slot]]:
+    """Pair the slots of two lists, the shorter one padded with free slots."""
+    width = len([*first, *second][0].bits) if first or second else 0
+    return zip_longest(first, second, fillvalue=Slot(false, [false] * width))
+
+
+class Abstraction:
+    """Translates expressions and steps. Call ``after`` only after everything has been translated.
+
+    open_links: the links without a capacity. Their expressions have too few slots to be opaque.
+    """
+
+    def __init__(self, variables: Variables, open_links: Container[int]) -> None:
+        self.variables, self._open_links = variables, open_links
+        self._values: dict[Expr, Any] = {}
+        self._quantifiers: dict[tuple[int, Bdd], _Quantifier] = {}
+        self._opaque: list[tuple[frozenset[int], Sequence[Bdd]]] = []
+        """The cells that each opaque value depends on, and its bits."""
+
+    # Expressions
+
+    def truth(self, expr: Expr) -> Bdd:
+        value: Bdd = self._value(expr, self._values)
+        return value
+
+    def is_in_range(self, cell: int) -> Bdd:
+        """Return that the bits of a scalar stand for one of its values."""
+        leaf, number = self.variables.system.cells[cell].leaf, self.variables.number(cell)
+        assert isinstance(leaf, ScalarLeaf)
+        at_most = self.variables.true
+        for k, bit in enumerate(number.bits):
+            at_most = ~bit | at_most if leaf.high - leaf.low >> k & 1 else ~bit & at_most
+        return at_most
+
+    def _bits(self, expr: Expr, low: int, width: int, values: dict[Expr, Any]) -> Sequence[Bdd]:
+        value = self._value(expr, values)
+        return [value][:width] if isinstance(value, Bdd) else self.variables.arithmetic.rebased(value, low, width)
+
+    def _value(self, expr: Expr, values: dict[Expr, Any]) -> Any:
+        if expr not in values:
+            self.variables.check_effort()
+            values[expr] = self._translate(expr, values)
+        return values[expr]
+
+    def _translate(self, expr: Expr, values: dict[Expr, Any]) -> Bdd | BitVector:
+        variables, args = self.variables, expr.args
+        if expr.op is Op.CELL:
+            return variables.of(expr.data)[0] if expr.kind is Sort.BOOL else variables.number(expr.data)
+        if expr.op in (Op.EQ, Op.LT, Op.LE) and {arg.op for arg in args} == {Op.LENGTH, Op.CONST}:
+            return self._length_compared(expr)
+        if expr.op is Op.ITEM and args[1].high == 0 and (link := cell_of(args[0])) in variables.links:
+            return variables.number(link)
+        if expr.op in (Op.ITEM, Op.LENGTH):
+            if expr.high == UNBOUNDED or any(cell in self._open_links for cell in cells_in(args[:1])):
+                raise Unsupported(COUNTING_UNSUPPORTED)
+            return BitVector(tuple(self._new_opaque(expr, expr.high.bit_length())), 0)
+        quantified = self._quantified(expr) if expr.op in (Op.AND, Op.OR) else {}
+        return variables.arithmetic.apply(
+            expr, [quantified[arg] if arg in quantified else self._value(arg, values) for arg in args]
+        )
+
+    def _length_compared(self, expr: Expr) -> Bdd:
+        left, right = expr.args
+        length, constant = (right, left) if left.is_const else (left, right)
+        link = self.variables.links.get(cell_of(length.args[0]))  # type: ignore[arg-type]
+        if link is None or constant.data != 0:
+            return self._new_opaque(expr, 1)[0]
+        assert expr.op is not (Op.LE if left.is_const else Op.LT), "such a comparison with 0 is constant"
+        return link.has_head if expr.op is Op.LT else ~link.has_head
+
+    @property
+    def opaque_cells(self) -> set[int]:
+        """The cells on which some opaque value depends."""
+        return {cell for cells, _ in self._opaque for cell in cells}
+
+    def _new_opaque(self, expr: Expr, width: int) -> Sequence[Bdd]:
+        self._opaque.append((cells_in([expr]), self.variables.fresh(width)))
+        return self._opaque[-1][1]
+
+    def _quantified(self, junction: Expr) -> dict[Expr, Bdd]:
+        """Return values for those operands that together are ``any`` or ``all`` over the slots of a link."""
+        variables, is_any = self.variables, junction.op is Op.OR
+        groups: dict[tuple[Expr, Bdd], dict[int, Expr]] = {}
+        for operand in junction.args:
+            used, item = slot = match_slot(operand, is_any) or (operand, operand)
+            if item.op is not Op.ITEM or (link := cell_of(item.args[0])) not in variables.links:
+                continue
+            if all(cell_of(part) is None for part in postorder([operand], slot)):
+                known = {used: variables.true if is_any else variables.false, item: variables.number(link)}
+                test = self._value(operand, known)
+                groups.setdefault((item.args[0], test if is_any else ~test), {})[item.args[1].data] = operand
+        values = dict[Expr, Bdd]()
+        for (queue, test), operands in groups.items():
+            if len(operands) == Terms.shape(queue)[1]:
+                if (key := (queue.data[0], test)) not in self._quantifiers:
+                    self._quantifiers[key] = _Quantifier(*key, *variables.fresh(2, key[0]))
+                anywhere = self._quantifiers[key].anywhere
+                values |= dict.fromkeys(operands.values(), anywhere if is_any else ~anywhere)
+        return values
+
+    # Steps
+
+    def step(self, instance: Instance) -> AbstractStep:
+        """Translate a step, without the normalization of counters that follows it."""
+        variables = self.variables
+        updates = written_cells(instance)
+        checks = [check for check in instance.checks if not self._is_about_link(check.capacity_of)]
+        fails = variables.false
+        for check in checks:
+            fails |= self.truth(check.path) & self.truth(check.guard) & ~self.truth(check.holds)
+        links, frozen = {}, set[int]()
+        for cell, update in updates.items():
+            if update.kind is Sort.FIFO:
+                scrambles: list[Expr] = []
+                if cell in variables.links:
+                    links[cell] = self._effect(cell, update, scrambles)
+                if scrambles or cell not in variables.links:
+                    frozen |= {cell, *cells_in([update])}
+        queues = (part for update in updates.values() if update.kind is Sort.FIFO for part in spine(update))
+        parts = [*updates.values(), *(arg for queue in queues for arg in queue.args)]
+        parts += [instance.guard, *(part for check in checks for part in (check.path, check.guard, check.holds))]
+        read = [part for part in parts if part.kind is not Sort.FIFO]
+        scalars = self._scalars(updates, self._values)
+        succeeds = self.truth(instance.guard) & ~fails
+        return AbstractStep(succeeds, fails, scalars, links, cells_in(read), frozenset(updates), frozenset(frozen))
+
+    def _is_about_link(self, queue: Expr | None) -> bool:
+        return queue is not None and any(cell_of(part) in self.variables.links for part in spine(queue))
+
+    def _scalars(self, updates: Mapping[int, Expr], values: dict[Expr, Any]) -> dict[int, Sequence[Bdd]]:
+        if not updates.keys() <= set(self.variables.system.variable_cells):
+            raise Unsupported("a counter is 0 in every state")
+        numbers = {
+            cell: self.variables.number(cell) for cell, update in updates.items() if update.kind is not Sort.FIFO
+        }
+        return {cell: self._bits(updates[cell], old.low, len(old.bits), values) for cell, old in numbers.items()}
+
+    def _effect(self, link: int, queue: Expr, scrambles: list[Expr]) -> LinkEffect:
+        """Translate the new contents of a link. Of a scrambled one, only the appended messages are right."""
+        variables, effects = self.variables, dict[Expr, LinkEffect]()
+        true, false = variables.true, variables.false
+        for part in sorted(spine(queue), key=lambda part: part.number):  # arguments come first
+            if part.op is Op.ITE:
+                condition, (then, otherwise) = self.truth(part.args[0]), (effects[arg] for arg in part.args[1:])
+                slots = [
+                    Slot(condition.ite(x.is_used, y.is_used), list(map(condition.ite, x.bits, y.bits)))
+                    for x, y in side_by_side(then.appends, otherwise.appends, false)
+                ]
+                clears, pops = condition.ite(then.clears, otherwise.clears), condition.ite(then.pops, otherwise.pops)
+                effects[part] = LinkEffect(clears, pops, [slot for slot in slots if slot.is_used.satisfiable()])
+            elif part.op in (Op.PUSH, Op.PREPEND):
+                message = Slot(true, self._bits(part.args[1], 0, len(variables.bits[link]), self._values))
+                before = effects[part.args[0]]
+                effects[part] = before._replace(appends=appended(before.appends, message))
+            elif part.op is Op.POP:
+                effects[part] = effects[part.args[0]]._replace(pops=variables.links[link].has_head)
+            elif part.op is Op.FIFO_EMPTY or cell_of(part) == link:
+                effects[part] = LinkEffect(true if part.op is Op.FIFO_EMPTY else false, false, [])
+            else:
+                raise Unsupported("a step moves messages from one link to another")
+            if part.op is Op.PREPEND or (part.op is Op.POP and part.args[0].op is not Op.FIFO_CELL):
+                scrambles.append(part)
+        return effects[queue]
+
+    def shifts(self, normalizer: Normalizer) -> Iterator[AbstractStep]:
+        """Yield steps of which every normalization of counters consists: lower no kind, or one kind by 1.
+
+        Such a step seems to append the new head to each link, which puts it in the link's alphabet.
+        """
+        variables = self.variables
+        if any(update.kind is Sort.FIFO for update in normalizer.updates.values()):
+            raise Unsupported("a queue other than a link holds counters")
+        updates = {cell: update for cell, update in normalizer.updates.items() if cell in variables.bits}
+
+        def is_positive(minima: Sequence[Expr], kind: int, values: dict[Expr, Any]) -> Bdd:
+            if kind < 0:
+                return variables.true
+            bits = self._bits(minima[kind], 0, minima[kind].high.bit_length(), values)
+            return ~variables.conjunction(~bit for bit in bits)
+
+        for kind in range(-1, len(normalizer.shifts)):
+            amounts = {shift: BitVector((), int(k == kind)) for k, shift in enumerate(normalizer.shifts)}
+            links = {}
+            for network in normalizer.links:
+                for link in (queue.data[0] for queue in network.queues):
+                    values = {**amounts, network.message: variables.number(link)}
+                    is_used = variables.links[link].has_head & is_positive(network.minima, kind, values)
+                    bits = self._bits(network.shifted, 0, len(variables.bits[link]), values)
+                    links[link] = LinkEffect(variables.false, variables.false, [Slot(is_used, bits)])
+            scalars, succeeds = self._scalars(updates, {**amounts}), is_positive(normalizer.minima, kind, {})
+            reads = cells_in([*normalizer.minima, *updates.values()]) & variables.bits.keys()
+            yield AbstractStep(succeeds, variables.false, scalars, links, frozenset(reads), frozenset())
+
+    def after(self, step: AbstractStep) -> dict[int, Bdd]:
+        """Return what each variable is after a step. It is right for the links that the step does not scramble."""
+        variables, pairs = self.variables, list[tuple[Bdd, Bdd]]()
+        for cell, bits in step.scalars.items():
+            pairs += zip(variables.of(cell), bits, strict=True)
+        for cell, effect in step.links.items():
+            link = variables.links[cell]
+            keeps_some = ~effect.clears & effect.pops.ite(link.has_second, link.has_head)
+            sent = effect.appends[0] if effect.appends else Slot(variables.false, link.head)
+            pairs.append((link.has_head, keeps_some | sent.is_used))
+            for head, second, new in zip(link.head, link.second, sent.bits, strict=True):
+                pairs.append((head, keeps_some.ite(effect.pops.ite(second, head), new)))
+        for link_cell, test, anywhere, behind_head in self._quantifiers.values():
+            if (effect_on := step.links.get(link_cell)) is not None:
+                value = ~effect_on.clears & effect_on.pops.ite(behind_head, anywhere)
+                for is_used, bits in effect_on.appends:
+                    value |= is_used & test.substitute(variables.assignment({link_cell: bits}))
+                pairs.append((anywhere, value))
+        for cells, old in self._opaque:
+            if cells & step.writes:
+                pairs += zip(old, variables.fresh(len(old)), strict=True)
+        return {cast(int, variable.node_var()): value for variable, value in pairs}
+
+    def link_axioms(self, cell: int, alphabet: Bdd) -> Bdd:
+        """Return what holds of the variables of a link whose messages, written as its head, satisfy ``alphabet``."""
+        link = self.variables.links[cell]
+        axioms = link.has_head.imp(alphabet)
+        for link_cell, test, anywhere, behind_head in self._quantifiers.values():
+            if link_cell == cell:
+                axioms &= anywhere.equiv(link.has_head & (test | behind_head))
+        return axioms

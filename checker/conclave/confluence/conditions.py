@@ -1,0 +1,231 @@
+"""Confluence reduction: proves for each step in which local states a search may take it at once.
+
+A step *a* is *eager* in a state if it is enabled there and its *condition* holds. The search takes eager steps as long
+as there are any, and stores only the state at the end, from which it takes all steps. A condition depends on the state
+of the step's process, on the message that it receives, and on little else. It is the greatest one for which the
+following hold in every state t that satisfies ``invariant.py`` and in which *a* is eager:
+
+1. *Confluence.* For every other step b that is enabled in t, b is enabled in a(t), and either b(a(t)) = b(t), as when a
+   crash wipes out all that *a* did; or *a* is eager in b(t), and b(a(t)) = a(b(t)). It also suffices that b is a model
+   error in a(t).
+2. *Visibility.* If t violates an invariant, so does a(t); if a step or predicate is a model error in t, it is in a(t).
+3. *a* is fair and no fault, so that no run ends where it is enabled.
+
+Say that r *covers* t if eager steps lead from t to r. Let the stored state r cover t, and let b lead from t to u. Move
+b along the eager steps, by (1). Either it is one of them, and r covers u by a shorter path; or b(r) covers u, and so
+does the stored state that follows. So every reachable state is covered by a stored one, or the search meets a model
+error. (J. F. Groote, J. van de Pol, *State Space Reduction Using Partial τ-Confluence*, MFCS 2000; S. Blom, J. van de
+Pol, *State Space Reduction by Proving Confluence*, CAV 2002.) What follows from that:
+
+* *Invariants, witnesses and properties of steps* are all invariants to an engine. By (2), a stored state violates one
+  if any state does.
+* *Quiescent and terminal states*, and all in which a run may end, have no eager step by (3), so they are stored.
+* *Cycles of eager steps* do no harm. The argument needs no normal form, so the search may stop and store at any point.
+* *Fairness.* An infinite run is mirrored by an infinite path of stored states, but not by a fair one. Temporal
+  properties are therefore proved only if the stored graph has no cycle, from the states in which runs end.
+* *Full links.* Eager receiving hides an overflow. The proof is for links of any length, so if the search meets no
+  overflow, it covers the model without capacities, which has all runs of the given one. Whether a declared capacity
+  suffices stays open. Overflows of all other sizes are model errors, and are found by (2).
+* *The horizon.* A step that a bound cuts off is disabled, so all runs within the bounds are covered. The search may
+  miss that a bound is reached, so its scope names all bounds.
+* *Counters* are normalized after each step, which enables no fewer steps and changes no result. (1) is proved without
+  that, and a condition must stay true under normalization.
+* *Dead variables* (``dead_variables.py``) are reset, and states that differ only in them count as equal in (1).
+* *Timers* need nothing: the guard of a tick says that no urgent step is enabled.
+* *Symmetry.* The images of eager steps under a symmetry satisfy (1) to (3) as well, and so does the union of all.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
+from functools import reduce
+from itertools import groupby
+from operator import and_
+from typing import NamedTuple
+
+from oxidd.bcdd import BCDDFunction as Bdd
+from oxidd.bcdd import BCDDSubstitution
+
+from conclave.bdd.diagrams import AND
+from conclave.compiler.expr import Expr, cells_in
+from conclave.compiler.system import Instance, Reduction, TransitionSystem
+from conclave.confluence.abstract_steps import Abstraction, AbstractStep, LinkEffect, Slot, appended, side_by_side
+from conclave.confluence.dead_variables import dead_cells, reset_step
+from conclave.confluence.invariant import LocalInvariant
+from conclave.confluence.variables import SHARED, Variables, process_of
+from conclave.runs.horizon import HORIZONS
+
+
+def find_reduction(
+    system: TransitionSystem,
+    visible: Sequence[Expr],
+    observed: Sequence[Expr],
+    open_links: Collection[int],
+    memory: int,
+) -> Reduction:
+    """Return the eager steps and the dead cells of a system. Any subset of the eager steps may be used.
+
+    visible: the conditions that an eager step must not make false.
+    observed: all that the properties ask of a state.
+    open_links: the links without a capacity, for which ``system`` must be compiled as in ``bdd/subject.py``.
+
+    Raises ``Unsupported``, and ``MemoryError`` if the BDDs grow too large.
+    """
+    instances = [instance for instance in system.instances if system.rules[instance.rule] not in HORIZONS]
+    prover = ConfluenceProver(system, instances, visible, observed, open_links, memory)
+    conditions: dict[int, Bdd] = {}
+    for _, steps in groupby(filter(prover.may_be_eager, range(len(instances))), lambda k: instances[k].rule):
+        with suppress(MemoryError):  # a rule is reduced for all nodes or for none, which keeps the symmetry
+            conditions |= {k: prover.condition(k) for k in steps}
+    resets = defaultdict[Bdd, dict[int, int]](dict)
+    for cell, (states, value) in prover.dead.items():
+        resets[states][cell] = value
+    decisions = prover.variables.decisions
+    eager = {k: decisions(condition) for k, condition in conditions.items() if condition.satisfiable()}
+    return Reduction(eager, [(decisions(states), values) for states, values in resets.items()])
+
+
+class _Sequence(NamedTuple):
+    """Two steps in a row. It ``succeeds`` if the second one does, and drops only a head that was there at first."""
+
+    succeeds: Bdd
+    scalars: Mapping[int, Sequence[Bdd]]
+    links: Mapping[int, LinkEffect]
+
+
+class ConfluenceProver:
+    """Computes the conditions of the steps of one system."""
+
+    def __init__(
+        self,
+        system: TransitionSystem,
+        instances: Sequence[Instance],
+        visible: Sequence[Expr],
+        observed: Sequence[Expr],
+        open_links: Collection[int],
+        memory: int,
+    ) -> None:
+        self._system, self._instances = system, instances
+        self.variables = variables = Variables(system, instances, memory)
+        abstraction = Abstraction(variables, open_links)
+        self._steps = [abstraction.step(instance) for instance in instances]
+        self._shifts = [] if system.normalizer is None else list(abstraction.shifts(system.normalizer()))
+        self._visible = [(abstraction.truth(expr), cells_in([expr])) for expr in visible if not expr.is_const]
+        asked = [*observed, *(step.condition for step in system.cut_off)]
+        questions = [(abstraction.truth(expr), cells_in([expr])) for expr in asked if not expr.is_const]
+        for step in self._steps:
+            step.after = abstraction.after(step)
+        self.dead = dead_cells(variables, [*self._steps, *self._shifts], questions, abstraction.opaque_cells)
+        resets = [reset_step(variables, cell, dead) for cell, dead in self.dead.items()]
+        self._invariant = LocalInvariant(abstraction, [*self._steps, *resets], self._shifts)
+        self._sequences: dict[tuple[AbstractStep, AbstractStep], _Sequence] = {}
+        self._no_effect = LinkEffect(variables.false, variables.false, [])
+        self._local_cells = {process: set(cells) for process, cells in variables.scalars.items()}
+        for instance, step in zip(instances, self._steps, strict=True):
+            scalars = step.reads & variables.bits.keys() - variables.links.keys()
+            self._local_cells.setdefault(process_of(system, instance), set()).update(scalars)
+
+    def may_be_eager(self, k: int) -> bool:
+        """Return whether a step is of a kind that can be eager. The slots of an unordered link keep changing places."""
+        instance = self._instances[k]
+        return self._system.rules[instance.rule].is_fair and instance.message_code is None and not self._steps[k].frozen
+
+    def condition(self, k: int) -> Bdd:
+        """Return the condition of the k-th step."""
+        variables, instance, step = self.variables, self._instances[k], self._steps[k]
+        variables.begin_task()
+        link = self._system.block_of(instance.label).queue
+        key = {*self._local_cells[process_of(self._system, instance)], *variables.scalars[SHARED]}
+        key |= {link} & variables.links.keys()  # type: ignore[arg-type]
+        hidden = variables.all_but(bit for cell in key for bit in variables.of(cell))
+        enabled = self._invariant.about(key | step.reads) & step.succeeds
+        condition, after = enabled.exists(hidden), self._after(step, step)
+        for holds, cells in self._visible:
+            if cells & step.writes:
+                hides = step.succeeds & holds & ~holds.substitute(after)
+                condition &= ~hides.apply_exists(AND, self._invariant.about(key | step.reads | cells), hidden)
+        must_stay = [self._after_shift(shift, link, enabled) for shift in self._shifts]
+        for other in self._steps:
+            interferes = other.writes & (key | step.reads | step.writes) or step.writes & (other.reads | other.frozen)
+            if other is not step and interferes and condition.satisfiable():
+                variables.check_effort()
+                states = self._invariant.about(key | step.reads | other.reads) & condition & step.succeeds
+                conflict, diamond = self._compare(step, other, states)
+                condition &= ~conflict.exists(hidden)
+                if other.writes & key and diamond.satisfiable():
+                    must_stay.append((diamond, self._after(other, step)))
+        return variables.greatest_stable(condition, must_stay, hidden)
+
+    def _after(self, first: AbstractStep, second: AbstractStep) -> BCDDSubstitution:
+        """Return the substitution that applies the first step, right for the states in which the second succeeds.
+
+        It uses that the links from which the second receives are not empty: sending then leaves their heads alone.
+        """
+        links = self.variables.links
+        heads = [links[c].has_head for c in second.links if second.succeeds.imp(links[c].has_head).valid()]
+        cube = self.variables.conjunction(heads)
+        return Bdd.make_substitution((bit, value.apply_exists(AND, cube, cube)) for bit, value in first.after.items())
+
+    def _after_shift(self, shift: AbstractStep, link: int | None, enabled: Bdd) -> tuple[Bdd, BCDDSubstitution]:
+        """Return the states in which counters can be lowered, and what that does to the variables of a condition."""
+        states, new_bits = enabled & shift.succeeds, dict(shift.scalars)
+        if link is not None and link in shift.links:
+            is_possible, new_bits[link] = shift.links[link].appends[0]
+            states &= is_possible
+        return states, self.variables.assignment(new_bits)
+
+    def _compare(self, step: AbstractStep, other: AbstractStep, states: Bdd) -> tuple[Bdd, Bdd]:
+        """Return the ``states`` in which ``other`` conflicts with ``step``, and those after which it must be eager."""
+        variables = self.variables
+        fails_later = other.fails.substitute(self._after(step, step))
+        hides_error = states & (other.fails & ~fails_later)
+        both = states & (other.succeeds & ~fails_later)
+        if other.frozen & step.writes or other.frozen & other.writes & step.reads or not both.satisfiable():
+            return hides_error | both, variables.false
+        eager_first, eager_last = self._sequence(step, other), self._sequence(other, step)
+
+        def agreeing(result: _Sequence | AbstractStep, care: Bdd) -> Bdd:
+            """Return the states of ``care`` in which ``result`` is that of the eager step first, but for dead cells."""
+            for cell, effect in eager_first.links.items():
+                care &= self._is_same(cell, effect, result.links.get(cell, self._no_effect))
+            state = dict(eager_first.scalars)  # it turns into the other result, cell by cell
+            for cell, bits in eager_first.scalars.items():
+                other_bits = result.scalars.get(cell) or variables.of(cell)
+                is_same = reduce(and_, map(Bdd.equiv, bits, other_bits), care)
+                if cell in self.dead and is_same != care:
+                    is_same |= care & self.dead[cell].states.substitute(variables.assignment(state))
+                    state[cell] = other_bits
+                care = is_same
+            return care
+
+        absorbs = agreeing(other, both & eager_first.succeeds)
+        commutes = agreeing(eager_last, both & ~absorbs & eager_first.succeeds & eager_last.succeeds)
+        return hides_error | (both & ~absorbs & ~commutes), commutes
+
+    def _sequence(self, first: AbstractStep, second: AbstractStep) -> _Sequence:
+        """Compose two steps, for the states in which each succeeds. This is the costly part, and is needed twice."""
+        if (first, second) in self._sequences:
+            return self._sequences.pop((first, second))
+        after, links = self._after(first, second), {}
+        succeeds = second.succeeds.substitute(after)
+        scalars = {cell: [bit.substitute(after) for bit in bits] for cell, bits in second.scalars.items()}
+        for cell in first.links.keys() | second.links.keys():
+            early, late = (step.links.get(cell, self._no_effect) for step in (first, second))
+            clears, pops = late.clears.substitute(after), late.pops.substitute(after)
+            slots = [Slot(is_used & ~clears, [bit & ~clears for bit in bits]) for is_used, bits in early.appends]
+            for is_used, bits in late.appends:
+                slots = appended(slots, Slot(is_used.substitute(after), [bit.substitute(after) for bit in bits]))
+            links[cell] = LinkEffect(early.clears | clears, early.pops | pops, slots)
+            succeeds &= pops.imp(self.variables.links[cell].has_head & ~early.clears & ~early.pops)
+        sequence = self._sequences[first, second] = _Sequence(succeeds, {**first.scalars, **scalars}, links)
+        return sequence
+
+    def _is_same(self, cell: int, first: LinkEffect, second: LinkEffect) -> Bdd:
+        """Return when two effects leave the same messages on a link."""
+        keeps_same = first.clears.equiv(second.clears) & (first.clears | first.pops.equiv(second.pops))
+        same = keeps_same | ~self.variables.links[cell].has_head
+        for x, y in side_by_side(first.appends, second.appends, self.variables.false):
+            same &= x.is_used.equiv(y.is_used) & self.variables.conjunction(map(Bdd.equiv, x.bits, y.bits))
+        return same

@@ -1,0 +1,120 @@
+"""An invariant for the confluence proof: the possible local states of each process, and the alphabet of each link.
+
+This is thread-modular reachability (C. Flanagan, S. Qadeer, *Thread-Modular Model Checking*, SPIN 2003): the least sets
+that are closed under all steps if any local states and messages may occur together.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from functools import reduce
+from operator import or_
+from typing import Any, NamedTuple
+
+from oxidd.bcdd import BCDDFunction as Bdd
+
+from conclave.bdd.diagrams import AND
+from conclave.confluence.abstract_steps import Abstraction, AbstractStep
+from conclave.confluence.variables import NEXT
+from conclave.language.initial_values import InitialKind
+
+
+class _Output(NamedTuple):
+    """One result of a step: the local state of a process, or a message on a link.
+
+    relation: equates the ``NEXT`` copies of the ``written`` cells with their new values.
+    hidden: the cube of all variables that are no part of the result.
+    """
+
+    target: tuple[str, int]
+    written: Sequence[int]
+    relation: Bdd
+    hidden: Bdd
+
+
+class LocalInvariant:
+    """The least fixed point for some steps, and for the shifts of counters."""
+
+    def __init__(self, abstraction: Abstraction, steps: Sequence[AbstractStep], shifts: Sequence[AbstractStep]) -> None:
+        self._abstraction, self._variables = abstraction, abstraction.variables
+        steps = [*steps, *(part for shift in shifts for part in self._split(shift))]
+        self._sets = dict(self._initial_sets())
+        self._facts = {part: self._fact(part) for part in self._sets}
+        scalars, owner = self._variables.scalars, self._variables.owner
+        outputs = [list(self._outputs(step)) for step in steps]
+        cells = [{*step.reads, *(c for w in step.scalars for c in scalars[owner[w]])} for step in steps]
+        inputs = list(map(self._parts, cells))
+        todo = dict.fromkeys(range(len(steps)))
+        while todo:
+            self._variables.check_effort()
+            del todo[k := next(iter(todo))]
+            sources = self.about(cells[k]) & steps[k].succeeds
+            for part, written, relation, hidden in outputs[k] if sources.satisfiable() else ():
+                image = self._variables.renamed(sources.apply_exists(AND, relation, hidden), written, NEXT, 0)
+                if (image & ~self._sets[part]).satisfiable():
+                    self._sets[part] |= image
+                    self._facts[part] = self._fact(part)
+                    todo |= dict.fromkeys(j for j, parts in enumerate(inputs) if part in parts)
+
+    def about(self, cells: Iterable[int]) -> Bdd:
+        """Return the part of the invariant that concerns some cells."""
+        variables, cells = self._variables, set(cells)
+        facts = []
+        for part in sorted(self._parts(cells), reverse=True):
+            unused = [cell for cell in variables.scalars[part[1]] if cell not in cells] if part[0] == "process" else []
+            facts.append(self._facts[part].exists(variables.conjunction(b for c in unused for b in variables.of(c))))
+        return variables.conjunction(facts)
+
+    def _split(self, shift: AbstractStep) -> Iterator[AbstractStep]:
+        """Yield what a shift does to each process and each link, since all together are too large."""
+        for cells in self._variables.scalars.values():
+            scalars = {cell: shift.scalars[cell] for cell in cells if cell in shift.scalars}
+            yield replace(shift, scalars=scalars, links={}, reads=frozenset())
+        for link, effect in shift.links.items():
+            yield replace(shift, scalars={}, links={link: effect}, reads=frozenset({link}))
+
+    def _parts(self, cells: Iterable[int]) -> set[tuple[str, int]]:
+        links, owner = self._variables.links, self._variables.owner
+        return {("link", cell) if cell in links else ("process", owner[cell]) for cell in cells if cell in owner}
+
+    def _fact(self, part: tuple[str, int]) -> Bdd:
+        return self._abstraction.link_axioms(part[1], self._sets[part]) if part[0] == "link" else self._sets[part]
+
+    def _initial_sets(self) -> Iterator[tuple[tuple[str, int], Bdd]]:
+        variables, system = self._variables, self._variables.system
+        listed: dict[int, Sequence[Any]] = {}
+        for name, (value_type, cells) in system.places.items():
+            if (values := system.model.initial_values[name]).kind is InitialKind.LISTED:
+                listed |= dict(zip(cells, zip(*map(value_type.split, values.listed), strict=True), strict=True))
+
+        def one_of(cell: int, values: Iterable[int]) -> Bdd:
+            number = variables.number(cell)
+            cubes = ([b if value - number.low >> k & 1 else ~b for k, b in enumerate(number.bits)] for value in values)
+            return reduce(or_, map(variables.conjunction, cubes), variables.false)
+
+        def possible(cell: int) -> Bdd:
+            return one_of(cell, set(listed[cell])) if cell in listed else self._abstraction.is_in_range(cell)
+
+        for process, scalars in variables.scalars.items():
+            yield ("process", process), variables.conjunction(map(possible, scalars))
+        for link in variables.links:
+            messages = {message for queue in listed.get(link, ()) for message in queue}
+            yield ("link", link), one_of(link, messages) if link in listed else variables.true
+
+    def _outputs(self, step: AbstractStep) -> Iterator[_Output]:
+        variables = self._variables
+
+        def equals(cell: int, bits: Sequence[Bdd]) -> Bdd:
+            return variables.conjunction(map(Bdd.equiv, variables.of(cell, NEXT), bits))
+
+        for process in {variables.owner[cell] for cell in step.scalars}:
+            cells = variables.scalars[process]
+            written = [cell for cell in cells if cell in step.scalars]
+            kept = (bit for cell in cells for bit in variables.of(cell, NEXT if cell in written else 0))
+            relation = variables.conjunction(equals(cell, step.scalars[cell]) for cell in written)
+            yield _Output(("process", process), written, relation, variables.all_but(kept))
+        for link, effect in step.links.items():
+            for is_used, bits in effect.appends:
+                hidden = variables.all_but(variables.of(link, NEXT))
+                yield _Output(("link", link), [link], is_used & equals(link, bits), hidden)

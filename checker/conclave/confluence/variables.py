@@ -1,0 +1,209 @@
+"""The BDD variables of a confluence proof: all scalar cells, and of each FIFO link only its first two messages."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property, reduce
+from operator import and_
+
+from oxidd.bcdd import BCDDFunction as Bdd
+from oxidd.bcdd import BCDDSubstitution
+
+from conclave.base.deadline import check_deadlines
+from conclave.bdd.bit_vectors import Arithmetic, BitVector
+from conclave.bdd.diagrams import AND, BYTES_PER_NODE, new_manager
+from conclave.bdd.encoding import links_of
+from conclave.compiler.expr import Expr, Op, cell_of, cells_in, subterms
+from conclave.compiler.system import Condition, Decision, Instance, TransitionSystem
+from conclave.language.rules import RuleKind
+from conclave.language.types import FifoLeaf
+
+SHARED = -1
+"""The owner of the cells that belong to no single process."""
+
+NEXT, SECOND = 1, 2
+"""Offsets from the variable of a bit to its copy for the next state, and to the same bit of a link's second message."""
+
+NODES_PER_TASK = 3_000_000
+"""BDD nodes that may be made for the invariant, and for the condition of each step: a few seconds of work."""
+
+_FLAGS_PER_LINK = 8
+"""Variables that are set aside beside each link, for what steps ask about its messages."""
+_MAX_GLOBAL_FLAGS = 8
+"""Flags that several processes read, such as who is alive, come first in the order if there are at most so many."""
+
+
+@dataclass(frozen=True)
+class LinkVariables:
+    """The first two messages of a link, and whether it holds them."""
+
+    head: Sequence[Bdd]
+    second: Sequence[Bdd]
+    has_head: Bdd
+    has_second: Bdd
+
+
+def written_cells(instance: Instance) -> Mapping[int, Expr]:
+    """Return the cells that a step writes itself, as opposed to the normalization of counters after it."""
+    return instance.updates if instance.raw_updates is None else instance.raw_updates
+
+
+def process_of(system: TransitionSystem, instance: Instance) -> int:
+    """Return the number of the process that takes a step or suffers a fault, or ``SHARED``."""
+    subject = system.rules[instance.rule].subject
+    if subject is None:
+        return SHARED
+    argument = instance.arguments[subject]
+    return argument.type.index(argument.value)
+
+
+class Variables:
+    """A BDD manager with the variables of a system, ordered by process.
+
+    bits: the variables of each scalar cell and of the head of each link, least significant first.
+    owner: the process to which each of these cells belongs. A link belongs to its receiver.
+    """
+
+    def __init__(self, system: TransitionSystem, instances: Sequence[Instance], memory: int) -> None:
+        self.system, self.manager = system, new_manager(min(2 * NODES_PER_TASK, memory // BYTES_PER_NODE))
+        self._node_limit = NODES_PER_TASK
+        self.true, self.false = self.manager.true(), self.manager.false()
+        self.arithmetic = Arithmetic(self.true)
+        links = links_of(system)
+        scalars = [cell for cell in system.variable_cells if not isinstance(system.cells[cell].leaf, FifoLeaf)]
+        readers = defaultdict[int, set[int]](set)
+        for instance in instances:
+            for cell in cells_in([instance.guard, *written_cells(instance).values()]):
+                readers[cell].add(process_of(system, instance))
+        self.owner = _owners(system, instances, [*scalars, *links], readers)
+        self.bits = {cell: [0] * system.cells[cell].leaf.bits for cell in self.owner}
+        self._spare: dict[int | None, list[Bdd]] = {}
+        order = _bit_order(system, instances, self.owner)
+        flags = [(cell, 0) for cell in scalars if len(self.bits[cell]) == 1 and len(readers[cell]) > 1]
+        for cell, bit in flags if len(flags) <= _MAX_GLOBAL_FLAGS else ():
+            self.bits[cell][bit] = self.manager.add_vars(3)[0]
+            order.remove((cell, bit))
+        for process in sorted(set(self.owner.values())):
+            self._spare |= {link: self.fresh(_FLAGS_PER_LINK) for link in links if self.owner[link] == process}
+            for cell, bit in (place for place in order if self.owner[place[0]] == process):
+                self.bits[cell][bit] = self.manager.add_vars(3)[0]
+        self.links = {link: LinkVariables(self.of(link), self.of(link, SECOND), *self.fresh(2, link)) for link in links}
+        self.scalars: defaultdict[int, list[int]] = defaultdict(list)
+        """The scalar cells of each process."""
+        for cell in scalars:
+            self.scalars[self.owner[cell]].append(cell)
+
+    def begin_task(self) -> None:
+        """Allow ``NODES_PER_TASK`` more nodes."""
+        if self.manager.approx_num_inner_nodes() > NODES_PER_TASK // 4:
+            self.manager.gc()
+        self._node_limit = self.manager.approx_num_inner_nodes() + NODES_PER_TASK
+
+    def check_effort(self) -> None:
+        """Check the deadline, and raise ``MemoryError`` if the current task has used up its nodes."""
+        check_deadlines()
+        if self.manager.approx_num_inner_nodes() > self._node_limit:
+            raise MemoryError("the decision diagrams grow too large")
+
+    def fresh(self, count: int, link: int | None = None) -> list[Bdd]:
+        """Return unused variables, if possible near those of a link."""
+        spare = self._spare.get(link, [])
+        if len(spare) >= count:
+            return [spare.pop(0) for _ in range(count)]
+        return [self.manager.var(variable) for variable in self.manager.add_vars(count)]
+
+    def of(self, cell: int, copy: int = 0) -> list[Bdd]:
+        """Return the bits of a scalar or of a link's head, or their ``NEXT`` or ``SECOND`` copies."""
+        return [self.manager.var(variable + copy) for variable in self.bits[cell]]
+
+    def number(self, cell: int) -> BitVector:
+        leaf = self.system.cells[cell].leaf
+        return BitVector(tuple(self.of(cell)), 0 if isinstance(leaf, FifoLeaf) else leaf.low)
+
+    def conjunction(self, parts: Iterable[Bdd]) -> Bdd:
+        return reduce(and_, parts, self.true)
+
+    def all_but(self, kept: Iterable[Bdd]) -> Bdd:
+        """Return the cube that quantifies away all variables except ``kept``. No fresh ones may follow."""
+        return self._all.exists(self.conjunction(kept))
+
+    @cached_property
+    def _all(self) -> Bdd:
+        return self.conjunction(map(self.manager.var, reversed(range(self.manager.num_vars()))))
+
+    def assignment(self, new_bits: Mapping[int, Sequence[Bdd]]) -> BCDDSubstitution:
+        """Return the substitution that gives some scalars or heads new values."""
+        return Bdd.make_substitution(
+            p for cell, bits in new_bits.items() for p in zip(self.bits[cell], bits, strict=True)
+        )
+
+    def greatest_stable(self, states: Bdd, moves: Sequence[tuple[Bdd, BCDDSubstitution]], hidden: Bdd) -> Bdd:
+        """Return the greatest subset of ``states`` that no move leaves, whatever the ``hidden`` variables are.
+
+        A move consists of the states in which it is possible, and its effect.
+        """
+        while True:
+            previous = states
+            for is_possible, effect in moves:
+                self.check_effort()
+                states &= ~is_possible.apply_exists(AND, states & ~states.substitute(effect), hidden)
+            if states == previous:
+                return states
+
+    def decisions(self, condition: Bdd) -> Condition:
+        """Return a function of scalars and heads as plain data."""
+        places = {bit: (cell, k) for cell, bits in self.bits.items() for k, bit in enumerate(bits)}
+        numbers, decisions = {self.false: 0, self.true: 1}, []
+
+        def number(node: Bdd) -> int:
+            if node not in numbers:
+                children, variable = node.cofactors(), node.node_var()
+                assert children is not None and variable is not None
+                decisions.append(Decision(*places[variable], *map(number, children)))
+                numbers[node] = len(numbers)
+            return numbers[node]
+
+        number(condition)
+        return tuple(decisions)
+
+    def renamed(self, function: Bdd, cells: Iterable[int], source: int, target: int) -> Bdd:
+        """Replace one copy of the variables of some cells by another."""
+        pairs = [(bit + source, self.manager.var(bit + target)) for cell in cells for bit in self.bits[cell]]
+        return function.substitute(Bdd.make_substitution(pairs))
+
+
+def _owners(
+    system: TransitionSystem, instances: Sequence[Instance], cells: Sequence[int], readers: Mapping[int, set[int]]
+) -> dict[int, int]:
+    """Assign each cell to the only process that receives from it, else writes it, else reads it.
+
+    The choice affects only how much a proof finds, and how fast.
+    """
+    receivers, writers, victims = (defaultdict[int, set[int]](set) for _ in range(3))
+    for instance in instances:
+        process, queue = process_of(system, instance), system.block_of(instance.label).queue
+        if queue is not None:
+            receivers[queue].add(process)
+        for cell in written_cells(instance):
+            (victims if system.rules[instance.rule].kind is RuleKind.FAULT else writers)[cell].add(process)
+    evidence = receivers, writers, victims, readers
+    users = {cell: next((by_cell[cell] for by_cell in evidence if by_cell[cell]), set[int]()) for cell in cells}
+    return {cell: min(processes) if len(processes) == 1 else SHARED for cell, processes in users.items()}
+
+
+def _bit_order(
+    system: TransitionSystem, instances: Sequence[Instance], owner: Mapping[int, int]
+) -> list[tuple[int, int]]:
+    """Order all pairs (cell, bit): first what selects among cases, then the numbers, interleaved by significance."""
+    numbers: dict[tuple[int | None, int], int] = {}
+    for expr in subterms(part for step in instances for part in (step.guard, *written_cells(step).values())):
+        is_comparison = expr.op in (Op.LT, Op.LE) and not any(arg.is_const for arg in expr.args)
+        for operand in expr.args if is_comparison or expr.op in (Op.ADD, Op.SUB) else ():
+            operand = operand.args[0] if operand.op is Op.NARROW else operand
+            shift, source = (operand.data[0], operand.args[0]) if operand.op is Op.EXTRACT else (0, operand)
+            cell = cell_of(source.args[0] if source.op is Op.ITEM else source)
+            numbers |= {(cell, shift + k): k for k in range((operand.high - operand.low).bit_length())}
+    places = ((cell, bit) for cell in owner for bit in range(system.cells[cell].leaf.bits))
+    return sorted(places, key=lambda place: (place in numbers, -numbers.get(place, 0), place[0], -place[1]))

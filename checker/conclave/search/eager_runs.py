@@ -1,0 +1,81 @@
+"""Recovers the steps that a reduced search took without storing their states."""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Sequence
+from functools import reduce
+from typing import TYPE_CHECKING
+
+from conclave.compiler.evaluate_expr import evaluate
+from conclave.compiler.system import CellState, TransitionSystem
+from conclave.runs.horizon import HORIZONS
+
+if TYPE_CHECKING:
+    import numpy as np
+    from numpy.typing import NDArray
+
+    from conclave.native.compiled import NativeSystem
+    from conclave.native.successors import Words
+    from conclave.search.memory.memory_search import MemorySearch
+
+_MIN_STATES, _SAMPLE, _MIN_EAGER_SHARE = 20_000, 40, 0.2
+
+
+def with_eager_steps(
+    native: NativeSystem, stored: Sequence[CellState], labels: NDArray[np.uint32]
+) -> tuple[list[CellState], NDArray[np.uint32]]:
+    """Return the steps that a path of stored states stands for: the state before each, and the labels."""
+    import numpy as np
+
+    system, sources, taken = native.system, list[CellState](), list[int]()
+
+    def take(state: CellState, label: int) -> CellState:
+        sources.append(state)
+        taken.append(label)
+        return _successor(system, state, label)
+
+    for state, label in zip(stored, labels.tolist(), strict=False):
+        if system.rules[system.block_of(label).rule] not in HORIZONS:
+            state = take(state, label)
+        reduce(take, eager_labels(native, native.layout.pack(state)), state)
+    return sources, np.array(taken, np.uint32)
+
+
+def eager_labels(native: NativeSystem, state: Words) -> list[int]:
+    """Return the labels of the eager steps that follow a packed state."""
+    import numpy as np
+
+    from conclave.native.eager import MAX_EAGER_RUN
+
+    settle = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * 3)(native.address("settle"))
+    labels, kinds = np.empty(MAX_EAGER_RUN + native.fanout, np.uint32), np.zeros(native.system.labels + 1, np.uint32)
+    copy = state.copy()
+    return list(map(int, labels[: settle(copy.ctypes.data, labels.ctypes.data, kinds.ctypes.data)]))
+
+
+def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | None:
+    """Return whether eager steps follow many steps from a sample of the stored states; None if these are too few."""
+    if search.states < _MIN_STATES:
+        return None
+    import numpy as np
+
+    from conclave.native.successors import successors
+
+    kinds = np.zeros(native.system.labels + 1, np.uint32)
+    states = map(search.state, range(search.states // 2, search.states, search.states // (2 * _SAMPLE)))
+    expansions = (successors(native.address("step"), state, native.fanout, kinds.ctypes.data) for state in states)
+    goes_on = [bool(eager_labels(native, state)) for expansion in expansions if expansion for state in expansion[0]]
+    return sum(goes_on) >= _MIN_EAGER_SHARE * len(goes_on)
+
+
+def _successor(system: TransitionSystem, cells: CellState, label: int) -> CellState:
+    """Take one step. Machine code would take all, and fail if another one is a model error."""
+    first = system.block_of(label).first
+    for instance in (instance for instance in system.instances if instance.label == first):
+        is_enabled, *code = evaluate([instance.guard, *filter(None, [instance.message_code])], cells)
+        if is_enabled and first + sum(code) == label:
+            updates = dict(zip(instance.updates, evaluate([*instance.updates.values()], cells), strict=True))
+            after = (updates.get(number, value) for number, value in enumerate(cells))
+            return tuple(value if isinstance(value, tuple) else int(value) for value in after)
+    raise AssertionError(f"the step {label} of a stored path is not enabled")

@@ -1,0 +1,67 @@
+"""Shortens a counterexample that is not a shortest one, and replays it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from conclave.base.deadline import GaveUp
+from conclave.compiler.system import TransitionSystem
+from conclave.language.model import State
+from conclave.language.properties import NO_MODEL_ERROR, Property
+from conclave.language.steps import Step
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.replay import ReplayError, replay
+from conclave.runs.trace import Trace
+from conclave.search.random_walk import Walker
+
+if TYPE_CHECKING:
+    from conclave.native.compiled import NativeSystem
+    from conclave.search.random_walk import Labels, Words
+
+_SHRINK_STEPS = 1_000_000
+_SHRINK_FACTOR = 100
+"""Shrinking a run may take about ``_SHRINK_STEPS + _SHRINK_FACTOR * length`` steps."""
+
+
+def shrink(native: NativeSystem, properties: Sequence[Property], prop: Property, start: Words, path: Labels) -> Labels:
+    """Shrink a run that violates ``prop`` by deleting chunks of steps of decreasing size, as in delta debugging."""
+    import numpy as np
+
+    walker = Walker(native, properties, len(path))
+    budget, size = _SHRINK_STEPS + _SHRINK_FACTOR * len(path), len(path) // 2
+    while size and budget > 0:
+        old_length, first = len(path), 0
+        while first < len(path) and budget > 0:
+            budget -= len(path)
+            try:
+                failed = walker.follow(start, np.delete(path, slice(first, first + size)))
+            except GaveUp:
+                return path
+            if prop is NO_MODEL_ERROR:
+                end = walker.length if failed else -1
+            else:
+                end = int(walker.violations.first[properties.index(prop)])
+            if end >= 0:
+                path = walker.path(end)
+            else:
+                first += size
+        size = 1 if size == 1 and len(path) < old_length else size // 2
+    return path
+
+
+def replay_labels(system: TransitionSystem, start: State, path: Labels, fails: bool) -> Trace:
+    """Replay ``path`` in the interpreter. If ``fails`` is set, append a step that causes a model error."""
+    interpreter, state, steps = Interpreter(system.model), start, list[Step]()
+    for label in path.tolist():
+        steps.append(system.step(label, system.encode(state)))
+        outcome = interpreter.perform(state, steps[-1])
+        if outcome is None or outcome.state is None:
+            raise ReplayError(f"step {len(steps)} of a compiled run, {steps[-1]}, is not possible")
+        state = outcome.state
+    if fails:
+        failing = [outcome.step for outcome in interpreter.outcomes(state) if outcome.fault is not None]
+        if not failing:
+            raise ReplayError("a compiled run ends in a model error where the interpreter finds none")
+        steps.append(failing[0])
+    return replay(system.model, start, steps)

@@ -1,0 +1,149 @@
+"""Random protocols of three nodes in which some messages commute, and others matter only if they are late."""
+
+from __future__ import annotations
+
+from random import Random
+
+from tests.random_models import RandomModel
+
+HEADER = """
+from conclave import *
+
+
+class M(Crashes):
+    n = Param(3)
+    crashes = Param({crashes})
+    restarts = Param({restarts})
+    Time = {time}
+    Message = Record(kind=Range(3), time=Time)
+    phase = Map(Crashes.Node, Range(3))
+    heard = Map(Crashes.Node, Set(Crashes.Node))
+    total = Map(Crashes.Node, {total})
+    clock = Map(Crashes.Node, Time)
+    budget = Map(Crashes.Node, Range(3), initial=lambda m: {budgets})
+    flag = Var(Bool)
+    log = Var(Fifo(Range(3), capacity=2))
+    net = Network(Crashes.Node, carries=Message, {network})
+
+    def say(self, i, j, kind):
+        self.net.send(i, j % 3, self.Message(kind=kind, time=self.clock[i]))
+
+    def spend(self, i, kind, targets):
+        if self.budget[i] > 0:
+            self.budget[i] -= 1
+            for j in targets:
+                self.say(i, j, kind)
+"""
+
+FORMULAS = (
+    "eventually(self.p)",
+    "eventually_always(self.p)",
+    "always_eventually(self.p)",
+    "leads_to(self.p, self.q)",
+    "recoverable(self.p)",
+    "AG(implies(self.p, EF(self.q)))",
+    "eventually(self.q) | eventually_always(self.p)",
+    "until(self.p, self.q)",
+    "always(self.p)",
+)
+
+
+def protocol(seed: int) -> RandomModel:
+    """The protocol with this number."""
+    rng = Random(f"confluence {seed}")
+    chance = lambda percent: rng.randrange(100) < percent  # noqa: E731
+    has_counter, has_timer, has_cycles = chance(20), chance(8), chance(12)
+
+    def test(i: str, of_links: int = 0) -> str:
+        k, link = rng.randrange(3), rng.choice([f"{i}, ({i} + 1) % 3", f"({i} + 2) % 3, {i}"])
+        if chance(of_links):
+            return rng.choice(
+                [
+                    f"self.net.count({link}) == 0",
+                    f"any(m.kind == {k} for m in self.net.between({link}))",
+                    f"all(m.kind != {k} for m in self.net.between({link}))",
+                    f"all(m.kind != self.phase[{i}] for m in self.net.between({link}))",
+                    f"self.net.count({link}) <= 1",
+                    f"sum(m.kind == {k} for m in self.net.between({link})) <= 1",
+                ]
+            )
+        return rng.choice(
+            [
+                *[f"self.phase[{i}] {rng.choice(['==', '!=', '<=', '>='])} {k}"] * 4,
+                f"len(self.heard[{i}]) {rng.choice(['<', '=='])} {rng.choice([1, 2])}",
+                f"self.total[{i}] != {rng.choice([1, 2])}",
+                f"self.budget[{i}] == 0",
+                rng.choice(["self.flag", "not self.flag", "len(self.log) < 1", f"self.alive[({i} + 1) % 3]"]),
+            ]
+        )
+
+    def send() -> str:
+        targets = rng.choice(["[i + 1]", "[i + 2]", "[i + 1, i + 2]", "[i + 1, i + 1]", "[0]"])
+        return f"self.spend(i, {rng.randrange(3)}, [j for j in {targets} if j % 3 != i])"
+
+    def action(kind: int | None) -> str:
+        commuting = [f"self.phase[i] = max(self.phase[i], {rng.randrange(1, 3)})", "self.total[i] += 1", send()]
+        other = [f"self.phase[i] = {rng.randrange(3)}"] * 3 + [
+            "self.total[i] = 0",
+            "self.flag = True",
+            "self.log.append(self.phase[i])",
+            "self.net.drop((i + 2) % 3, i)",
+            f"assert {test('i')} or {test('i')}",
+        ]
+        if kind is not None:
+            commuting += ["pass", "self.heard[i].add(sender)", "self.clock[i] = max(self.clock[i], message.time)"]
+            commuting += (
+                [f"self.say(i, {rng.choice(['sender', 'i + 1'])}, {(kind + 1) % 3})"] * 3 * (kind < 2 or has_cycles)
+            )
+        if has_counter:
+            commuting += ["self.clock[i] += 1"] * 2
+        return rng.choice(commuting if chance(75) else other)
+
+    def fair() -> str:
+        return rng.choice([""] * 8 + [", fair=None", ", fair='strong'"] + [", prompt=True"] * 10 * has_timer)
+
+    crashes = int(chance(40))
+    faults = rng.choice(["", "", "", "", "", "losses=1, ", "duplicates=1, ", "order=ANY, "])
+    lines = [
+        HEADER.format(
+            crashes=crashes,
+            restarts=int(crashes and chance(25)),
+            time=f"Counter(spread={rng.choice([1, 2])})" if has_counter else "Range(1)",
+            total=rng.choice(["Range(8)" if has_cycles else "int", "Range(8)", "Range(3)"]),
+            budgets=[rng.choice([0, 1, 1, 2]) for _ in range(3)] if chance(60) else [1, 1, 1],
+            network=faults + rng.choice(["capacity=5", "capacity=2", *["", ""] * (not has_cycles)]),
+        )
+    ]
+    lines += ["    timer = Timer(Crashes.Node, most=1)"] * has_timer
+    if chance(50):
+        lines += [
+            "    def forget(self, i):",
+            "        self.phase[i] = self.total[i] = 0",
+            "        self.heard[i].clear()",
+        ]
+    lines += [f"    @rule(i=Crashes.Node{fair()})", "    def start(self, i):", "        when(self.budget[i] > 0)"]
+    lines += [f"        when({test('i')})"] * chance(30) + [f"        {action(None)}"] * chance(40)
+    lines += ["        self.timer[i] = 1"] * has_timer + [f"        {send()}"]
+    if chance(60):
+        lines += [f"    @rule(i=Crashes.Node{fair()})", "    def expire(self, i):"]
+        lines += [f"        when(self.phase[i] == {rng.randrange(2)} and {test('i', 60)})"]
+        lines += ["        when(self.timer[i] == 0)"] * has_timer + [f"        within({test('i')})"] * chance(20)
+        lines += ["        self.phase[i] += 1"] + [f"        {action(None)}"] * chance(50)
+    lines += [f"    @receive(net{fair()})", "    def on_message(self, i, sender, message):"]
+    lines += [f"        when(message.kind != {rng.randrange(3)} or {test('i')})"] * chance(15)
+    for kind in range(3):
+        lines += [f"        if message.kind == {kind} and {test('i', 10) if chance(50) else True}:"]
+        lines += [f"            {action(kind)}" for _ in range(rng.choice([1, 1, 2]))]
+    for name in "pqr":
+        first, second = (test(str(rng.randrange(3)), 10) for _ in range(2))
+        if chance(40):
+            first, second = f"{rng.choice(['all', 'any'])}({test('i')} for i in self.Node if self.alive[i])", "False"
+        lines += [f"    def {name}(self):", f"        return {first} or {second}"]
+    if chance(60):
+        lines += [f"    @{rng.choice(['invariant', 'invariant', 'reachable'])}", "    def safe(self):"]
+        lines += ["        return self.r()" if lines[-2].endswith("invariant") else "        return not self.r()"]
+    if chance(10):
+        lines += ["    @step_property", "    def steady(self, after):", "        return after.r() or not self.r()"]
+    for k, formula in enumerate(rng.sample(FORMULAS, 2)):
+        lines += ["    @temporal", f"    def claim_{k}(self):", f"        return {formula}"]
+    return RandomModel("\n".join(lines) + "\n", ())

@@ -1,0 +1,71 @@
+"""A reduced search gives the explorer's verdicts, or none."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+
+import pytest
+
+from conclave.base.deadline import Cause
+from conclave.checking.loading.find_model import find_model, shipped_mistakes
+from conclave.checking.run_engine import run_engine
+from conclave.language.parameter_text import parameters_from_keywords
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
+from tests.confluence.protocols import protocol
+from tests.models.caught import CAUGHT
+from tests.random_cases import large, some
+
+MEMORY = 1 << 30
+
+
+def compare_protocol(seed: int) -> Counter[str]:
+    """Compare the engines on a random protocol, and count what the reduced search has shown."""
+    made, shown = protocol(seed), Counter[str]()
+    request = Request(made.model(), memory=MEMORY, threads=1, has_company=True, max_states=100_000)
+    reduced = run_engine(replace(request, options={"reduced_only": True}), "por")
+    if reduced.figures is None or reduced.figures.states > request.max_states:
+        return Counter(["no reduction"])
+    truth, place = run_engine(replace(request, options={"exhaustive": True})), f"seed {seed}\n{made}"
+    error, reduced_error = (run.verdict(NO_MODEL_ERROR.name) for run in (truth, reduced))
+    if error.outcome is Outcome.MODEL_ERROR:
+        is_full_link = error.overflow is not None and error.overflow.size.name == "net"
+        expected = (Outcome.MODEL_ERROR, Outcome.UNKNOWN)
+        assert reduced_error.outcome in expected, place
+        assert is_full_link or reduced_error.cause is not Cause.UNSUPPORTED, place
+        shown["model error"] += 1
+    for verdict in reduced.verdicts:
+        real = truth.verdict(verdict.property)
+        if Outcome.UNKNOWN not in (verdict.outcome, real.outcome):
+            assert (verdict.outcome, verdict.vacuous is None) == (real.outcome, real.vacuous is None), place
+            assert verdict.horizon or not real.horizon, place
+            shown[f"{'runs' if verdict.property.startswith('claim') else 'states'} {real.outcome.value}"] += 1
+    if truth.figures is not None and truth.figures.complete and reduced.figures.complete:
+        if not any("never read" in note for note in reduced.notes):
+            ends = [(run.figures.terminal, run.figures.quiescent) for run in (reduced, truth)]
+            assert ends[0] == ends[1], place
+        shown["fewer states"] += reduced.figures.states < truth.figures.states
+    return shown
+
+
+@pytest.mark.parametrize("first", [0, 20, *map(large, range(40, 2000, 20))])
+def test_random_protocols(first: int) -> None:
+    shown = sum(map(compare_protocol, range(first, first + 20)), Counter())
+    assert shown["fewer states"] and shown["states holds"], shown
+
+
+@pytest.mark.parametrize(
+    "catch", some([catch for family in CAUGHT.values() for catch in family], 4), ids=lambda c: c.mutant.__name__
+)
+def test_seeded_mistakes_are_found(catch) -> None:
+    run = run_engine(Request(catch.model(), "model", [catch.violates], MEMORY), "por")
+    assert run.verdict(catch.violates).outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR)
+
+
+@pytest.mark.parametrize("name", some(list(shipped_mistakes()), 2))
+def test_shipped_mistakes_are_found(name: str) -> None:
+    mistake = find_model(name)
+    model = mistake(**parameters_from_keywords(mistake, mistake.where))
+    assert mistake.shows in run_engine(Request(model, "model", [mistake.shows], MEMORY), "por").violated
