@@ -1,5 +1,7 @@
 """If the states of actors do not end, the default goes on with random runs."""
 
+from dataclasses import replace
+
 import pytest
 
 from conclave import Actor, Param, check
@@ -50,6 +52,7 @@ def test_a_violation_beyond_the_limits_of_the_search_is_found_and_shrunk():
 )
 def test_a_long_search_is_stopped_only_if_a_number_grows_to_the_end(monkeypatch, given, outcome, engine):
     def slow_search(request, name):
+        search(replace(request, on_progress=None, max_states=20), name)
         request.on_progress and request.on_progress(Progress("", 1, 1, 1, 1, 0, 0, 0.0, 0.0))
         return search(request, name)
 

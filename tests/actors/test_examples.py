@@ -1,5 +1,6 @@
 """The examples: classics with the counts of the shipped models, and two libraries from PyPI, unmodified."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -88,3 +89,23 @@ def test_kubernetes_elects_a_leader():
 @pytest.mark.parametrize("name", ["pysyncobj", "kubernetes"])
 def test_adapters_are_short(name):
     assert len((EXAMPLES / f"{name}_adapter.py").read_text().splitlines()) < 100
+
+
+def test_the_lock_of_redis_py_is_lost_in_a_pause():
+    trace = check(EXAMPLES / "redis_lock.py", properties="uniqueness", n=2, pauses=1).violated["uniqueness"].trace
+    text = str(trace)
+    assert re.search(r"takes SET leader \w+ NX PX 3000 from 0\n +sends OK to 0", text) and "sends nil to" in text
+    assert "main waits at redis_lock.py:18 `time.sleep(1)`" in text and "fault: pause" in text
+    assert "stopwatch" not in text and "_sessions" not in text
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("example", ["redis_lock.py", "redlock_quorum.py"])
+def test_the_locks_of_redis_hold_without_faults(example):
+    assert check(EXAMPLES / example, n=2).holds
+
+
+@pytest.mark.full
+def test_redlock_fails_if_one_of_three_servers_restarts():
+    verdict = check(EXAMPLES / "redlock_quorum.py", properties="uniqueness", n=2, reboots=1).violated["uniqueness"]
+    assert re.search(r"redis \d restarts in step \d+ and loses its volatile state", verdict.why)

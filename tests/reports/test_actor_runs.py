@@ -6,6 +6,8 @@ from dataclasses import dataclass
 import pytest
 
 from conclave import Actor, Param, Party, check
+from conclave.actors.formatting import format_message
+from conclave.actors.programs.packets import Datagram
 from conclave.command.show import violations_text
 from conclave.reports.evidence import trace_player
 from conclave.reports.flow import message_flow
@@ -79,3 +81,20 @@ def test_a_long_run_shows_its_rare_changes_and_counts_the_other_steps(verdict):
 def test_a_short_run_is_shown_in_full():
     short = check(Beating, n=2, rounds=4, properties="uniqueness").violated["uniqueness"]
     assert "⋮" not in violations_text([short])
+
+
+@pytest.mark.parametrize(
+    ("data", "text"),
+    [
+        (b'{"term": 1}\n', '{"term": 1}'),
+        (b'\0\0\0\x08{"a": 1}', '{"a": 1}'),
+        ("VOTE é\r\nDONE\r\n".encode(), "VOTE é ⏎ DONE"),
+        (b"*2\r\n$3\r\nGET\r\n$1\r\nk\r\n", "GET k"),
+        (b"+OK\r\n$-1\r\n:-1\r\n", "OK nil -1"),
+        (b"\x81\xa1a\x01", r"b'\x81\xa1a\x01'"),
+        (b"\x1b[2J", r"b'\x1b[2J'"),
+        (b"", "b''"),
+    ],
+)
+def test_bytes_are_decoded_if_they_are_text(data, text):
+    assert format_message(Datagram(data, 1, ("", 2))) == text

@@ -7,6 +7,7 @@ from collections import Counter, defaultdict, deque
 from collections.abc import Iterator
 from contextlib import closing
 from itertools import accumulate, takewhile
+from operator import attrgetter
 from random import Random
 from typing import Any
 
@@ -21,15 +22,18 @@ _PROBE_WORK = 300_000
 _MIN_RECORDS = 5
 """A number counts as growing once it has reached this many new maxima in one history, or n more if in doubt."""
 _ENDLESS_RECORDS = 16
+_DEPTH = attrgetter("depth")
 
 
 def probe_growth(searched: Behavior, is_endless: bool = False) -> str:
     """Say what keeps growing in a few long random runs, or return "". For ``is_endless``, see ``describe_growth``."""
+    if is_endless and "growing" not in describe_growth(searched, max(searched.states.values(), key=_DEPTH)):
+        return ""  # this is far cheaper than the runs
     behavior = searched.anew()  # long histories would count against the search's limits
     steps = (step for seed in range(12) for step in ActorWalk(behavior, behavior.unstarted, Random(seed)).steps(3000))
     states = takewhile(lambda _: behavior.work < _PROBE_WORK, (local for local, _ in steps))
     try:
-        deepest = max([*behavior.unstarted, *states], key=lambda local: local.depth)
+        deepest = max([*behavior.unstarted, *states], key=_DEPTH)
     except Retuned:
         return ""
     return describe_growth(behavior, deepest, is_certain=False, is_endless=is_endless)

@@ -15,6 +15,7 @@ from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, Clock, EventKind, InternedMessage
 from conclave.actors.programs.packets import Alarm, Reset, Segment
 from conclave.language.network import ANY
+from conclave.language.party import party_argument
 
 _FAULT_PROBABILITY = 0.04
 """Per step and kind of fault, while its budget lasts."""
@@ -28,6 +29,10 @@ class ActorWalk:
         self._behavior, self._random, self._states = behavior, random, list(initial)
         self._values = values = behavior.config.values
         self._budgets = {name: values[name] for name in ("crashes", "restarts", "losses", "duplicates", "delays")}
+        config = behavior.config
+        for fault in ("crashes", "restarts") if config.world else ():  # a store's crash brings clients into new code
+            limits = (party_argument(party, fault, config.as_model) for party in config.parties.values())
+            self._budgets[f"party {fault}"] = int(any(limits))
         self._links: defaultdict[tuple[int, int], list[InternedMessage]] = defaultdict(list)
         self._ticks: dict[tuple[int, Hashable], int] = {}
         self._ticks |= {(local.me, _STOPWATCH): local.machine.span for local in initial if behavior.config.world}
@@ -62,17 +67,22 @@ class ActorWalk:
                 return
 
     def _try_fault(self, fault: str, probability: float = _FAULT_PROBABILITY) -> bool:
-        if not self._budgets[fault] or self._random.random() >= probability:
+        if not self._budgets.get(fault) or self._random.random() >= probability:
             return False
         self._budgets[fault] -= 1
         return True
 
     def _fault(self) -> tuple[int, ActorEvent] | None:
-        up = [i for i in range(self._behavior.config.n) if i not in self._down]
+        n = self._behavior.config.n
+        up = [i for i in range(n) if i not in self._down]
         if up and self._try_fault("crashes"):
             return self._random.choice(up), ActorEvent(EventKind.CRASH)
-        if self._down and self._try_fault("restarts", 5 * _FAULT_PROBABILITY):
-            self._down.remove(self._random.choice(sorted(self._down)))
+        parties = [i for i, may_crash in enumerate(self._behavior.may_crash) if may_crash and i >= n]
+        if parties and self._try_fault("party crashes"):
+            return self._random.choice(parties), ActorEvent(EventKind.CRASH)
+        for fault, down in (("restarts", self._down - {*parties}), ("party restarts", self._down & {*parties})):
+            if down and self._try_fault(fault, 5 * _FAULT_PROBABILITY):
+                self._down.remove(self._random.choice(sorted(down)))
         if links := [link for link in self._links.values() if link and not _is_reliable(link[0])]:
             link = self._random.choice(links)
             if self._try_fault("duplicates"):

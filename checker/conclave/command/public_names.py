@@ -2,6 +2,7 @@
 
 from conclave.actors.actor import Actor
 from conclave.actors.programs.program import Program
+from conclave.actors.stores.redis_server import RedisServer
 from conclave.command.api import assert_holds, check, conformance, explore, replay
 from conclave.language.clocks import Clocks
 from conclave.language.coordination import Coordination
@@ -97,6 +98,7 @@ __all__ = [
     "Program",
     "Range",
     "Record",
+    "RedisServer",
     "Set",
     "Timer",
     "Uniform",

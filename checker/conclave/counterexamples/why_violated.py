@@ -13,6 +13,7 @@ from conclave.language.formula import Formula
 from conclave.language.model import Model, State
 from conclave.language.properties import Property
 from conclave.language.rules import Timing
+from conclave.language.tables import has_tables
 from conclave.language.types import MapType, Plain, Type
 from conclave.runs.arrows import Arrow, MessageOutcome
 from conclave.runs.interpreter import StepOutcome
@@ -215,13 +216,20 @@ class _InvariantExplainer:
         undo = Intervention(frozen={step.number: (cell,)})
         if step.rule.timing is Timing.TICK:
             if value == 0:
-                yield _CandidateCause(3, f"{self._resolve_path(cell)[0]} runs out in step {step.number}", undo)
+                yield _CandidateCause(3, f"{self._timer_name(cell)} runs out in step {step.number}", undo)
         elif value != value_at(self.trace.initial, cell):
             return
         elif party is not None:
             yield self._volatile_state_cause(step, party, needed)
         elif step.is_fault_of_environment or self._was_used(cell, step.number, needed):
             yield _CandidateCause(0, f"{self._describe_value(step, cell)} again since step {step.number}", undo)
+
+    def _timer_name(self, cell: StatePath) -> str:
+        """Name a timer by its place. That of a program stands for its earliest deadline, and has no name of its own."""
+        name = self._resolve_path(cell)[0]
+        if not (has_tables(self.trace.model) and name.endswith("[wait]")):
+            return name
+        return f"a timer of {self.faults.name(cell[1] + len(self.trace.nodes) * name.startswith('party'))}"
 
     def _volatile_state_cause(self, crash: TraceStep, party: Plain, needed: frozenset[int]) -> _CandidateCause:
         """Describe the state that a party loses in a crash and that the needed steps depend on."""
@@ -231,6 +239,9 @@ class _InvariantExplainer:
         names = [self._resolve_path(cell)[0].removesuffix(f"[{self.faults.short_name(party)}]") for cell in lost]
         variables = join_with_and(list(dict.fromkeys(names)))
         text = f"{self.faults.name(party)} forgets {variables} in step {crash.number}, when it goes down"
+        if has_tables(self.trace.model):  # an actor's state is one variable
+            event = "crashes" if self.faults.is_down(crash.state, party) else "restarts"
+            text = f"{self.faults.name(party)} {event} in step {crash.number} and loses its volatile state"
         return _CandidateCause(0, text, Intervention(frozen={crash.number: tuple(lost)}))
 
     def _was_used(self, cell: StatePath, number: int, needed: frozenset[int]) -> bool:

@@ -6,9 +6,10 @@ import textwrap
 from collections.abc import Iterator
 
 from conclave.language.rules import Timing
+from conclave.language.tables import has_tables
 from conclave.reports.partitions import partition_spans, partition_variables
 from conclave.reports.routine_steps import describe_fold
-from conclave.runs.trace import Trace, TraceStep
+from conclave.runs.trace import Change, Trace, TraceStep
 from conclave.runs.trace_text import (
     budget_names,
     describe_irrelevant_steps,
@@ -83,7 +84,21 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[st
     for change in step.changes:
         if change.variable in hidden or (is_tick and change.after != "0"):  # Show only the timers that expire.
             continue
-        yield printable(f"{'':{indent}}    {change.place}: {change.before} → {change.after}"), indent + 6
+        text = _program_change(change) if _is_program(trace) else f"{change.place}: {change.before} → {change.after}"
+        if text:
+            yield printable(f"{'':{indent}}    {text}"), indent + 6
+
+
+def _is_program(trace: Trace) -> bool:
+    return has_tables(trace.model) and "stopwatch" in trace.model.variables
+
+
+def _program_change(change: Change) -> str:
+    """Say where a thread waits next. Return "" for its timer, and for a variable that goes out of scope."""
+    if change.variable.endswith("timer") or (change.after == "unset" and not change.place.endswith("].leader")):
+        return ""
+    is_wait = change.place.endswith(" waits at")
+    return f"{change.place} {change.after}" if is_wait else f"{change.place}: {change.before} → {change.after}"
 
 
 def _wrap(text: str, hang: int, width: int | None) -> list[str]:

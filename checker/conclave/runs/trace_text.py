@@ -13,6 +13,7 @@ from conclave.language.data_types import ClassType, UnionType
 from conclave.language.model import InitialKind, Model, RuleAction, State
 from conclave.language.party import PartyType
 from conclave.language.rules import RuleKind
+from conclave.language.tables import has_tables
 from conclave.language.types import EnumType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.runs.interpreter import Interpreter, Message
 from conclave.runs.parties import is_party_of, party_types
@@ -107,12 +108,13 @@ def format_step(model: Model, step: TraceStep) -> str:
 
 
 def budget_names(model: Model) -> frozenset[str]:
-    """Return the variables that only count the remaining faults, which reports omit."""
+    """Return the variables that reports omit: they count remaining faults, or the time between a program's steps."""
     faults = ["crashes", "restarts", "wrong_suspicions", "hangs", "pauses", "drift", "party_crashes", "party_restarts"]
     faults += ["partitions", "broken_links", "cut_links", *(["cuts"] if isinstance(model, Coordination) else [])]
     shared = {f"{fault}_left" for fault in faults}
     per_link = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
-    return frozenset((shared | per_link) & model.variables.keys())
+    stopwatches = {"stopwatch", "party_stopwatch"} if has_tables(model) else set()
+    return frozenset((shared | per_link | stopwatches) & model.variables.keys())
 
 
 def format_step_kind(step: TraceStep) -> str:

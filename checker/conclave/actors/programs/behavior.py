@@ -19,7 +19,7 @@ from typing import Any
 
 from conclave.actors.actor import HANDLERS, election_view, overrides
 from conclave.actors.config import ActorConfig
-from conclave.actors.formatting import format_value
+from conclave.actors.formatting import format_program, format_value
 from conclave.actors.frames import UnreadableState
 from conclave.actors.local import Behavior, EventOutcomes, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, InternedMessage
@@ -162,7 +162,7 @@ class ProgramBehavior(Behavior):
                 process: Any = self.replay(local)
                 with process.entered():
                     process.machine.is_quiet = process.shows_leader = True
-                    self._parts[local] = _format_program(process)
+                    self._parts[local] = format_program(process)
                 process.close()
         return super().parts(local)
 
@@ -186,11 +186,6 @@ def _timed_view(process: ProgramProcess) -> tuple[Any, Any, bool]:
             return election_view(process.actor)
         finally:
             process.shows_leader = False
-
-
-def _format_program(process: Any) -> dict[str, str]:
-    parts = {name: format_value(value, 2) for name, value in process.variables().items()}
-    return parts | {name: f"line {position.line}" for name, position in process.waits()}
 
 
 def _search_path(programs: Sequence[type[Program]]) -> list[str]:

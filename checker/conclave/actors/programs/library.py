@@ -270,12 +270,25 @@ def _adjust_uuid(uuid: Any) -> None:
     uuid.uuid1 = lambda *_, **__: uuid.UUID(bytes=entropy.urandom(16), version=1)
 
 
+def _adjust_backoff(retry: Any) -> None:
+    """redis-py backs off from 20 ms on, which would become the tick of everything."""
+
+    def sleep(seconds: float) -> Any:
+        world = current().world
+        world.assumptions.add("redis-py backs off without jitter, and for whole ticks")
+        return exact(round(seconds * 1000 / world.tick) * world.tick / 1000)
+
+    exact, retry.sleep = retry.sleep, sleep
+
+
 ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "asyncio.base_events": _adjust_event_loop,
     "concurrent.futures._base": lambda module: setattr(module.Future, "__hash__", lambda self: 0),
     "concurrent.futures.thread": lambda module: setattr(module.ThreadPoolExecutor, "_counter", int),
     "logging": _adjust_logging,
     "random": _adjust_random,
+    "redis.backoff": lambda module: setattr(module, "random", SimpleNamespace(random=lambda: 1, uniform=max)),
+    **dict.fromkeys(("redis.retry", "redis.asyncio.retry"), _adjust_backoff),
     "threading": _adjust_threading,
     "uuid": _adjust_uuid,
 }

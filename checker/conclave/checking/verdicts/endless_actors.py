@@ -18,7 +18,7 @@ from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
 
 _PATIENCE_SECONDS = 6.0
-"""A search that takes longer, or a quarter of its time limit, is tested for endless growth."""
+"""A search that takes longer, or a quarter of its time limit, is tested for endless growth, then ever more rarely."""
 _BATCHES = ((1000, 200), (5, 1000))
 """Numbers of runs and their lengths. Long runs are costly, since each new state of an actor repeats its history."""
 _BATCH_SECONDS = 10.0
@@ -51,19 +51,20 @@ def _is_open(result: Run) -> bool:
 def _search_until_endless(request: Request, search: _Search) -> tuple[Run, str]:
     """Stop a long search if a number keeps growing in a random run, and say which."""
     model: Any = request.model
-    deadline, growth = replace(request.deadline), None
+    deadline, growth = replace(request.deadline), ""
     patience = min(_PATIENCE_SECONDS, (deadline.seconds or float("inf")) / 4)
 
     def on_progress(progress: Progress) -> None:
-        nonlocal growth
-        if growth is None and progress.states and deadline.elapsed >= patience:
+        nonlocal growth, patience
+        if not growth and progress.states and deadline.elapsed >= patience:
             growth = "" if model._has_bound else probe_growth(model._tables.behavior, is_endless=True)
+            patience = 3 * deadline.elapsed
         deadline.is_cancelled = bool(growth) or request.deadline.is_cancelled
         if request.on_progress is not None:
             request.on_progress(progress)
 
     result = search(replace(request, deadline=deadline, on_progress=on_progress), EXPLORER)
-    return result, growth or ""
+    return result, growth
 
 
 def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[Run, tuple[str, ...]]:

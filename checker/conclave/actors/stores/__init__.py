@@ -1,0 +1,1 @@
+"""Data stores that programs use as parties."""
