@@ -43,6 +43,7 @@ _MAX_COMPILE_SECONDS = 10.0
 """Compiling for up to this long earns the other engines no time, since each would have to compile too."""
 _PROVERS = (BDD, POR)
 """The engines whose proofs may hold for links without a capacity, and so say nothing of model errors."""
+_MIN_PACE = 0.1
 _TICK_SECONDS = 0.1
 """Interval between two decisions of the scheduler."""
 
@@ -113,23 +114,27 @@ class Portfolio:
     # During the search.
 
     def _tick_until(self, is_over: threading.Event) -> None:
-        """Apply the scheduler's decisions. This runs in a thread, since the explorer does not always report."""
-        last, last_work = time.perf_counter(), time.process_time()
+        """Apply the scheduler's decisions. This runs in a thread, since the explorer does not always report.
+
+        The scheduler's clock runs at the ``pace`` at which the explorer gets a core, so a busy machine changes nothing.
+        """
+        last, last_work, budget = time.perf_counter(), time.process_time(), self._request.budget
+        work = wall = 0.0
         while not is_over.wait(_TICK_SECONDS):
             interval, last = time.perf_counter() - last, time.perf_counter()
-            # On a busy machine, a worker gets about as little processor time as the explorer, so its trial is longer.
-            work, last_work = min(interval, time.process_time() - last_work), time.process_time()
+            if not self._schedule.explorer_waits:
+                work, wall = work + min(interval, time.process_time() - last_work), wall + interval
+            last_work, pace = time.process_time(), max(_MIN_PACE, work / wall)
             for name, worker in self._workers.items():
-                status = advanced(self._statuses[name], name in self._schedule.running, work)
+                status = advanced(self._statuses[name], name in self._schedule.running, pace * interval)
                 is_promising = worker.progress is not None and worker.progress.is_promising
                 self._statuses[name] = replace(status, is_finished=worker.is_finished, is_promising=is_promising)
             seconds = max(0.0, self._deadline.elapsed - self._search_started)
             expected = max(self._progress.expected_seconds - self._search_started, _MIN_EXPECTED_FACTOR * seconds)
-            explorer = replace(self._progress, seconds=seconds, expected_seconds=expected)
-            budget = self._request.budget
-            old = replace(self._schedule, delay=budget.spent)  # the explorer pays from it too
-            self._apply(schedule(explorer, self._statuses, old, interval))
-            budget.spent += self._schedule.delay - old.delay
+            explorer = replace(self._progress, seconds=pace * seconds, expected_seconds=pace * expected)
+            old = replace(self._schedule, delay=pace * budget.spent)  # the explorer pays from it too
+            self._apply(schedule(explorer, self._statuses, old, pace * interval))
+            budget.spent += (self._schedule.delay - old.delay) / pace
             self._stop_if_decided()
 
     def _apply(self, new: Schedule) -> None:
