@@ -22,7 +22,7 @@ MIN_SECONDS, MAX_SECONDS = 2, 60
 MAX_SLOWDOWN = 1.3
 """The default may take this many times as long as the plain explorer."""
 PLAIN = ("--engine", "explorer", "--no-symmetry")
-OTHERS = (("--engine", "explorer"), ("--engine", "bdd"), ("--engine", "bmc", "--try-proofs"))
+OTHERS = (("--engine", "explorer"), ("--engine", "por"), ("--engine", "bdd"), ("--engine", "bmc", "--try-proofs"))
 DRAFTS = sorted((ROOT / "benchmarks/drafts").glob("[a-z]*.py"))
 GUARDED = (("bully", "n=4", "--property", "uniqueness"), ("ring", "n=3", "crashes=1", "restarts=1"))
 GUARD_SLACK = 1.3

@@ -15,7 +15,6 @@ from typing import Any, Protocol
 
 from benchmarks.cases import Benchmark
 from benchmarks.process import ROOT, Failed, ProcessResult, run
-from conclave.checking.engine import engines
 
 
 @dataclass(frozen=True)
@@ -181,7 +180,7 @@ class Conclave:
         self._threads = [] if threads is None else ["--threads", str(threads)]
 
     def missing(self) -> str:
-        return _missing(self._python) or ("the engine por" if self.reduces and "por" not in engines() else "")
+        return _missing(self._python)
 
     def version(self) -> str:
         return f"{self.name.removesuffix(' reduced')} with {run([self._python, '--version'], ROOT).text.strip()}"
