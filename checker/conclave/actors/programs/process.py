@@ -269,7 +269,8 @@ class ProgramProcess(VirtualProcess):
         self.machine.descriptors = {}
 
     def close(self) -> None:
-        self.machine.discard()
+        with as_guest(self.machine):
+            self.machine.discard()
         if self.modules.owner is self:
             self.modules.switch(None, is_looking=True)
 
