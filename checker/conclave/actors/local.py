@@ -258,14 +258,18 @@ class Behavior:
 
     def replay(self, local: LocalState, moves: Sequence[ActorMove] | None = None) -> CheckedProcess:
         """Return a new live actor in state ``local``, reached by ``moves`` if given. The caller must close it."""
-        process = self.new_process(local.me)
+        process, moves = self._beginning(local) if moves is None else (self.new_process(local.me), moves)
         try:
-            for move in local.history() if moves is None else moves:
+            for move in moves:
                 self.work += 10
                 process.take(move)
         except Exception as error:
             raise self.hidden_state_error(local, f"raises {error!r} when its steps are repeated") from None
         return process
+
+    def _beginning(self, local: LocalState) -> tuple[CheckedProcess, Sequence[ActorMove]]:
+        """Return a new process, and the moves that bring it into a state."""
+        return self.new_process(local.me), local.history()
 
     def live(self, local: LocalState) -> CheckedProcess:
         """Return a cached live actor in state ``local``, for reading only."""

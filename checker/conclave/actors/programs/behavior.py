@@ -11,6 +11,7 @@ import inspect
 import math
 import os
 import sys
+import warnings
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import nullcontext
 from copy import deepcopy
@@ -22,11 +23,11 @@ from conclave.actors.config import ActorConfig
 from conclave.actors.formatting import format_program, format_value
 from conclave.actors.frames import UnreadableState
 from conclave.actors.local import Behavior, EventOutcomes, LocalState, MoveOutcome
-from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, InternedMessage
+from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
 from conclave.actors.programs.machine import Machine, Unshown
 from conclave.actors.programs.modules import Modules
 from conclave.actors.programs.packets import Reset
-from conclave.actors.programs.process import ProgramProcess, ServerProcess, as_guest
+from conclave.actors.programs.process import ProgramProcess, Remains, ServerProcess, as_guest
 from conclave.actors.programs.program import Program
 from conclave.actors.programs.server import Server
 from conclave.actors.programs.world import World
@@ -54,8 +55,12 @@ class ProgramBehavior(Behavior):
         self._version, self._replays, self._collections = self.world.version, 0, gc.get_stats()
         self._spares: dict[LocalState, ProgramProcess] = {}
         self._schedules: set[Hashable] = set()
+        self._cuts: dict[Hashable, MoveOutcome] = {}
+        self._remains: dict[LocalState, Remains] = {}
+        self._crashed: dict[tuple[int, Remains], LocalState] = {}
         super().__init__(config, may_crash)
         self.tracer.is_complete, self.last_tick = False, math.inf
+        warnings.filterwarnings("ignore", "coroutine .* was never awaited")  # as those of each discarded process
         self.no_message = InternedMessage(Reset())
 
     def renewed(self) -> ProgramBehavior:
@@ -78,19 +83,48 @@ class ProgramBehavior(Behavior):
         return event._replace(suspected=0)
 
     def _execute(self, local: LocalState, event: ActorEvent, output: Any) -> EventOutcomes:
+        if event.kind is EventKind.CRASH and local in self._remains:
+            after = self._after_crash(local, ActorMove(event), self._remains[local])
+            return EventOutcomes((MoveOutcome(ActorMove(event), after),), (), False, False)
         if gc.get_count()[0] > _COLLECTION_THRESHOLD:
             self._drop_spares()
             gc.collect()
         if self._collections != (collections := gc.get_stats()):  # it has changed what the spare processes hold
             self._collections = collections
             self._drop_spares()
-        self._schedules = set()
+        self._schedules, self._cuts = set(), {}
         step = super()._execute(local, event, output)
+        self.dropped_coroutines.clear()
         distinct: dict[Hashable, MoveOutcome] = {}
         for outcome in step.outcomes:  # most orders of threads end alike
             is_drawn = outcome.move if outcome.draws else None
             distinct.setdefault((outcome.after, outcome.sent, outcome.ticks, str(outcome.failure), is_drawn), outcome)
-        return step._replace(outcomes=tuple(distinct.values()))
+        return step._replace(outcomes=tuple(distinct.values()), cuts=step.cuts or tuple(self._cuts.values()))
+
+    def take(self, local: LocalState, process: CheckedProcess, move: ActorMove, output: Any = None) -> MoveOutcome:
+        """Also note the crashes within the move, which need no execution of their own."""
+        outcome = super().take(local, process, move, output)
+        if isinstance(process, ProgramProcess) and outcome.move and output is not None and self.may_crash[local.me]:
+            for number, cut in enumerate(process.cuts, 1):
+                if cut.sent or cut.remains != self._remains[local]:  # else it is a crash before the step
+                    early = ActorMove(move.event, outcome.move.choices[: cut.choices], number)
+                    sent = tuple((target, self._intern_message(packet, local.me)) for target, packet in cut.sent)
+                    after = self._after_crash(local, early, cut.remains)
+                    self._cuts.setdefault((after, sent), MoveOutcome(early, after, sent))
+        return outcome
+
+    def _after_crash(self, local: LocalState, move: ActorMove, remains: Remains) -> LocalState:
+        if (local.me, remains) not in self._crashed:
+            process = ProgramProcess(self.config, local.me, self._modules)
+            process.crash(remains)
+            self._crashed[local.me, remains] = self._intern_state(process, local, move)
+        return self._crashed[local.me, remains]
+
+    def _intern_state(self, process: CheckedProcess, parent: LocalState | None, move: ActorMove | None) -> LocalState:
+        local = super()._intern_state(process, parent, move)
+        if isinstance(process, ProgramProcess) and local not in self._remains:
+            self._remains[local] = process.remains()
+        return local
 
     def _drop_spares(self) -> None:
         while self._spares:
@@ -99,6 +133,16 @@ class ProgramBehavior(Behavior):
     def replay(self, local: LocalState, moves: Sequence[ActorMove] | None = None) -> CheckedProcess:
         with without_collector():
             return super().replay(local, moves)
+
+    def _beginning(self, local: LocalState) -> tuple[CheckedProcess, Sequence[ActorMove]]:
+        """Begin at the last crash, of which only the files matter."""
+        (process, moves), crashed = super()._beginning(local), local
+        while crashed.is_running and crashed.parent is not None:
+            crashed = crashed.parent
+        if not isinstance(process, ProgramProcess) or crashed.parent is None:
+            return process, moves
+        process.crash(self._remains[crashed])
+        return process, moves[crashed.depth :]
 
     def _restore(self, local: LocalState) -> CheckedProcess:
         process: Any = self._spares.pop(local, None)

@@ -120,7 +120,8 @@ class Instant(_Reading):
             self._needs_number()
         if is_blurred and is_theirs_blurred:
             machine.world.remember(None, caller())
-        difference = mine - theirs + _OVERSHOOT * ((self.read == machine.now) - (other.read == machine.now))
+        overshoot = -_OVERSHOOT if machine.is_early else _OVERSHOOT
+        difference = mine - theirs + overshoot * ((self.read == machine.now) - (other.read == machine.now))
         if is_blurred or is_theirs_blurred:
             return Age(difference / 1e9, -1 if is_blurred else 1)
         return difference / 1e9
@@ -198,7 +199,8 @@ def _read(epoch: int) -> Any:
     machine.process.note_clock()
     if not machine.world.is_absolute:
         return Instant(epoch, machine.now * NANOSECONDS, machine.now)
-    return epoch + machine.now / 1000 + min(machine.now // machine.world.tick, 800) * _OVERSHOOT / 1e9
+    overshoots = -2 if machine.is_early else min(machine.now // machine.world.tick, 800)
+    return epoch + machine.now / 1000 + overshoots * _OVERSHOOT / 1e9
 
 
 def _calendar(seconds: Any = None) -> time.struct_time:
@@ -208,7 +210,8 @@ def _calendar(seconds: Any = None) -> time.struct_time:
 def _sleep(seconds: Any) -> None:
     if seconds < -1e-5:
         raise ValueError("sleep length must be non-negative")
-    of_process().suspend(None if seconds < 1e-5 else bool, None if seconds < 1e-5 or seconds == math.inf else seconds)
+    machine = of_process()
+    machine.suspend(None) if machine.is_no_time(seconds) else machine.suspend(bool, seconds)
 
 
 TIME: dict[str, Any] = {

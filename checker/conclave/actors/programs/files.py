@@ -46,6 +46,12 @@ class FileSystem:
     def contents(self) -> dict[str, bytes]:
         return {path.removeprefix(f"{self.home}/"): file.content for path, file in self.entries.items() if file}
 
+    def frozen(self) -> tuple[Any, ...]:
+        return tuple((path, file and (file.content, file.older)) for path, file in self.entries.items())
+
+    def thaw(self, frozen: tuple[Any, ...]) -> None:
+        self.entries = {path: file and File(*file) for path, file in frozen}
+
     def recover(self, choose: Callable[[list[str]], int]) -> None:
         """Choose what a crash has left of each file that was not synced."""
         for path, file in self.entries.items():

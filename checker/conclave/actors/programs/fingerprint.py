@@ -65,6 +65,7 @@ _DESCRIPTORS = (
 )
 _HEAP_TYPE = 1 << 9
 _codes: dict[tuple[CodeType, str], int] = {}
+_known_codes: dict[int, tuple[int, CodeType]] = {}
 
 Parts = tuple[Any, Sequence[Any]]
 """A label of plain data, and the objects that the state of an object consists of."""
@@ -98,8 +99,13 @@ def live_variables(frame: FrameType) -> dict[str, Any]:
 
 
 def _code(code: CodeType) -> int:
-    """Return a number for the code. Generated code is compiled anew in each process."""
-    return _codes.setdefault((code, code.co_filename), -len(_codes)) if code.co_filename[0] == "<" else id(code)
+    """Return a number that equal code shares. Generated code is compiled anew in each process."""
+    if id(code) in _known_codes:
+        return _known_codes[id(code)][0]
+    number = _codes.setdefault((code, code.co_filename), len(_codes))
+    if code.co_filename[0] != "<":
+        _known_codes[id(code)] = number, code
+    return number
 
 
 def _class(cls: type) -> Parts:

@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from types import SimpleNamespace
 from typing import Any
 
+from conclave.actors.import_draws import is_stdlib
 from conclave.actors.programs import entropy
 from conclave.actors.programs.clock import TIME
 from conclave.actors.programs.files import FILES
@@ -112,8 +113,11 @@ class _Count:
 def _cached(function: Any, limit: int | None, is_typed: bool, info: Any) -> Any:
     """``lru_cache`` without its counts of hits, which would make the states endless."""
     results: dict[Any, Any] = {}
+    is_pure = is_stdlib(getattr(function, "__module__", None))
 
     def wrapper(*arguments: Any, **keywords: Any) -> Any:
+        if is_pure:
+            return function(*arguments, **keywords)
         key = *arguments, *keywords.items(), *(map(type, (*arguments, *keywords.values())) if is_typed else ())
         result = results[key] = results.pop(key) if key in results else function(*arguments, **keywords)
         if limit is not None and len(results) > limit:
@@ -163,6 +167,7 @@ VIRTUAL: dict[str, dict[str, Any]] = {
         "get_terminal_size": lambda *_: os.terminal_size((80, 24)),
         "getpid": lambda: 1000 + of_process().process.me,
         "sched_getaffinity": lambda pid: {0},
+        "sysconf": lambda name: 1024,
         "uname": lambda: os.uname_result(
             ("Linux", f"node{process.me}" if (process := current().process) else "", "", "", "")
         ),
@@ -261,6 +266,7 @@ def _adjust_random(random: Any) -> None:
             return [self.choice(population) for _ in range(k)]
         return weighted(self, population, weights, cum_weights=cum_weights, k=k)
 
+    random.uniform = lambda a, b: a if a == b else random._inst.uniform(a, b)
     random.Random._randbelow, random.Random.choices = entropy.below, choices
     random.choices = random._inst.choices
 

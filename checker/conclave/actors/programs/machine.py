@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import sys
 from bisect import insort
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -23,6 +24,8 @@ from conclave.language.source_positions import LIBRARY_DIRS, is_checker_file
 
 MAIN_THREAD = 1
 _MAX_SWITCHES = 10_000
+_NOISE = 1e-5
+"""Seconds that count as none, since clocks show a little more than their tick."""
 
 
 class Impure(StepAborted):
@@ -54,6 +57,8 @@ class Machine:
         """What has ended the step: an exception of the program, or a refusal."""
         self.is_halted = self.is_quiet = False
         """While quiet, the machine formats output, on which nothing depends."""
+        self.is_early = False
+        """Whether a message has come in the tick of a deadline. Clocks then show a moment just before that."""
         self._scheduler: Any = None
         self._os_thread = get_ident()
 
@@ -88,17 +93,21 @@ class Machine:
 
     def wait(self, is_ready: Callable[[], object], timeout: Any = None) -> bool:
         """Wait until a condition holds, at most for ``timeout`` seconds, and return whether it holds."""
-        if is_ready() or (timeout is not None and not milliseconds(timeout)):
+        if is_ready() or (timeout is not None and self.is_no_time(timeout)):
             return bool(is_ready())
         self.suspend(is_ready, timeout)
         return bool(is_ready())
+
+    def is_no_time(self, seconds: Any) -> bool:
+        return bool(seconds <= 0 if self.is_early else seconds < _NOISE)
 
     def suspend(self, is_ready: Callable[[], object] | None, timeout: Any = None) -> None:
         thread = self.running
         if thread is None:
             refuse("a property or an invariant waits", "let it only read, without taking a lock")
         thread.is_ready = is_ready
-        thread.deadline = None if timeout is None else self.now + self.world.duration(milliseconds(timeout))
+        if timeout is not None and timeout != math.inf:
+            thread.deadline = self.now + self.world.duration(max(round(float(timeout) * 1000), not self.is_early))
         self._scheduler.switch()
         thread.is_ready = thread.deadline = None
 
@@ -202,11 +211,6 @@ def position_in(frames: Sequence[FrameType]) -> Position | None:
     own = [frame for frame in frames if is_users(frame.f_code.co_filename)]
     installed = [frame for frame in frames if "-packages" in frame.f_code.co_filename]
     return next((Position(frame.f_code.co_filename, frame.f_lineno, 1) for frame in own or installed), None)
-
-
-def milliseconds(seconds: Any) -> int:
-    """Round a timeout. Less than ten microseconds is the noise of a clock."""
-    return 0 if seconds < 1e-5 else max(round(float(seconds) * 1000), 1)
 
 
 def lowest_free(taken: Iterable[int], least: int) -> int:

@@ -170,6 +170,9 @@ class Modules:
             if not isinstance(error, Impure):
                 raise
             self._impure.add(name)
+        else:
+            if owner is not None:
+                owner.world.version += 1  # earlier states are differences from another first state
         finally:
             self._is_sharing = False
             self.switch(owner)
@@ -189,10 +192,14 @@ class Modules:
             module.__spec__, module.__loader__ = spec, spec.loader
             if spec.submodule_search_locations is not None:
                 module.__path__, module.__package__ = list(spec.submodule_search_locations), name
+            if parent:  # in a circular import, Python would look for it among the checker's modules
+                vars(self.loaded[parent]).setdefault(child, module)
             try:
                 self.execute(module) if origin else None
             except BaseException:
-                self.loaded.pop(name, None) if is_alive() else None
+                if is_alive():
+                    del self.loaded[name]
+                    vars(self.loaded.get(parent, module)).pop(child, None)
                 raise
             library.ADJUSTMENTS.get(name, id)(module)
         if parent:

@@ -10,7 +10,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from traceback import walk_tb
 from types import CoroutineType, FrameType, ModuleType
-from typing import Any, NoReturn
+from typing import Any, NamedTuple, NoReturn
 
 from conclave.actors.config import ActorConfig
 from conclave.actors.process import ActorMove, CheckedProcess, EventKind, MachineView
@@ -30,6 +30,18 @@ from conclave.base.errors import ModelMistake, Position
 
 _TOKENS_PER_WORK = 2
 """Tokens of a fingerprint that count like one object of a snapshot."""
+
+
+Remains = tuple[Any, Any]
+"""What survives a crash: the files, and the counts that keep random ids fresh."""
+
+
+class Cut(NamedTuple):
+    """A point in a step at which a process may crash, after so many choices."""
+
+    remains: Remains
+    sent: list[tuple[int, Any]]
+    choices: int
 
 
 def _joined(first: Segment, second: Segment) -> Segment:
@@ -136,7 +148,8 @@ class ProgramProcess(VirtualProcess):
         self._rounds: dict[Hashable, int] = {}
         """For each place that draws random values, the number of the last step that did, modulo ``fresh_values``."""
         self._draws: dict[Hashable, int] = {}
-        self._crash_points = self._switches = 0
+        self.cuts: list[Cut] = []
+        self._switches = 0
         self.schedules: set[Hashable] | None = None
         """If given, the states between threads from which the orders are explored already."""
         self._explored_from: int | None = None
@@ -176,30 +189,40 @@ class ProgramProcess(VirtualProcess):
 
     def take(self, move: ActorMove, records_disk: bool = False) -> None:
         self._reset(move, records_disk)
-        self._draws, self._crash_points, self._switches = {}, 0, 0
+        self._draws, self.cuts, self._switches = {}, [], 0
         self._explored_from = self._fingerprint = self.view = None
-        event, machine, version, before = move.event, self.machine, self.world.version, self.files.contents()
+        event, machine, version = move.event, self.machine, self.world.version
         machine.now = event.now * self.world.tick + (0 if self.world.is_absolute else machine.now)
+        machine.is_early = event.kind is EventKind.MESSAGE and any(t.deadline == machine.now for t in machine.threads)
         if event.kind is not EventKind.CRASH:
             with self.entered(is_looking=False), suppress(StepAborted):
                 self.modules.resume()
                 self._handle(event.kind, event.sender, getattr(event.payload, "value", None))
                 machine.run()
+        machine.is_early = False
         if self.world.version != version:
             raise Retuned
         if isinstance(machine.error, NotVirtual):
             raise _not_virtual(machine.error)
         if machine.error is not None:
             raise machine.error
-        self.disk = {key: value for key, value in self.disk.items() if key not in before} | self.files.contents()
+        self.disk = self.files.contents()
         if event.kind is EventKind.CRASH or (move.cut and machine.is_halted):
-            self.close()
-            self._power_on()
-            self.actor, self.timers, self.ticks = None, {}, {}
+            self.crash(self.remains())
         elif machine.is_halted:
             self._end()
         self._set_alarm([t.deadline - machine.now for t in self.machine.threads if t.deadline is not None])
         self.sent.sort(key=lambda item: item[0])
+
+    def remains(self) -> Remains:
+        return self.files.frozen(), tuple(sorted(self._rounds.items()))
+
+    def crash(self, remains: Remains) -> None:
+        self.close()
+        self._power_on()
+        self.files.thaw(remains[0])
+        self._rounds, self.disk = dict(remains[1]), self.files.contents()
+        self.actor, self.timers, self.ticks, self.has_started = None, {}, {}, True
 
     def _handle(self, kind: EventKind, sender: int, packet: Any) -> None:
         if kind is EventKind.START:
@@ -292,12 +315,10 @@ class ProgramProcess(VirtualProcess):
 
     def may_crash_here(self) -> None:
         """Called before each change of the files."""
-        self._joinable, self._crash_points = {}, self._crash_points + 1
-        if self._crash_points == self._move.cut:
+        self._joinable = {}
+        self.cuts.append(Cut(self.remains(), sorted(self.sent, key=lambda item: item[0]), len(self.chosen)))
+        if len(self.cuts) == self._move.cut:
             self.machine.halt()
-
-    def crash_points(self) -> Sequence[int]:
-        return range(1, self._crash_points + 1) if self._records_disk else ()
 
     def count_draw(self, site: Hashable) -> tuple[int, int]:
         fresh = self.config.values["fresh_values"]
@@ -333,7 +354,7 @@ class ProgramProcess(VirtualProcess):
             was_quiet, machine.is_quiet = machine.is_quiet, True
             walk = Fingerprint(self.modules.journal.shared, self.modules.journal.readers, machine, ignored)
             kernel = machine.descriptors, sorted(network.bound.items()), sorted(network.connections.items())
-            lasting = self.files.entries, self.disk, sorted(self._rounds.items()), self.has_started
+            lasting = self.files.entries, sorted(self._rounds.items()), self.has_started
             try:
                 roots = self.actor, self.globals, machine.threads, kernel, lasting, machine.exit_handlers
                 return walk.digest(roots, self.modules.changes()), walk

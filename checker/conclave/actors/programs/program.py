@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from types import MappingProxyType
 from typing import Any, ClassVar
 
 from conclave.actors.actor import Actor
@@ -31,6 +32,11 @@ class Program(Actor):
         process: Any = self._runtime
         variables: dict[str, Any] = process.globals
         return variables
+
+    @property
+    def disk(self) -> Any:
+        """The content of each file by its path, for reading."""
+        return MappingProxyType(self._runtime.disk)
 
     def __getattribute__(self, name: str) -> Any:
         return object.__getattribute__(self, "_runtime").look_at(self, name)

@@ -147,6 +147,8 @@ class _Scope:
                 return [node]
             case ast.Expr() | ast.Raise() | ast.Assert() | ast.Delete():
                 self._children(node)
+            case ast.Import() | ast.ImportFrom():
+                vars(node)["is_lazy"] = 0  # Python 3.15 would resolve it among the checker's modules
             case ast.Nonlocal(names):
                 self._bound.update(names)
                 self._read.update(names)

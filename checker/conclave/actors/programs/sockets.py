@@ -71,7 +71,7 @@ class Socket:
     def settimeout(self, timeout: Any) -> None:
         if timeout is not None and timeout < -1e-5:
             raise ValueError("Timeout value out of range")
-        self._timeout = None if timeout is None else round(float(timeout), 5)
+        self._timeout = None if timeout is None else max(round(float(timeout), 4), 1e-6) if timeout > 0 else 0.0
 
     def gettimeout(self) -> Any:
         return self._timeout

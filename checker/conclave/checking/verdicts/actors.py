@@ -57,9 +57,11 @@ def check_actors(request: Request, engine: str) -> Run:
     """Check an actor system. Raise ``UsageError`` if the engine cannot call Python."""
     while True:
         assert isinstance(request.model, ActorSystem)
+        if request.model._tables.behavior.config.world is None:
+            return _check(request, engine)
         try:
-            with without_collector(bool(request.model._tables.behavior.config.world)):
-                return _check(request, engine)
+            with without_collector():
+                return _check(replace(request, threads=1), engine)  # a process stays with the thread that began it
         except Retuned:
             request = replace(request, model=rebind(request.model))
 
