@@ -14,6 +14,7 @@ from typing import Any
 from conclave.actors.actor import Actor, overrides
 from conclave.actors.formatting import format_value, user_attributes
 from conclave.actors.local import Behavior, LocalState
+from conclave.actors.programs.program import Program
 from conclave.actors.sandbox import Retuned, capture_output
 from conclave.actors.walks import ActorWalk
 from conclave.language.tables import ROW_LOCK
@@ -91,5 +92,9 @@ def _numbers(value: Any, name: str, expr: str, bound: str, depth: int) -> Iterat
             yield from _numbers(item, f"{name}[{format_value(key)}]", *inner, depth - 1)
     elif depth and not isinstance(value, type):
         disk = {"disk": value.disk} if isinstance(value, Actor) else {}
+        if isinstance(value, Program):
+            process: Any = value._runtime
+            named = {key: item for key, item in process.variables().items() if key in value.globals}
+            disk, depth = {"disk": dict(value.disk), "globals": named}, min(depth, 4)
         for attribute, item in (user_attributes(value) | disk).items():
             yield from _numbers(item, f"{name}.{attribute}", f"{expr}.{attribute}", bound, depth - 1)

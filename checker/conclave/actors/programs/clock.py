@@ -225,6 +225,7 @@ TIME: dict[str, Any] = {
     "tzname": ("UTC", "UTC"),
     "time": lambda: _read(WALL),
     "time_ns": lambda: round(_read(WALL) * 1e6) * 1000,
+    "clock_gettime": lambda clock: _read(WALL if clock == time.CLOCK_REALTIME else UPTIME),
     "sleep": _sleep,
     "asctime": lambda moment=None: time.asctime(moment or _calendar()),
     "ctime": lambda seconds=None: time.asctime(_calendar(seconds)),

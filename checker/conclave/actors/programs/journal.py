@@ -105,6 +105,8 @@ class Journal:
     def _is_collection(self, value: Any) -> bool:
         if issubclass(type(value), type):
             return not is_host_class(value)
+        if type(value) is dict and "__firstlineno__" in value:  # belongs to a class, which may be garbage
+            return False
         return issubclass(type(value), (dict, set, CellType, *_SEQUENCES)) or bool(self._layout(type(value))[2])
 
     def changes(self) -> list[Change]:

@@ -34,7 +34,10 @@ SHARED = frozenset(_SHARED.split())
 """Modules of the checker's own Python that only compute, or read installed code."""
 
 REFUSALS = {
-    "_posixsubprocess": ("starts a subprocess", "make that a node or a Party of its own"),
+    **dict.fromkeys(
+        ("_posixsubprocess", "concurrent.futures.process"),
+        ("starts a subprocess", "make that a node or a Party of its own"),
+    ),
     "fcntl": ("locks or controls a file", "files are private to each process: leave the call out"),
     "posix": (
         "calls the system",

@@ -52,6 +52,7 @@ class Machine:
         self.threads: list[Thread] = []
         self.running: Thread | None = None
         self.descriptors: dict[int, Any] = {}
+        self.caught: list[BaseException] = []
         self.exit_handlers: list[Callable[[], object]] = []
         self.error: BaseException | None = None
         """What has ended the step: an exception of the program, or a refusal."""
@@ -80,8 +81,11 @@ class Machine:
         self._scheduler = getcurrent()
         for _ in range(_MAX_SWITCHES):
             ready = [thread for thread in self.threads if thread.is_ready is None or thread.is_ready()]
-            if not ready or self.is_halted:
+            if self.is_halted or not (ready or self.caught):
                 return
+            if not ready:
+                self._drop_tracebacks()
+                continue
             thread = self.running = ready[self.process.schedule(len(ready))]
             thread.greenlet.parent = self._scheduler
             thread.greenlet.switch()
@@ -90,6 +94,11 @@ class Machine:
                 self.threads.remove(thread)
         problem = "threads keep waking each other, so that a step does not end"
         raise ModelMistake(problem, "let time pass: time.sleep(0.1)", position_in(frames_of(thread.greenlet.gr_frame)))
+
+    def _drop_tracebacks(self) -> None:
+        """They are no part of a state, but keep objects alive, often in cycles, and so would delay finalizers."""
+        while self.caught:
+            self.caught.pop().__traceback__ = None
 
     def wait(self, is_ready: Callable[[], object], timeout: Any = None) -> bool:
         """Wait until a condition holds, at most for ``timeout`` seconds, and return whether it holds."""
@@ -172,6 +181,18 @@ def using(machine: Machine | None) -> Iterator[None]:
 def is_alive() -> bool:
     """Return whether code runs on behalf of a process, and not because one is thrown away."""
     return Machine.current is not None and not Machine.current.is_halted
+
+
+def fatal() -> type[BaseException]:
+    """Return what no handler of a program may catch."""
+    return StepAborted if is_alive() else BaseException
+
+
+def caught(held: list[Any], depth: int) -> None:
+    """Called as a handler or a ``finally`` block begins."""
+    held[depth:] = [error := sys.exception()]
+    if error is not None and Machine.current is not None:
+        Machine.current.caught.append(error)
 
 
 def current() -> Machine:

@@ -25,10 +25,10 @@ from typing import Any
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.programs import library, rewriting
 from conclave.actors.programs.journal import Change, Journal
-from conclave.actors.programs.machine import Impure, Machine, is_alive, is_users, using
+from conclave.actors.programs.machine import Impure, Machine, caught, fatal, is_alive, is_users, using
 from conclave.actors.programs.rewriting import HELD, HIDDEN
 from conclave.actors.programs.world import World
-from conclave.actors.sandbox import StepAborted, restart_watchdog
+from conclave.actors.sandbox import restart_watchdog, without_collector
 from conclave.base.cache import cache_directory, read_cached, write_cached
 
 _STREAMS = ("open", "FileIO", "IOBase", "RawIOBase", "BufferedIOBase", "TextIOBase", "TextIOWrapper")
@@ -51,10 +51,7 @@ class Modules:
         self._specs: dict[tuple[str, ...], ModuleSpec | None] = {}
         self._codes: dict[tuple[str, bool], CodeType] = {}
         self._is_sharing = False
-        helpers = rewriting.HELPERS | {
-            "is_alive": is_alive,
-            "fatal": lambda: StepAborted if is_alive() else BaseException,
-        }
+        helpers = rewriting.HELPERS | {"caught": caught, "fatal": fatal, "is_alive": is_alive}
         self.builtins = (
             vars(builtins) | _unbound(library.BUILTINS) | {HIDDEN + name: helper for name, helper in helpers.items()}
         )
@@ -156,7 +153,7 @@ class Modules:
         self.switch(None)
         first_path, self.sys.path[:] = self.sys.path[:], path
         try:
-            with using(Machine(None, World({"last_tick": 0, "tick_ms": 0}))):
+            with without_collector(), using(Machine(None, World({"last_tick": 0, "tick_ms": 0}))):
                 try:
                     self.import_module(name)
                 finally:

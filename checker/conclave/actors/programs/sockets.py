@@ -222,6 +222,7 @@ SOCKET: dict[str, Any] = {
     "gethostbyaddr": lambda host: (host, [], [_host(host)]),
     "gethostbyname": _host,
     "gethostname": lambda: f"node{of_process().process.me}",
+    "has_ipv6": False,
     "setdefaulttimeout": lambda timeout: _DEFAULTS.update(timeout=timeout),
     "socketpair": _pair,
 }

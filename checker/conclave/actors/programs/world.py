@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import os
 from collections import defaultdict
 from collections.abc import Mapping
 from typing import Any, NoReturn
@@ -43,6 +44,15 @@ class World:
         """The number of ticks that an absolute clock shows."""
         default = min(max(4 * self._longest // self.tick, _HORIZON[0]), _HORIZON[-1])
         return 1 + int(self._last_tick or default)
+
+    def describe_assumptions(self) -> list[str]:
+        parts = ["threads switch only where they wait", *sorted(self.assumptions)]
+        if "tcp" in self.features:
+            parts.append("TCP neither loses nor splits what a step writes, and connects without a wait")
+        if self.is_absolute:
+            place = f" ({os.path.basename(self.absolute_at.file)}:{self.absolute_at.line})" if self.absolute_at else ""
+            parts.append(f"a program needs the exact time{place}, so runs end at last_tick={self.horizon - 1}")
+        return [*parts, f"a tick is {self.tick / 1000:g} s"]
 
     def _retune(self) -> NoReturn:
         self.version += 1

@@ -214,6 +214,8 @@ def _describe_assumptions(model: ActorSystem) -> str:
     kinds = dict.fromkeys(behavior.config.classes)
     view = "what state() returns" if any(overrides(kind, "state") for kind in kinds) else "its attributes"
     parts = [f"an actor depends only on {view}, its disk and its timers (tested with live objects, not proved)"]
+    if behavior.config.world is not None:
+        parts = behavior.config.world.describe_assumptions()
     if names := sorted({name for kind in kinds for name in kind.harmless}):
         parts.append(f"changes of {', '.join(names)} affect no actor")
     if shape.timed and not model.delays and not model.networks["net"].is_monotonic:
