@@ -47,7 +47,8 @@ define i64 @reduced_step(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kind
 entry:
   %taken = alloca [{run} x i32]
   %count = call i64 @step(ptr %state, ptr %out, ptr %labels, i64 0, ptr %kinds)
-  br label %test
+  %wants_states = icmp eq i64 %skip, 0
+  br i1 %wants_states, label %test, label %end
 test:
   %k = phi i64 [ 0, %entry ], [ %next, %body ]
   %has_more = icmp slt i64 %k, %count
@@ -66,7 +67,7 @@ end:
 def add_reduced_step(
     module: ModuleBuilder, system: TransitionSystem, layout: StateLayout, chunks: Mapping[int, str]
 ) -> None:
-    """Emit ``reduced_step``, which is like ``step`` but skips nothing, and ``settle``.
+    """Emit ``reduced_step``, which is like ``step``, and ``settle``. If ``skip`` is not 0, only its labels are right.
 
     ``int64 settle(uint64* state, uint32* labels, const uint32* kinds)`` resets cells and takes eager steps in
     place, writes their labels and returns their number. It leaves a step with a model error to the search.

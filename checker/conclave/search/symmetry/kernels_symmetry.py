@@ -16,6 +16,7 @@ from conclave.search.memory.kernels_query import load_state
 
 _LOW = 0xFFFFFFFF
 _MIN_COUNTED = 8  # for fewer permutations, the atomic counter would cost more than trying them
+_LABELS_ONLY = 1 << 62  # as ``skip``, this skips no group, and spares a reduced search its eager steps
 IDENTITY = 0xFEDCBA9876543210
 
 
@@ -222,7 +223,7 @@ def weigh_orbits(
         stabilizer, _ = canonicalize(symmetry, current, scratch.out)
         weight = symmetry.orbits[stabilizer]
         counts[0] += weight
-        edges = call_step(symmetry.step, current, scratch.out, int(labels), 0, int(kind_of))
+        edges = call_step(symmetry.step, current, scratch.out, int(labels), _LABELS_ONLY, int(kind_of))
         situation = TERMINAL
         last = -1
         for k in range(edges):

@@ -57,6 +57,8 @@ class SymmetryReduction:
         self._detect_after = DETECT_AFTER * (
             POSTPONE_FACTOR if any(not is_ctl(formula) for _, formula in formulas) else 1
         )
+        if native.system.reduction:  # its transitions are slower, and it needs no second search for temporal properties
+            self._detect_after = DETECT_AFTER // 10
         self._new_search = new_search
         self._reduced: QuotientSearch | None = None
         self.current: Search = new_search()
