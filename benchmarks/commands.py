@@ -31,6 +31,18 @@ TABLES = {
         f"bully n=4 {UNIQUENESS} --threads 1 --memory 16M --disk DIR",
         f"chang-roberts n=19 identities=ORDER {UNIQUENESS} {EXPLORER_ONLY}",
     ],
+    "por": [
+        f"{configuration} --engine {engine}"
+        for configuration in (
+            "franklin n=6",
+            "lamport n=4",
+            "benchmarks/drafts/kraft.py n=3 crashes=1",
+            "benchmarks/drafts/vr.py n=4 crashes=1 wrong_suspicions=1",
+            "benchmarks/drafts/echo.py n=5",
+            "bully n=4",
+        )
+        for engine in ("explorer", "por")
+    ],
     "bmc": [
         f"paxos-promise-not-on-disk n=5 crashes=1 restarts=1 --property one_value {BMC}",
         f"paxos-any-vote-taken-over n=5 --property one_value {BMC}",

@@ -65,6 +65,10 @@ class Engine(ABC):
         """Return whether the engine handles this temporal formula. None stands for state properties."""
         return True
 
+    def can_finish(self, request: Request) -> bool:
+        """Return False if it is clear that the engine will leave one of the properties to the explorer."""
+        return True
+
     @abstractmethod
     def check(self, request: Request) -> Run:
         """Check the requested properties. ``run_engine`` reports those without a verdict as unknown.

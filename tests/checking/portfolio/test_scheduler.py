@@ -90,7 +90,7 @@ def test_an_engine_without_progress_pauses_after_its_trial_and_gets_a_tenth_late
 def test_all_work_if_the_states_will_not_fit():
     ticks = play(steady(1e6, will_fit=False), 30)
     assert (ticks[10], ticks[110]) == ({"explorer"}, {"explorer", "por", "bmc", "bdd", "simulate"})
-    assert ticks[-1] == {"explorer", "por", "bmc", "bdd"}
+    assert ticks[-1] == {"explorer", "bmc", "bdd"}
 
 
 def test_an_engine_ends_when_the_explorer_needs_its_memory():
@@ -105,3 +105,10 @@ def test_slow_steps_do_not_inflate_the_forecast_of_the_graph():
     progress = Progress("", 100_000, 0, 0, 0, 1 << 20, MEMORY, 0, 0)
     with_graph, without = (Forecast(0, flag).added_to(progress, 10).expected_seconds for flag in (True, False))
     assert without < with_graph < 1.1 * without
+
+
+@pytest.mark.parametrize("will_fit", [True, False])
+def test_an_engine_that_cannot_finish_works_only_if_the_explorer_cannot_either(will_fit):
+    explorer = replace(steady(1000, will_fit)(0), seconds=10)
+    statuses = {"por": EngineStatus(ROLES["por"], can_finish=False), "bmc": EngineStatus(ROLES["bmc"])}
+    assert schedule(explorer, statuses, Schedule(), TICK).running == ({"bmc"} if will_fit else {"bmc", "por"})

@@ -8,6 +8,7 @@ ones need more states than will fit into memory.
 
 from __future__ import annotations
 
+import math
 import threading
 import time
 from dataclasses import replace
@@ -81,7 +82,11 @@ class Portfolio:
     def __init__(self, request: Request) -> None:
         self._request, self._deadline = request, Deadline(request.deadline.seconds, request.deadline.started)
         self._progress = Progress(request.title, 0, 0, 0, 0, 0, request.memory, 0, 0)
-        self._statuses = {name: EngineStatus(engine.role) for name, engine in engines().items() if engine.role}
+        self._statuses = {
+            name: EngineStatus(engine.role, can_finish=engine.can_finish(request))
+            for name, engine in engines().items()
+            if engine.role
+        }
         self._schedule = Schedule()
         self._workers: dict[str, PortfolioWorker] = {}
         self._received: list[WorkerVerdict] = []
@@ -132,6 +137,8 @@ class Portfolio:
             seconds = max(0.0, self._deadline.elapsed - self._search_started)
             expected = max(self._progress.expected_seconds - self._search_started, _MIN_EXPECTED_FACTOR * seconds)
             explorer = replace(self._progress, seconds=pace * seconds, expected_seconds=pace * expected)
+            if expected > (self._deadline.seconds or math.inf):  # then a part of the verdicts is worth having
+                self._statuses = {name: replace(status, can_finish=True) for name, status in self._statuses.items()}
             old = replace(self._schedule, delay=pace * budget.spent)  # the explorer pays from it too
             self._apply(schedule(explorer, self._statuses, old, pace * interval))
             budget.spent += (self._schedule.delay - old.delay) / pace

@@ -8,7 +8,9 @@ from conclave.base.deadline import Cause
 from conclave.checking.engine import EXPLORER, POR, Engine, PortfolioRole, engines
 from conclave.checking.engines.bdd import has_bdd_library, require_bdd_library
 from conclave.checking.engines.explorer import NO_SYMMETRY
+from conclave.language.network import Order
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.sizes import open_sizes
 from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Outcome, Run
 
@@ -25,10 +27,22 @@ class PartialOrderEngine(Engine):
     summary = "partial-order reduction: the explorer, with far fewer states"
     options = (NO_SYMMETRY, REDUCED_ONLY)
     role = (
-        PortfolioRole(trial_seconds=6, memory_share=0.25, start_seconds=1.5, options={REDUCED_ONLY.name: True})
+        PortfolioRole(
+            trial_seconds=6,
+            memory_share=0.25,
+            start_seconds=1.5,
+            max_idle_seconds=20,
+            options={REDUCED_ONLY.name: True},
+        )
         if has_bdd_library()
         else None
     )
+
+    def can_finish(self, request: Request) -> bool:
+        """Return False if the capacity of a link has to be checked."""
+        model = request.model
+        declared = model.networks.keys() - {size.name for size in open_sizes(model)}
+        return not (request.selection.errors and any(model.networks[name].order is Order.FIFO for name in declared))
 
     def check(self, request: Request) -> Run:
         require_bdd_library()

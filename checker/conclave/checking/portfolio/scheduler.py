@@ -24,13 +24,17 @@ LATER_SHARE = 0.1
 
 @dataclass(frozen=True)
 class EngineStatus:
-    """What is known of an engine beside the explorer. ``idle_seconds`` counts its work since it last was promising."""
+    """What is known of an engine beside the explorer. ``idle_seconds`` counts its work since it last was promising.
+
+    can_finish: whether its answer would end the check. If not, it works only if the explorer will not get to the end.
+    """
 
     role: PortfolioRole
     is_running: bool = False
     is_finished: bool = False
     is_promising: bool = False
     idle_seconds: float = 0.0
+    can_finish: bool = True
 
 
 @dataclass(frozen=True)
@@ -79,6 +83,8 @@ def _may_try(explorer: Progress, status: EngineStatus, credit: float) -> bool:
         return False
     if not explorer.will_fit:
         return True
+    if not status.can_finish:
+        return False
     is_worth_starting = status.is_running or explorer.expected_seconds - explorer.seconds > MIN_REMAINING_SECONDS
     allowance = role.trial_seconds + LATER_SHARE * explorer.seconds - status.idle_seconds
     return is_worth_starting and min(allowance, credit / SLOWDOWN) > slice_seconds
