@@ -329,3 +329,12 @@ def test_a_cache_directory_that_cannot_be_written_breaks_nothing(tmp_path: Path)
     done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=300)
     assert done.returncode == 0, done.stderr
     assert json.loads(done.stdout)["states"] > 0
+
+
+def test_a_small_check_imports_nothing_that_it_does_not_need(tmp_path: Path) -> None:
+    """Imports are most of its time."""
+    command = [sys.executable, "-X", "importtime", "-m", "conclave", "run", "chang-roberts", "--property", "uniqueness"]
+    lines = subprocess.run([*command, "--json"], cwd=tmp_path, capture_output=True, text=True, check=True).stderr
+    imported = {line.rpartition("|")[2].strip() for line in lines.splitlines()}
+    slow = {"z3", "oxidd", "rich", "networkx", "tomllib", "html", "conclave.actors.process", "conclave.reports.text"}
+    assert "numpy" in imported and not imported & slow

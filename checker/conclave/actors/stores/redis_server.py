@@ -7,7 +7,6 @@ from collections.abc import Iterable
 from importlib import import_module
 from typing import Any
 
-from conclave.actors.process import _unwatched
 from conclave.actors.programs.server import Connection, Server
 from conclave.base.errors import ModelMistake
 
@@ -101,3 +100,9 @@ def _commands() -> Any:
     except ImportError as error:
         remedy = "install the extra redis, or pip install 'fakeredis[lua]==2.42.*'"
         raise ModelMistake(f"RedisServer needs fakeredis and lupa: {error}", remedy) from None
+
+
+def _unwatched(function: Any, *arguments: Any) -> Any:
+    from conclave.actors.process import _unwatched  # every model imports this module, and few need that one
+
+    return _unwatched(function, *arguments)
