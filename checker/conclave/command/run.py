@@ -55,13 +55,8 @@ def add_to(commands: Any) -> None:
             groups[title] = command.add_argument_group(title)
         _add_option(groups[title], option)
         if option.name == "bounds":
-            groups[title].add_argument(
-                "--count-messages",
-                dest="bounds",
-                action="store_true",
-                default=argparse.SUPPRESS,
-                help="same as --bounds",
-            )
+            alias = {"dest": "bounds", "default": argparse.SUPPRESS, "help": "same as --bounds"}
+            groups[title].add_argument("--count-messages", action="store_true", **alias)
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument(
         "--all", action="store_true", help="print all counterexamples, step by step, and figures for each rule"

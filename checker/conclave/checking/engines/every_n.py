@@ -134,17 +134,12 @@ def _test_proofs(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
     if unrefuted := [name for name in proved if name not in violated]:
         states = [prop for prop in request.selection.states if prop.name in unrefuted]
         RandomRunAudit(request.model, states).confirm(unrefuted, request.deadline.elapsed)
-    return [
-        v
-        if v.property not in violated
-        else replace(
-            v,
-            outcome=Outcome.UNKNOWN,
-            certificate=None,
-            reason=f"the proof failed its test: {v.property} is violated with n={violated[v.property]}. {BUG_NOTICE}",
-        )
-        for v in verdicts
-    ]
+
+    def refuted(verdict: Verdict) -> Verdict:
+        problem = f"the proof failed its test: {verdict.property} is violated with n={violated[verdict.property]}"
+        return replace(verdict, outcome=Outcome.UNKNOWN, certificate=None, reason=f"{problem}. {BUG_NOTICE}")
+
+    return [refuted(v) if v.property in violated else v for v in verdicts]
 
 
 def _prove_invariant(

@@ -304,11 +304,10 @@ def _holds_at_horizon(query: SymbolicQuery, formula: Formula, effort: Effort) ->
     from conclave.checking.verdicts.finite_runs import FinalStateCheck
     from conclave.liveness.horizon.obligations import progress_obligations
 
+    if not progress_obligations(formula):
+        return True
     ends_well = FinalStateCheck(query.engines.system, formula, ends_at_horizon=True).predicate
-    return (
-        not progress_obligations(formula)
-        or query.engines.decide_by_final_states(ends_well, effort).outcome is Outcome.HOLDS
-    )
+    return query.engines.decide_by_final_states(ends_well, effort).outcome is Outcome.HOLDS
 
 
 def _attach_certificate(

@@ -168,12 +168,8 @@ def _missing_followers(exploration: Exploration) -> Iterator[str]:
     """Warn if ``leader_of`` never names another node although the model says that leaders announce themselves."""
     model, chosen = exploration.model, exploration.request.selection
     checked = {prop.name for prop in chosen.states} | {prop.name for prop, _ in chosen.temporal}
-    if (
-        not isinstance(model, Election)
-        or len(model.Node) < 2
-        or not checked & _FOLLOWER_PROPERTIES
-        or not model.announces()
-    ):
+    is_asked = bool(checked & _FOLLOWER_PROPERTIES)
+    if not (is_asked and isinstance(model, Election) and len(model.Node) > 1 and model.announces()):
         return
     source = source_of(type(model).leader_of)
     returned = [node.value for node in source.nodes if isinstance(node, ast.Return)]

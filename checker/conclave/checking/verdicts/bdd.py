@@ -158,9 +158,8 @@ class BddCheck:
         except GaveUp as problem:
             check = Confirmation(0, 0, stopped=problem)
         if check.refuted:
-            prover.reasons |= dict.fromkeys(
-                names, f"a proof was found, but it fails when it is checked: {check.refuted}"
-            )
+            reason = f"a proof was found, but it fails when it is checked: {check.refuted}"
+            prover.reasons |= dict.fromkeys(names, reason)
             return []
         self._audit.confirm(names, self._request.deadline.elapsed)
         horizon = " and ".join(subject.system.horizon) if proved.meets_horizon else ""
@@ -173,9 +172,8 @@ class BddCheck:
             self._notes.append(f"Z3 has confirmed {check.proved} of {total} obligations: {check.stopped}")
         if self._certificate is not None and script is not None:
             settings = tuple(f"{name}={value}" for name, value in shown_parameters(self._request.model).items())
-            save_certificate(
-                self._certificate, script.certificate(CertificateSubject(self._request.name, settings, names[0]))
-            )
+            origin = CertificateSubject(self._request.name, settings, names[0])
+            save_certificate(self._certificate, script.certificate(origin))
             self._notes.append(f"the certificate is in {self._certificate}")
         holds = partial(builder.build, outcome=Outcome.HOLDS, certificate=self._certificate)
         return [holds(self._properties[name], vacuous=self._vacuity_reason(proved, name)) for name in names]

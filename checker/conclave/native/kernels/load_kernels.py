@@ -49,15 +49,12 @@ class Kernels:
 
     def slot(self, name: str) -> int:
         """Return the address of a function pointer that always points to the kernel's current code."""
-        return ctypes.addressof(self._slot(name))
-
-    def _slot(self, name: str) -> ctypes.c_int64:
-        return self._slots.setdefault(name, ctypes.c_int64(self.address(name)))
+        return ctypes.addressof(self._slots.setdefault(name, ctypes.c_int64(self.address(name))))
 
     def __getattr__(self, name: str) -> Callable[..., int]:
         if name.startswith("_") or not self.address(name):
             raise AttributeError(f"there is no kernel {name}")
-        slot, functions = self._slot(name), dict[tuple[int, int], Any]()
+        slot, functions = ctypes.c_int64.from_address(self.slot(name)), dict[tuple[int, int], Any]()
 
         def call(*arguments: Any) -> int:
             key = slot.value, len(arguments)
