@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+from contextlib import nullcontext
 
 import pytest
 
@@ -74,14 +75,14 @@ def test_a_loop_has_the_states_of_a_counter(kind):
     assert sizes(kind, n=2) == (4 * 4, 2 * 3 * 4, {"uniqueness": 6})
 
 
-def test_a_blocking_call_inside_of_a_for_loop_is_refused():
+def test_a_call_may_block_inside_of_blocks_and_expressions():
     class Hidden(Blocks):
         def loop(self):
             for _ in "aaa":
-                block_on(self.sleep())
+                with nullcontext():
+                    bool(block_on(self.sleep()))
 
-    with pytest.raises(ModelMistake, match=r"test_run.py:\d+:1: the actor waits in a call that blocks inside of a for"):
-        check(Hidden)
+    assert sizes(Hidden, n=2) == sizes(Blocks, n=2)
 
 
 def test_asyncio_is_refused():

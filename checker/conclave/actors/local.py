@@ -19,7 +19,7 @@ from conclave.actors.actor import Actor, election_view, overrides, state_of
 from conclave.actors.config import ActorConfig, is_program
 from conclave.actors.dead_handlers import record_dropped_coroutines
 from conclave.actors.formatting import format_state, format_value
-from conclave.actors.frames import UnreadableState
+from conclave.actors.frames import UnreadableState, expose_pending_values
 from conclave.actors.line_tracer import LineTracer, SourceLine
 from conclave.actors.predicates import truth_of
 from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage, MachineView
@@ -113,6 +113,7 @@ class Behavior:
         self.config, self.may_crash = config, may_crash
         self.last_tick, self.no_message = config.values["last_tick"], InternedMessage(None)
         sandboxed = [cls for cls in dict.fromkeys(config.classes) if not is_program(cls)]
+        expose_pending_values(base for cls in sandboxed for base in cls.__mro__)
         self.shared = SharedData(set(sandboxed))
         self.monitor = CallMonitor(self.shared, sandboxed)
         self.tracer = LineTracer(set(config.classes))
@@ -366,7 +367,7 @@ class Behavior:
     def _unreadable_error(self, process: CheckedProcess, error: UnreadableState | RecursionError) -> ModelMistake:
         culprit = error.description if isinstance(error, UnreadableState) else "objects that are nested too deeply"
         if isinstance(error, UnreadableState) and error.position is not None:
-            remedy = "Python hides what such a statement holds; block in a plain call inside of while loops"
+            remedy = "Python hides what such a statement holds; check this code as a Program"
             return ModelMistake(f"the actor waits in {culprit}", remedy, error.position)
         remedy = "keep it out of the actor, or define state() to return all that its future depends on"
         for name, value in attributes_of(process.actor).items():

@@ -5,6 +5,7 @@ from __future__ import annotations
 import dis
 import inspect
 from functools import lru_cache
+from itertools import pairwise
 from types import CodeType, FrameType
 from typing import Any
 
@@ -39,9 +40,10 @@ def _places(code: CodeType) -> dict[int, tuple[int, frozenset[str]]]:
         else frozenset()
     )
     places, place = {}, (0, frozenset[str]())
-    starts = {op.offset for op in instructions if op.opname != "CALL" or "PRECALL" not in dis.opmap}
+    starts = {op.offset: op.offset for op in instructions}
+    starts |= {op.offset: call.offset for op, call in pairwise(instructions) if op.opname == "PRECALL"}
     for offset in range(0, len(code.co_code), 2):
-        place = places[offset] = (offset, plain - live[offset]) if offset in starts else place
+        place = places[offset] = (starts[offset], plain - live[offset]) if offset in starts else place
     return places
 
 

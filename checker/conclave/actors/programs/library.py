@@ -257,6 +257,7 @@ def _adjust_event_loop(events: Any) -> None:
     events.heapq = SimpleNamespace(heappush=bisect.insort, heappop=_pop_timer)
     events.BaseEventLoop._timer_handle_cancelled, events.BaseEventLoop.getaddrinfo = drop, resolve
     events.BaseEventLoop.default_exception_handler = lambda loop, context: _uncaught(context.get("exception"))
+    events.math = SimpleNamespace(ulp=lambda now: 0)  # from Python 3.15 on, it asks how exact the time is
     events.tasks._task_name_counter = lambda: 1
     events.futures.Future.__hash__ = lambda self: 0  # the order of a set of tasks does not depend on addresses
 

@@ -8,6 +8,7 @@ Handlers, ``finally`` blocks and finalizers get a guard, so that a process that 
 from __future__ import annotations
 
 import ast
+import sys
 from collections.abc import Callable, Iterator
 from types import GeneratorType
 from typing import Any
@@ -343,6 +344,10 @@ def _keep(held: list[Any], depth: int) -> None:
     held[depth:] = [entries[0] if type(entries[0]) is _Head else _Head(e for e in entries if type(e) is _Block)]
 
 
+def _caught(held: list[Any], depth: int) -> None:
+    held[depth:] = [sys.exception()]
+
+
 def _feed(held: list[Any], value: Any, lazy: Any = Iterator) -> Any:
     held.append(value)
     return _recording(held, value) if issubclass(type(value), lazy) else value
@@ -367,8 +372,9 @@ HELPERS: dict[str, Any] = {
     "aloop": lambda held, iterable: _loop(held, iterable, aiter),
     "enter": _enter,
     "keep": _keep,
+    "caught": _caught,
     "feed": _feed,
     "feed_lazy": lambda held, value: _feed(held, value, _LAZY),
     "record": _record,
 }
-"""Built-in names of the rewritten code, after ``HIDDEN``. It also needs ``caught``, ``fatal`` and ``is_alive``."""
+"""Built-in names of the rewritten code, after ``HIDDEN``. It also needs ``fatal`` and ``is_alive``."""
