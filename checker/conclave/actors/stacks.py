@@ -34,11 +34,9 @@ def _places(code: CodeType) -> dict[int, tuple[int, frozenset[str]]]:
     bytecode: Any = dis.Bytecode(code)
     instructions = list(bytecode)
     live = _live_variables(instructions, bytecode.exception_entries)
-    plain = (
-        frozenset(code.co_varnames).difference(code.co_cellvars)
-        if _REFLECTION.isdisjoint(code.co_names)
-        else frozenset()
-    )
+    is_reflective = not _REFLECTION.isdisjoint(code.co_names)
+    named = filter(str.isidentifier, () if is_reflective else code.co_varnames)  # the others mirror the value stack
+    plain = frozenset(named).difference(code.co_cellvars)
     places, place = {}, (0, frozenset[str]())
     starts = {op.offset: op.offset for op in instructions}
     starts |= {op.offset: call.offset for op, call in pairwise(instructions) if op.opname == "PRECALL"}

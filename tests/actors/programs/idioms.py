@@ -178,7 +178,7 @@ def files():
         os.fsync(fd)
         os.close(fd)
         try:
-            open(p / "x", "x")
+            (p / "x").open("x")
         except FileExistsError:
             lines.append("exists")
         (p / "x").unlink()

@@ -23,7 +23,7 @@ _CONSUMERS = {
 }
 """Functions in C that run an iterator or a ``key``, and hide what they have collected."""
 _LAZY = (GeneratorType, map, filter, zip, enumerate)
-_FINALIZERS = ("__del__", "__exit__", "__aexit__")
+_FINALIZERS = ("__del__", "__exit__", "__aexit__", "weakref_cb")  # the last is that of a pool of threads
 _CATCH_ALL = {"BaseException", "GeneratorExit"}
 _COMPREHENSIONS = (ast.ListComp, ast.SetComp, ast.DictComp)
 _WAITING = (ast.Call, ast.Await, ast.Yield, ast.YieldFrom, ast.Subscript, ast.Starred, *_COMPREHENSIONS)
