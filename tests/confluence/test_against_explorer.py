@@ -7,6 +7,7 @@ from dataclasses import replace
 
 import pytest
 
+from conclave import Actor, check, invariant
 from conclave.base.deadline import Cause
 from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
@@ -14,6 +15,8 @@ from conclave.language.parameter_text import parameters_from_keywords
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
+from tests.actors.copying import generated
+from tests.actors.test_against_copies import class_of
 from tests.confluence.protocols import protocol
 from tests.models.caught import CAUGHT
 from tests.random_cases import large, some
@@ -54,6 +57,23 @@ def compare_protocol(seed: int) -> Counter[str]:
 def test_random_protocols(first: int) -> None:
     shown = sum(map(compare_protocol, range(first, first + 20)), Counter())
     assert shown["fewer states"] and shown["states holds"], shown
+
+
+def compare_actors(seed: int) -> bool:
+    """Compare the engines on a generated actor, and return whether there was a reduction."""
+    text, faults = generated(seed), [{}, {"crashes": 1}, {"losses": 1}][seed % 3]
+    asked = {"properties": ("no model error", "uniqueness", "small"), "n": 3 if seed % 4 == 0 else 2, **faults}
+    truth, reduced = (check(class_of(text, Actor, invariant), engine=name, **asked) for name in ("explorer", "por"))
+    assert [v.outcome for v in reduced.verdicts] == [v.outcome for v in truth.verdicts], text
+    assert reduced.figures.terminal == truth.figures.terminal, text
+    return reduced.figures.states < truth.figures.states
+
+
+@pytest.mark.filterwarnings("ignore::conclave.ConclaveWarning")
+@pytest.mark.parametrize("first", [0, *map(large, range(5, 100, 5))])
+def test_random_actors(first: int) -> None:
+    are_reduced = [compare_actors(seed) for seed in range(first, first + 5)]
+    assert first or any(are_reduced)
 
 
 @pytest.mark.parametrize(

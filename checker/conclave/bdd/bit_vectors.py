@@ -72,6 +72,11 @@ class Arithmetic:
             size = max(arg.high for arg in expr.args).bit_length()
             masks = (self.rebased(arg, 0, size) for arg in args)
             return self.rebased(BitVector(tuple(map(_BITWISE[op], *masks)), 0), low, width)
+        if op is Op.MUL and expr.args[1].is_const and (factor := expr.args[1].data) > 0:
+            product, operand = self._constant(-low, width), self.rebased(args[0], 0, width)
+            for shift in (k for k in range(width) if factor >> k & 1):
+                product = self._sum(product, [*[self._false] * shift, *operand[: width - shift]], self._false)
+            return product
         if op in _BY_CASES:
             right = list(self.cases(args[1]))
             pairs = ((_BY_CASES[op](x, y), p & q) for x, p in self.cases(args[0]) for y, q in right)

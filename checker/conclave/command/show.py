@@ -168,6 +168,8 @@ def _search_summary(result: Run, everything: bool) -> str:
     starts = f"{format_count(stats.initial)} initial states, " if stats is not None and stats.initial > 1 else ""
     if stats is not None and everything:
         lines += [wrap_text(starts + format_statistics(stats)), *filter(None, [_rule_table(result)])]
+    elif stats is not None and not stats.complete and result.verdicts[0].outcome is Outcome.HOLDS:
+        lines.append(f"{stats.total:.1f} s")  # the scope is that of a proof, not of the explorer that it stopped
     elif stats is not None:
         transitions, ends = format_count(stats.transitions), plural(stats.terminal, "terminal state")
         lines.append(f"{starts}{transitions} transitions, depth {stats.depth}, {ends}, {stats.total:.1f} s")

@@ -7,9 +7,12 @@ which stays the same only while no step writes that queue. Whatever else it writ
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import reduce
 from itertools import zip_longest
+from operator import or_
 from typing import Any, NamedTuple, cast
 
 from oxidd.bcdd import BCDDFunction as Bdd
@@ -21,7 +24,11 @@ from conclave.bdd.variables import Unsupported
 from conclave.compiler.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
 from conclave.compiler.system import Instance, Normalizer
 from conclave.confluence.variables import Variables, written_cells
+from conclave.language.tables import WORD_BITS
 from conclave.language.types import ScalarLeaf
+
+MAX_ROWS = 50_000
+"""Rows of a live table that a proof may have computed. Many of them are for states that are not reachable."""
 
 
 class Slot(NamedTuple):
@@ -100,6 +107,10 @@ class Abstraction:
         self._opaque: list[tuple[frozenset[int], Sequence[Bdd]]] = []
         """The cells that each opaque value depends on, and its bits."""
 
+    def begin(self, known: Callable[[Iterable[int]], Bdd]) -> None:
+        """Start translating. Lookups in live tables seem to fail, except for the ``known`` values of cells."""
+        self._known, self._values, self._opaque = known, {}, []
+
     # Expressions
 
     def truth(self, expr: Expr) -> Bdd:
@@ -131,16 +142,30 @@ class Abstraction:
             return variables.of(expr.data)[0] if expr.kind is Sort.BOOL else variables.number(expr.data)
         if expr.op in (Op.EQ, Op.LT, Op.LE) and {arg.op for arg in args} == {Op.LENGTH, Op.CONST}:
             return self._length_compared(expr)
+        if expr.op in (Op.EQ, Op.LT, Op.LE) and any(arg.op is Op.ITE and arg.high == UNBOUNDED for arg in args):
+            return self._new_opaque(expr, 1)[0]
         if expr.op is Op.ITEM and args[1].high == 0 and (link := cell_of(args[0])) in variables.links:
             return variables.number(link)
         if expr.op in (Op.ITEM, Op.LENGTH):
             if expr.high == UNBOUNDED or any(cell in self._open_links for cell in cells_in(args[:1])):
                 raise Unsupported(COUNTING_UNSUPPORTED)
             return BitVector(tuple(self._new_opaque(expr, expr.high.bit_length())), 0)
+        if expr.op is Op.ENTRY:
+            return self._entry(expr, self._value(args[0], values))
         quantified = self._quantified(expr) if expr.op in (Op.AND, Op.OR) else {}
         return variables.arithmetic.apply(
             expr, [quantified[arg] if arg in quantified else self._value(arg, values) for arg in args]
         )
+
+    def _entry(self, expr: Expr, key: BitVector) -> BitVector:
+        false, column = self.variables.false, expr.data
+        keys_by_word = defaultdict[int, Bdd](lambda: false)
+        for count, (number, states) in enumerate(self.variables.arithmetic.cases(key, self._known(cells_in([expr])))):
+            if max(count, len(column.table.rows)) > MAX_ROWS:
+                raise Unsupported("the actors have too many combinations of states and messages")
+            keys_by_word[column.word(number)] |= states
+        bits = (reduce(or_, (s for word, s in keys_by_word.items() if word >> k & 1), false) for k in range(WORD_BITS))
+        return BitVector(tuple(bits), 0)
 
     def _length_compared(self, expr: Expr) -> Bdd:
         left, right = expr.args

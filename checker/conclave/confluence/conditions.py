@@ -55,6 +55,7 @@ from conclave.confluence.abstract_steps import Abstraction, AbstractStep, LinkEf
 from conclave.confluence.dead_variables import dead_cells, reset_step
 from conclave.confluence.invariant import LocalInvariant
 from conclave.confluence.variables import SHARED, Variables, process_of
+from conclave.language.tables import has_tables
 from conclave.runs.horizon import HORIZONS
 
 
@@ -110,16 +111,23 @@ class ConfluenceProver:
         self._system, self._instances = system, instances
         self.variables = variables = Variables(system, instances, memory)
         abstraction = Abstraction(variables, open_links)
-        self._steps = [abstraction.step(instance) for instance in instances]
+        self._invariant = LocalInvariant(abstraction)
+        is_growing = True
+        while is_growing:  # the steps of actors are known only within the invariant, so both grow in turns
+            variables.begin_task()
+            abstraction.begin(self._invariant.about)
+            self._steps = [abstraction.step(instance) for instance in instances]
+            is_growing = has_tables(system.model) and self._invariant.close(self._steps, [])
         self._shifts = [] if system.normalizer is None else list(abstraction.shifts(system.normalizer()))
         self._visible = [(abstraction.truth(expr), cells_in([expr])) for expr in visible if not expr.is_const]
-        asked = [*observed, *(step.condition for step in system.cut_off)]
+        asked = [] if has_tables(system.model) else [*observed, *(step.condition for step in system.cut_off)]
         questions = [(abstraction.truth(expr), cells_in([expr])) for expr in asked if not expr.is_const]
         for step in self._steps:
             step.after = abstraction.after(step)
-        self.dead = dead_cells(variables, [*self._steps, *self._shifts], questions, abstraction.opaque_cells)
+        never_dead = system.variable_cells if has_tables(system.model) else abstraction.opaque_cells
+        self.dead = dead_cells(variables, [*self._steps, *self._shifts], questions, never_dead)
         resets = [reset_step(variables, cell, dead) for cell, dead in self.dead.items()]
-        self._invariant = LocalInvariant(abstraction, [*self._steps, *resets], self._shifts)
+        self._invariant.close([*self._steps, *resets], self._shifts)
         self._sequences: dict[tuple[AbstractStep, AbstractStep], _Sequence] = {}
         self._no_effect = LinkEffect(variables.false, variables.false, [])
         self._local_cells = {process: set(cells) for process, cells in variables.scalars.items()}

@@ -34,13 +34,17 @@ class _Output(NamedTuple):
 
 
 class LocalInvariant:
-    """The least fixed point for some steps, and for the shifts of counters."""
+    """Sets that hold the initial states, and grow until they are closed under some steps."""
 
-    def __init__(self, abstraction: Abstraction, steps: Sequence[AbstractStep], shifts: Sequence[AbstractStep]) -> None:
+    def __init__(self, abstraction: Abstraction) -> None:
         self._abstraction, self._variables = abstraction, abstraction.variables
-        steps = [*steps, *(part for shift in shifts for part in self._split(shift))]
         self._sets = dict(self._initial_sets())
         self._facts = {part: self._fact(part) for part in self._sets}
+
+    def close(self, steps: Sequence[AbstractStep], shifts: Sequence[AbstractStep]) -> bool:
+        """Add all that the steps and the shifts of counters can reach, and return whether that was anything new."""
+        steps, before = [*steps, *(part for shift in shifts for part in self._split(shift))], dict(self._sets)
+        self._facts = {part: self._fact(part) for part in self._sets}  # the steps may have new questions about links
         scalars, owner = self._variables.scalars, self._variables.owner
         outputs = [list(self._outputs(step)) for step in steps]
         cells = [{*step.reads, *(c for w in step.scalars for c in scalars[owner[w]])} for step in steps]
@@ -56,6 +60,7 @@ class LocalInvariant:
                     self._sets[part] |= image
                     self._facts[part] = self._fact(part)
                     todo |= dict.fromkeys(j for j, parts in enumerate(inputs) if part in parts)
+        return self._sets != before
 
     def about(self, cells: Iterable[int]) -> Bdd:
         """Return the part of the invariant that concerns some cells."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property, reduce
+from functools import reduce
 from operator import and_
 
 from oxidd.bcdd import BCDDFunction as Bdd
@@ -70,6 +70,7 @@ class Variables:
         self.system, self.manager = system, new_manager(min(2 * NODES_PER_TASK, memory // BYTES_PER_NODE))
         self._node_limit = NODES_PER_TASK
         self.true, self.false = self.manager.true(), self.manager.false()
+        self._cube, self._in_cube = self.true, 0
         self.arithmetic = Arithmetic(self.true)
         links = links_of(system)
         scalars = [cell for cell in system.variable_cells if not isinstance(system.cells[cell].leaf, FifoLeaf)]
@@ -126,12 +127,11 @@ class Variables:
         return reduce(and_, parts, self.true)
 
     def all_but(self, kept: Iterable[Bdd]) -> Bdd:
-        """Return the cube that quantifies away all variables except ``kept``. No fresh ones may follow."""
-        return self._all.exists(self.conjunction(kept))
-
-    @cached_property
-    def _all(self) -> Bdd:
-        return self.conjunction(map(self.manager.var, reversed(range(self.manager.num_vars()))))
+        """Return the cube that quantifies away all variables so far except ``kept``."""
+        count = self.manager.num_vars()
+        self._cube &= self.conjunction(map(self.manager.var, reversed(range(self._in_cube, count))))
+        self._in_cube = count
+        return self._cube.exists(self.conjunction(kept))
 
     def assignment(self, new_bits: Mapping[int, Sequence[Bdd]]) -> BCDDSubstitution:
         """Return the substitution that gives some scalars or heads new values."""

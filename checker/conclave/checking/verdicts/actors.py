@@ -61,6 +61,7 @@ def check_actors(request: Request, engine: str) -> Run:
             return _check(request, engine)
         try:
             with without_collector():
+                engine = EXPLORER if engine == POR else engine  # a proof would run programs in unreachable states
                 return _check(replace(request, threads=1), engine)  # a process stays with the thread that began it
         except Retuned:
             request = replace(request, model=rebind(request.model))

@@ -61,14 +61,12 @@ class ReducedCheck:
     def check(self) -> Run:
         request, chosen = self._request, self._request.selection
         try:
-            if has_tables(request.model):
-                raise Unsupported("the steps of actors are not known before the search")
             exploration = explore(
                 replace(request, on_progress=self._on_progress),
                 self._states,
                 not (chosen.errors or chosen.temporal),
                 on_violation=lambda search, k: self._report(self._violation(search, k)),
-                may_reduce=self._may_use_symmetry,
+                may_reduce=self._may_use_symmetry and not has_tables(request.model),
                 for_graph=bool(chosen.temporal),
                 transform=self._with_reduction,
             )
@@ -196,7 +194,8 @@ class ReducedCheck:
 
         request, search, builder = self._request, exploration.search, self._builder(exploration)
         stopped, left_out = stop_reason(exploration), inapplicable_properties(self._states, exploration.system)
-        if stopped is None:
+        is_audited = stopped is None and not has_tables(request.model)  # the steps of actors are not compiled
+        if is_audited:
             audit_search(exploration)
         verdicts = []
         if search.status is SearchStatus.MODEL_ERROR:
@@ -215,7 +214,7 @@ class ReducedCheck:
                 verdicts.append(builder.unknown(prop, left_to_explorer("the reduction does not decide this property")))
             else:
                 verdicts.append(builder.build(prop, Outcome.HOLDS, vacuous=vacuity_reason(exploration, k, prop)))
-        if stopped is None:  # the proof also rests on compiled steps in states that the search skips
+        if is_audited:  # the proof also rests on compiled steps in states that the search skips
             proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS and not v.has_witness]
             RandomRunAudit(exploration.system, self._states).confirm(proved, exploration.seconds)
         figures = replace(search_statistics(exploration), states=search.representatives or search.states)
