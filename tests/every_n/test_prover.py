@@ -45,7 +45,11 @@ def test_nobody_passes_a_larger_identity() -> None:
     prover = InvariantProver(ChangRoberts())
     proof = prover.prove(uniqueness)
     assert isinstance(proof, dict)
-    assert "never identity[x] < identity[y] and status[x] is LEADER" in prover.describe_lemmas(proof)
+    assert prover.describe_lemmas(proof) == [
+        "it is never true that (identity[x] < identity[y]) and (status[x] is LEADER)",
+        "it is never true that (identity[x] is in transit from a to b)"
+        " and (y is x or lies between x and b on the ring) and (identity[x] < identity[y])",
+    ]
 
 
 def test_two_majorities_have_a_node_in_common() -> None:

@@ -94,7 +94,7 @@ def check_draft(statement: str = "pass", has_won: str = "2 * len(self.votes[i]) 
 def test_a_draft_with_a_union_of_messages_is_proved() -> None:
     run = check_draft()
     assert run.verdict("uniqueness").outcome is Outcome.HOLDS
-    assert any("if Grant(term=t) is on its way from x to y" in note for note in run.notes)
+    assert any("Grant(term=t) is in transit from x to y" in note for note in run.notes)
 
 
 @pytest.mark.full

@@ -20,12 +20,16 @@ _OPERATOR_TEXT = {z3.Z3_OP_EQ: "is", z3.Z3_OP_LT: "<", z3.Z3_OP_GE: ">="}
 
 
 def describe_lemma(lemma: Lemma, leaves: Mapping[str, Leaf]) -> str:
-    """Format a clause, such as "if alive[x] and x < y, then phase[x] is IDLE"."""
-    premises = [_format_term(part, leaves) for part, is_true in lemma.literals if not is_true]
-    conclusion = " or ".join(_format_term(part, leaves) for part, is_true in lemma.literals if is_true)
-    if not conclusion:
-        return f"never {' and '.join(premises)}"
-    return f"if {' and '.join(premises)}, then {conclusion}" if premises else f"always {conclusion}"
+    """Format a clause, such as "if alive[x] and (x < y), then phase[x] is IDLE"."""
+    premises = _join("and", [_format_term(part, leaves) for part, is_true in lemma.literals if not is_true])
+    conclusion = _join("or", [_format_term(part, leaves) for part, is_true in lemma.literals if is_true])
+    if premises and conclusion:
+        return f"if {premises}, then {conclusion}"
+    return f"it is never true that {premises}" if premises else f"it is always true that {conclusion}"
+
+
+def _join(connective: str, phrases: Sequence[str]) -> str:
+    return f" {connective} ".join(f"({text})" if " " in text and len(phrases) > 1 else text for text in phrases)
 
 
 def describe_state(
@@ -53,12 +57,12 @@ def _format_term(formula: Term, leaves: Mapping[str, Leaf], parties: Mapping[int
     if formula.eq(NIL):
         return "None"
     if z3.is_quantifier(formula):
-        return f"({_format_term(z3.substitute_vars(majority_body(formula), z3.Int('w')), leaves)} for most nodes w)"
+        body = z3.substitute_vars(majority_body(formula), z3.Int("w"))
+        return f"{_format_term(body, leaves)} for a majority of nodes w"
     kind, leaf = formula.decl().kind(), leaves.get(formula.decl().name())
     if kind == z3.Z3_OP_ITE:  # see has_passed
-        between = formula.arg(1)
-        start, node, target = between.arg(0).arg(0), between.arg(0).arg(1), between.arg(1).arg(1)
-        return f"{node} comes from {start} on before {target}"
+        (start, node), (_, target) = (comparison.children() for comparison in formula.arg(1).children())
+        return f"{node} is {start} or lies between {start} and {target} on the ring"
     parts = [_format_term(part, leaves) for part in formula.children()]
     if leaf is not None:
         parts = [_format_value(*pair, leaves, parties) for pair in zip(formula.children(), leaf.keys, strict=True)]
@@ -66,7 +70,7 @@ def _format_term(formula: Term, leaves: Mapping[str, Leaf], parties: Mapping[int
         source, target, *message = parts
         if getattr(leaf.message, "has_classes", False):
             message = [_format_object(leaf.message.value(formula.children()[2:]), leaves)]
-        return f"{' '.join(message)} is on its way from {source} to {target}"
+        return f"{' '.join(message)} is in transit from {source} to {target}"
     if leaf is not None:
         return leaf.title + "".join(f"[{part}]" for part in parts)
     if kind in _OPERATOR_TEXT:
