@@ -28,6 +28,12 @@ def test_wording(command: str, shown: str, kept: str, capsys: pytest.CaptureFixt
     assert kept in json.dumps(json.loads(capsys.readouterr().out))
 
 
+def test_the_scope_is_that_of_the_figures_below_it(capsys: pytest.CaptureFixture[str]) -> None:
+    main(["run", "franklin", "n=3", "--engine", "por"])
+    text = capsys.readouterr().out
+    assert "no model error: by a search without the reduction" in text and "counting stored states" in text
+
+
 def test_count_messages_is_bounds(capsys: pytest.CaptureFixture[str]) -> None:
     counts = []
     for option in ("--bounds", "--count-messages"):

@@ -54,9 +54,6 @@ def add_to(commands: Any) -> None:
         if title not in groups:
             groups[title] = command.add_argument_group(title)
         _add_option(groups[title], option)
-        if option.name == "bounds":
-            alias = {"dest": "bounds", "default": argparse.SUPPRESS, "help": "same as --bounds"}
-            groups[title].add_argument("--count-messages", action="store_true", **alias)
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument(
         "--all", action="store_true", help="print all counterexamples, step by step, and figures for each rule"
@@ -86,7 +83,8 @@ def _engine_options() -> dict[Option[Any], list[str]]:
 def _add_option(command: Any, option: Option[Any]) -> None:
     """Add an engine option. If it is not given, it is absent from the namespace."""
     if option.parse is None:
-        command.add_argument(option.flag, action="store_true", default=argparse.SUPPRESS, help=option.help)
+        aliases = ["--count-messages"] if option.name == "bounds" else []
+        command.add_argument(option.flag, *aliases, action="store_true", default=argparse.SUPPRESS, help=option.help)
     else:
         command.add_argument(
             option.flag, type=option.parse, metavar=option.metavar, default=argparse.SUPPRESS, help=option.help

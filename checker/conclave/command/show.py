@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.base.numerals import format_count, plural
+from conclave.checking.engine import POR
 from conclave.command.terminal import colorize, fits_terminal, reworded, terminal_width, wrap_text
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -163,8 +164,9 @@ def mark(outcome: Outcome) -> str:
 
 
 def _search_summary(result: Run, everything: bool) -> str:
-    lines = [wrap_text(result.verdicts[0].scope)] if result.verdicts else []
     stats = result.figures
+    reduced = [v for v in result.verdicts if v.engine == POR and stats and v.extent.states == stats.states]
+    lines = [wrap_text(verdict.scope) for verdict in (reduced or result.verdicts)[:1]]  # that of the figures
     starts = f"{format_count(stats.initial)} initial states, " if stats is not None and stats.initial > 1 else ""
     if stats is not None and everything:
         lines += [wrap_text(starts + format_statistics(stats)), *filter(None, [_rule_table(result)])]
