@@ -1,6 +1,7 @@
-"""The most nodes with which uniqueness, termination and recovery are decided: ``python -m benchmarks.largest``.
+"""The most nodes with which a model's main claims are decided: ``python -m benchmarks.largest``.
 
-Each algorithm has one crash, and gets more nodes until a property stays unknown within the time and the memory. Nobody
+These are uniqueness, termination and recovery; of Paxos, which claims none of them, one value and decision. Each
+algorithm has one crash, and gets more nodes until a property stays unknown within the time and the memory. Nobody
 chooses an engine. SPIN checks safety alone, which is all that the models in Promela state.
 """
 
@@ -64,7 +65,9 @@ ALGORITHMS = [
     ),
     Algorithm("Randomized", _with_crash("randomized")),
     Algorithm("Raft", _with_crash("raft")),
-    Algorithm("Paxos", _with_crash("paxos")),
+    Algorithm(
+        "Paxos with an elected proposer", _with_crash("paxos", "elected=true"), properties=("one value", "decision")
+    ),
     Algorithm("ZooKeeper", _with_crash("zookeeper")),
 ]
 
@@ -76,8 +79,10 @@ def table_cells(algorithm: Algorithm, n: int, seconds: int) -> tuple[str, ...]:
     process = run(
         [sys.executable, "-m", "conclave", "run", *algorithm.arguments(n), *selection, *limits], Path.cwd(), (0, 1)
     )
-    properties = json.JSONDecoder().raw_decode(process.text, process.text.index("{"))[0]["properties"]
-    verdicts = {name: properties[name] for name in algorithm.properties}
+    result = json.JSONDecoder().raw_decode(process.text, process.text.index("{"))[0]
+    if result["not_claimed"]:
+        raise Failed(f"{algorithm.name} does not claim {', '.join(result['not_claimed'])}; measure what it claims")
+    verdicts = {name: result["properties"][name] for name in algorithm.properties}
     summary = ", ".join(f"{name} {verdict['verdict']}" for name, verdict in verdicts.items())
     print(f"{algorithm.name}, n={n}, {page.seconds(process.seconds)}: {summary}", file=sys.stderr, flush=True)
     if any(verdict["verdict"] not in ("holds", "violated") for verdict in verdicts.values()):
