@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import inspect
 import math
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -15,8 +16,9 @@ from typing import Any
 from conclave.base.errors import UsageError
 from conclave.checking.loading.find_model import find_model, name_of, shipped_models
 from conclave.checking.suites.suite import Configuration, read_suite, suite_files
+from conclave.language.election import Election
 from conclave.language.parameter_text import instantiate, parameters_from_keywords
-from conclave.runs.election_properties import election_property_names
+from conclave.runs.election_properties import election_property_names, unclaimed_properties
 from conclave.runs.property_selection import select_properties
 from conclave.runs.verdict import Outcome
 
@@ -61,7 +63,8 @@ VARIANTS = {
 }
 """By model, the parameters of its rows that are no faults. All other models have the one row ``n=3``."""
 SUMMARY = ("uniqueness", "agreement", "termination")
-"""The properties of elections that the first table prefers to name; the others have all."""
+"""The properties of elections that the tables prefer to name."""
+UNTRIED = "untried"
 
 
 def words(parameters: dict[str, Any]) -> str:
@@ -103,17 +106,12 @@ def rows() -> list[Row]:
     return [Row(*key, tuple(sorted(some.values(), key=severity))) for key, some in found.items()]
 
 
-def answers(one: Configuration) -> dict[str, str]:
-    """By property that is checked and not vacuous: ``✓``, ``?``, or ``✗`` with the length of a counterexample."""
+def own_properties(one: Configuration) -> dict[str, str]:
+    """What the properties say that are checked beside those of elections, by name."""
     kind = find_model(one.model)
     chosen = select_properties(instantiate(kind, parameters_from_keywords(kind, one.parameters)))
-    vacuous = {*one.vacuous, *(() if "crashes" in one.parameters else ["no dead leader"])}
-    signs = {Outcome.HOLDS: "✓", Outcome.UNKNOWN: "?"}
-    return {
-        name: signs.get(one.expected(name), f"✗ {one.counterexamples.get(name, '')}".rstrip())
-        for name in (*(state.name for state in chosen.states), *(claim.name for claim, _ in chosen.temporal))
-        if name in one.expect or name not in vacuous
-    }
+    checked = [*chosen.states, *(claim for claim, _ in chosen.temporal)]
+    return {prop.name: prop.doc for prop in checked if prop.name not in election_property_names(kind)}
 
 
 def summary(one: Configuration) -> str:
@@ -135,7 +133,7 @@ def cell(row: Row, column: tuple[str, ...]) -> str:
             bound = "/".join(dict.fromkeys(str(one.parameters[name]).replace("unlimited", "any") for name in column))
             if summary(one) == "✓" or summary(one) not in bounds:
                 bounds[summary(one)] = f"{bound}:&nbsp;" if bound else ""
-    return "<br>".join(bound + result for result, bound in bounds.items()) or ("" if has(row, column) else "n/a")
+    return "<br>".join(bound + result for result, bound in bounds.items()) or (UNTRIED if has(row, column) else "n/a")
 
 
 def has(row: Row, column: tuple[str, ...]) -> bool:
@@ -158,31 +156,60 @@ def first_table() -> Iterator[str]:
         if row.has_faults:
             own = [one for one in row.configurations if faults(one).keys() & OF_SYSTEMS]
             last = "<br>".join(f"`{words(faults(one))}`:&nbsp;{summary(one)}" for one in own)
+            last = last or (UNTRIED if any(has(row, (fault,)) for fault in OF_SYSTEMS) else "n/a")
             name = f"[{row.model}](#{row.model}) `{row.variant}`"
             yield line([name, *(cell(row, column) for column in COLUMNS.values()), last])
 
 
-def table_of(model: str) -> Iterator[str]:
-    found = {
-        f"{row.variant} {words(faults(one))}".strip(): answers(one)
+def meanings(model: str) -> dict[str, str]:
+    """The model's own properties, and those of its own parameters that the page names, each with its meaning."""
+    configurations = [one for row in rows() if row.model == model for one in row.configurations]
+    general = Election.declared_parameters
+    given = dict.fromkeys(name for one in configurations for name in one.parameters if name not in general)
+    return {
+        **{f"*{name}*": doc for one in configurations for name, doc in own_properties(one).items()},
+        **{f"`{name}`": f"{find_model(model).declared_parameters[name].doc}." for name in given},
+    }
+
+
+def is_in_first_table(row: Row, one: Configuration) -> bool:
+    given = faults(one).keys()
+    return row.has_faults and (bool(given & OF_SYSTEMS) or any(given == {*column} for column in COLUMNS.values()))
+
+
+def section(model: str) -> Iterator[str]:
+    """What a model is and claims, and the configurations that the first table has no cell for."""
+    kind = find_model(model)
+    summary_line = " ".join(str(inspect.getdoc(kind)).partition("\n\n")[0].split())
+    unclaimed = unclaimed_properties(kind)
+    claimed = [name for name in election_property_names(kind) if name not in unclaimed]
+    yield f"### {model}\n"
+    yield f"{summary_line} ([model](../models/{Path(inspect.getfile(kind)).name}), [suite](../specs/{model}.toml))"
+    if len(claimed) < len(unclaimed):
+        yield f"Of the properties of elections, it claims {'only ' * bool(claimed)}{', '.join(claimed) or 'none'}."
+    elif unclaimed:
+        yield f"It does not claim {', '.join(unclaimed)}."
+    explained = meanings(model)
+    for base in (name_of(base) for base in kind.__mro__[1:] if base in shipped_models().values()):
+        if inherited := explained.items() & meanings(base).items():
+            yield f"See also [{base}](#{base})."
+            explained = {name: doc for name, doc in explained.items() if (name, doc) not in inherited}
+    if explained:
+        yield "".join(f"\n- {name}: {doc}" for name, doc in explained.items())
+    others = [
+        line([f"`{f'{row.variant} {words(faults(one))}'.strip()}`", summary(one)])
         for row in rows()
         if row.model == model
         for one in row.configurations
-    }
-    checked = dict.fromkeys(name for some in found.values() for name in some)
-    columns = [
-        *dict.fromkeys([*(name for name in election_property_names(find_model(model)) if name in checked), *checked])
+        if not is_in_first_table(row, one)
     ]
-    yield f"### {model}\n"
-    yield line([f"`conclave run {model}`", *columns])
-    yield line(["---"] * (len(columns) + 1))
-    for parameters, some in found.items():
-        yield line([f"`{parameters}`", *(some.get(name, "–") for name in columns)])
+    if others:
+        yield from ("", line(["parameters", "result"]), line(["---"] * 2), *others)
 
 
 def tables() -> str:
     models = dict.fromkeys(row.model for row in rows())
-    return "\n\n".join(map("\n".join, [first_table(), *map(table_of, models)])) + "\n\n"
+    return "\n\n".join(map("\n".join, [first_table(), *map(section, models)])) + "\n\n"
 
 
 def test_the_tables_are_what_the_suites_say() -> None:
