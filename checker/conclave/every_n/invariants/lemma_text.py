@@ -20,16 +20,14 @@ _OPERATOR_TEXT = {z3.Z3_OP_EQ: "is", z3.Z3_OP_LT: "<", z3.Z3_OP_GE: ">="}
 
 
 def describe_lemma(lemma: Lemma, leaves: Mapping[str, Leaf]) -> str:
-    """Format a clause, such as "if alive[x] and (x < y), then phase[x] is IDLE"."""
-    premises = _join("and", [_format_term(part, leaves) for part, is_true in lemma.literals if not is_true])
-    conclusion = _join("or", [_format_term(part, leaves) for part, is_true in lemma.literals if is_true])
+    """Format a clause, such as "if alive[x] and (x < y), then (phase[x] is IDLE)"."""
+    texts = [(_format_term(part, leaves), is_true) for part, is_true in lemma.literals]
+    phrases = [(f"({text})" if " " in text else text, is_true) for text, is_true in texts]
+    premises = " and ".join(phrase for phrase, is_true in phrases if not is_true)
+    conclusion = " or ".join(phrase for phrase, is_true in phrases if is_true)
     if premises and conclusion:
         return f"if {premises}, then {conclusion}"
     return f"it is never true that {premises}" if premises else f"it is always true that {conclusion}"
-
-
-def _join(connective: str, phrases: Sequence[str]) -> str:
-    return f" {connective} ".join(f"({text})" if " " in text and len(phrases) > 1 else text for text in phrases)
 
 
 def describe_state(
@@ -63,18 +61,16 @@ def _format_term(formula: Term, leaves: Mapping[str, Leaf], parties: Mapping[int
     if kind == z3.Z3_OP_ITE:  # see has_passed
         (start, node), (_, target) = (comparison.children() for comparison in formula.arg(1).children())
         return f"{node} is {start} or lies between {start} and {target} on the ring"
-    parts = [_format_term(part, leaves) for part in formula.children()]
     if leaf is not None:
         parts = [_format_value(*pair, leaves, parties) for pair in zip(formula.children(), leaf.keys, strict=True)]
-    if leaf is not None and leaf.is_network:
+        if not leaf.is_network:
+            return leaf.title + "".join(f"[{part}]" for part in parts)
         source, target, *message = parts
         if getattr(leaf.message, "has_classes", False):
             message = [_format_object(leaf.message.value(formula.children()[2:]), leaves)]
         return f"{' '.join(message)} is in transit from {source} to {target}"
-    if leaf is not None:
-        return leaf.title + "".join(f"[{part}]" for part in parts)
     if kind in _OPERATOR_TEXT:
-        return f"{parts[0]} {_OPERATOR_TEXT[kind]} {parts[1]}"
+        return f" {_OPERATOR_TEXT[kind]} ".join(_format_term(part, leaves) for part in formula.children())
     if kind == z3.Z3_OP_DT_CONSTRUCTOR:
         ((_, member),) = cases_of(formula)
         return member.name if isinstance(member, Enum) else repr(member)
