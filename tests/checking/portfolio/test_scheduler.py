@@ -90,7 +90,7 @@ def test_an_engine_without_progress_pauses_after_its_trial_and_gets_a_tenth_late
 def test_all_work_if_the_states_will_not_fit():
     ticks = play(steady(1e6, will_fit=False), 30)
     assert (ticks[10], ticks[110]) == ({"explorer"}, {"explorer", "por", "bmc", "bdd", "simulate"})
-    assert ticks[-1] == {"explorer", "bmc", "bdd"}
+    assert ticks[-1] == {"explorer", "por", "bmc", "bdd"}
 
 
 def test_an_engine_ends_when_the_explorer_needs_its_memory():

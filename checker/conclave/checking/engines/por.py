@@ -31,7 +31,7 @@ class PartialOrderEngine(Engine):
             trial_seconds=6,
             memory_share=0.25,
             start_seconds=1.5,
-            max_idle_seconds=20,
+            max_idle_seconds=60,
             options={REDUCED_ONLY.name: True},
         )
         if has_bdd_library()

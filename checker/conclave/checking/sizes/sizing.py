@@ -137,6 +137,9 @@ class _SizeSearch:
 
     def _first_search(self) -> Run:
         model = self._request.model
+        if self._engine == POR:  # each round would repeat the proof, and longer links cost next to nothing
+            links = [name for name, network in model.networks.items() if network.order is Order.FIFO]
+            model = resized(model, {name: max(size, 8) for name, size in _values(model).items() if name in links})
         if directory := self._request.options.get("checkpoint"):
             from conclave.search.persistence import checkpoint_sizes
 
