@@ -198,7 +198,12 @@ def test_each_process_has_its_own_modules_and_libraries(tmp_path):
 
 @pytest.mark.parametrize(
     ("use", "is_absolute"),
-    [("time.time() - start > 2", False), ("int(time.time()) % 5 == 4", True), ("'3.' in str(time.time())", True)],
+    [
+        ("time.time() - start > 2", False),
+        ("int(time.time()) % 5 == 4", True),
+        ("print(f'{time.time() - start:.1f}', time.strftime('%X')) or time.time() > start + 2", False),
+        ("'3.' in str(time.time())", True),
+    ],
 )
 def test_time_is_absolute_only_if_more_than_differences_matter(tmp_path, use, is_absolute):
     main = f"while True:\n start = time.time()\n while not ({use}): time.sleep(1)\n self.result = 1\n time.sleep(1)"

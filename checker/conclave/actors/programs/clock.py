@@ -45,11 +45,14 @@ class _Reading:
     def _text(self) -> str:
         raise NotImplementedError
 
+    def _estimate(self) -> float:
+        raise NotImplementedError
+
     def __format__(self, specification: str = "") -> str:
         return self._text() if _is_quiet() else self._needs_number()
 
     def __float__(self) -> float:
-        return math.nan if _is_quiet() else self._needs_number()
+        return self._estimate() if _is_quiet() else self._needs_number()
 
     def __repr__(self) -> str:
         return self.__format__()
@@ -79,10 +82,14 @@ def _comparison(compare: Callable[[Any, Any], bool]) -> Any:
     return method
 
 
+def _other_use(name: str) -> Any:
+    return lambda self, *arguments: getattr(_Reading.__float__(self), name)(*arguments)
+
+
 for _name in _COMPARISONS:
     setattr(_Reading, f"__{_name}__", _comparison(getattr(operator, _name)))
 for _name in _OTHER_USES:
-    setattr(_Reading, f"__{_name}__", lambda self, *arguments: 0 if _is_quiet() else self._needs_number())
+    setattr(_Reading, f"__{_name}__", _other_use(f"__{_name}__"))
 
 
 class Instant(_Reading):
@@ -137,6 +144,9 @@ class Instant(_Reading):
     def _needs_number(self, *arguments: Any) -> NoReturn:
         current().world.make_absolute(caller())
 
+    def _estimate(self) -> float:
+        return self.epoch + self.value / 1e9
+
     def _text(self) -> str:
         if Machine.current is None:
             return "a point in time"
@@ -187,6 +197,9 @@ class Age(_Reading):
 
     def _needs_number(self, *arguments: Any) -> NoReturn:
         current().world.remember(None, caller())
+
+    def _estimate(self) -> float:
+        return self.bound
 
     def _text(self) -> str:
         return f"{'more' if self.scale > 0 else 'less'} than {round(self.bound, 3):g}"

@@ -8,8 +8,7 @@ from __future__ import annotations
 import bisect
 import os
 import sys
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from types import SimpleNamespace
 from typing import Any
 
@@ -17,7 +16,7 @@ from conclave.actors.import_draws import is_stdlib
 from conclave.actors.programs import entropy
 from conclave.actors.programs.clock import TIME
 from conclave.actors.programs.files import FILES
-from conclave.actors.programs.machine import Unshown, current, of_process, refuse
+from conclave.actors.programs.machine import Unshown, current, of_process, quiet, refuse, shown
 from conclave.actors.programs.rewriting import HIDDEN
 from conclave.actors.programs.sockets import SELECT, SOCKET
 from conclave.actors.programs.threads import THREAD
@@ -62,16 +61,6 @@ def _nothing(*arguments: Any, **keywords: Any) -> None:
     return None
 
 
-@contextmanager
-def _quietly() -> Iterator[None]:
-    machine = current()
-    was_quiet, machine.is_quiet = machine.is_quiet, True
-    try:
-        yield
-    finally:
-        machine.is_quiet = was_quiet
-
-
 class _Console:
     """Standard output and error, which go where the checker's do at that moment."""
 
@@ -86,8 +75,9 @@ CONSOLE = _Console()
 
 def _print(*values: Any, file: Any = None, **options: Any) -> None:
     if file is None or file is CONSOLE:
-        with _quietly():
-            print(*values, **options)
+        was_quiet = quiet()
+        print(*values, **options)
+        shown(was_quiet)
     else:
         print(*values, file=file, **options)
 
@@ -229,12 +219,13 @@ def _adjust_threading(threading: Any) -> None:
 def _adjust_logging(logging: Any) -> None:
     def log(self: Any, level: int, message: object, arguments: Any, *rest: Any, **keywords: Any) -> None:
         is_mapping = len(arguments) == 1 and type(arguments[0]) is dict
-        with _quietly():
-            try:
-                line = str(message) % (arguments[0] if is_mapping else arguments) if arguments else message
-            except (TypeError, ValueError, KeyError):  # as in logging itself, a wrong format stops nothing
-                line = f"{message} {arguments}"
-            print(logging.getLevelName(level), line)
+        was_quiet = quiet()
+        try:
+            line = str(message) % (arguments[0] if is_mapping else arguments) if arguments else message
+        except (TypeError, ValueError, KeyError):  # as in logging itself, a wrong format stops nothing
+            line = f"{message} {arguments}"
+        print(logging.getLevelName(level), line)
+        shown(was_quiet)
 
     logging.Logger._log = log
     logging.Logger.isEnabledFor = lambda self, level: level >= min(logging.INFO, self.getEffectiveLevel())

@@ -14,8 +14,8 @@ from traceback import walk_stack
 from types import FrameType
 from typing import Any, NoReturn
 
+from greenlet import GreenletExit, getcurrent, greenlet
 from greenlet import error as GreenletError
-from greenlet import getcurrent, greenlet
 
 from conclave.actors.programs.world import World
 from conclave.actors.sandbox import StepAborted
@@ -67,6 +67,8 @@ class Machine:
         def run() -> None:
             try:
                 function()
+            except GreenletExit:
+                return
             except BaseException as error:
                 if not self.is_halted:
                     self.error, self.is_halted = error, True
@@ -114,7 +116,7 @@ class Machine:
         thread = self.running
         if thread is None:
             refuse("a property or an invariant waits", "let it only read, without taking a lock")
-        thread.is_ready = is_ready
+        thread.is_ready, self.is_quiet = is_ready, False
         if timeout is not None and timeout != math.inf:
             thread.deadline = self.now + self.world.duration(max(round(float(timeout) * 1000), not self.is_early))
         self._scheduler.switch()
@@ -193,6 +195,18 @@ def caught(held: list[Any], depth: int) -> None:
     held[depth:] = [error := sys.exception()]
     if error is not None and Machine.current is not None:
         Machine.current.caught.append(error)
+        Machine.current.is_quiet = False
+
+
+def quiet() -> bool:
+    """Called before an argument of ``print`` is evaluated, and ``shown`` after."""
+    was_quiet, current().is_quiet = current().is_quiet, True
+    return was_quiet
+
+
+def shown(was_quiet: bool, text: Any = None) -> Any:
+    current().is_quiet = was_quiet
+    return text
 
 
 def current() -> Machine:

@@ -25,7 +25,7 @@ from typing import Any
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.programs import library, rewriting
 from conclave.actors.programs.journal import Change, Journal
-from conclave.actors.programs.machine import Impure, Machine, caught, fatal, is_alive, is_users, using
+from conclave.actors.programs.machine import Impure, Machine, caught, fatal, is_alive, is_users, quiet, shown, using
 from conclave.actors.programs.rewriting import HELD, HIDDEN
 from conclave.actors.programs.world import World
 from conclave.actors.sandbox import restart_watchdog, without_collector
@@ -51,7 +51,7 @@ class Modules:
         self._specs: dict[tuple[str, ...], ModuleSpec | None] = {}
         self._codes: dict[tuple[str, bool], CodeType] = {}
         self._is_sharing = False
-        helpers = rewriting.HELPERS | {"caught": caught, "fatal": fatal, "is_alive": is_alive}
+        helpers = rewriting.HELPERS | {one.__name__: one for one in (caught, fatal, is_alive, quiet, shown)}
         self.builtins = (
             vars(builtins) | _unbound(library.BUILTINS) | {HIDDEN + name: helper for name, helper in helpers.items()}
         )

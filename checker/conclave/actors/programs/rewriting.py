@@ -8,6 +8,7 @@ Handlers, ``finally`` blocks and finalizers get a guard, so that a process that 
 from __future__ import annotations
 
 import ast
+import re
 import sys
 from collections.abc import Callable, Iterator
 from types import GeneratorType
@@ -28,6 +29,12 @@ _CATCH_ALL = {"BaseException", "GeneratorExit"}
 _COMPREHENSIONS = (ast.ListComp, ast.SetComp, ast.DictComp)
 _WAITING = (ast.Call, ast.Await, ast.Yield, ast.YieldFrom, ast.Subscript, ast.Starred, *_COMPREHENSIONS)
 _LOAD = ast.Load()
+_LEVELS = ("debug", "info", "warning", "error", "exception", "critical")
+_LOGGER = re.compile(r"(?i)(\b|_)log(ger|ging)?\.\w+$")
+_FORMATTERS = {
+    *("time", "monotonic", "perf_counter", "now", "utcnow", "localtime", "strftime", "ctime", "asctime", "isoformat"),
+    *("format", "int", "len", "round", "str"),
+}
 
 
 def rewrite(tree: ast.Module, is_library: bool) -> ast.Module:
@@ -268,7 +275,10 @@ class _Scope:
                 node.value = self._expression(node.value)
             case ast.Call(function):
                 name = getattr(function, "id", "") or getattr(function, "attr", "")
+                shown = [k for k, argument in enumerate(node.args) if _is_output(node) and _only_formats(argument)]
                 self._children(node)
+                for k in shown:
+                    node.args[k] = _call("shown", _call("quiet"), node.args[k])
                 if name == "next" and node.args and not isinstance(node.args[0], ast.Starred):
                     node.args[0] = self._hold(node.args[0])
                 elif name in _CONSUMERS:
@@ -307,6 +317,19 @@ class _Scope:
             node.generators.insert(1, own)
         if is_lazy:
             self._leave(scope)
+
+
+def _is_output(call: ast.Call) -> bool:
+    if getattr(call.func, "id", "") == "print":
+        return all(keyword.arg != "file" or "sys.std" in ast.unparse(keyword.value) for keyword in call.keywords)
+    return getattr(call.func, "attr", "") in _LEVELS and bool(_LOGGER.search(ast.unparse(call.func)))
+
+
+def _only_formats(argument: ast.expr) -> bool:
+    """Return whether an expression computes a text without effects, for which a clock need not be exact."""
+    calls = [node for node in ast.walk(argument) if isinstance(node, ast.Call | ast.Await | ast.Yield | ast.NamedExpr)]
+    names = {ast.unparse(call.func).rpartition(".")[2] if isinstance(call, ast.Call) else "" for call in calls}
+    return isinstance(argument, ast.Call | ast.JoinedStr | ast.BinOp) and names <= _FORMATTERS
 
 
 # What the rewritten code calls
@@ -376,5 +399,7 @@ HELPERS: dict[str, Any] = {
     "feed": _feed,
     "feed_lazy": lambda held, value: _feed(held, value, _LAZY),
     "record": _record,
+    "quiet": bool,
+    "shown": lambda was_quiet, text: text,
 }
 """Built-in names of the rewritten code, after ``HIDDEN``. It also needs ``fatal`` and ``is_alive``."""
