@@ -59,9 +59,10 @@ def test_a_long_search_is_stopped_only_if_a_number_grows_to_the_end(monkeypatch,
     search = actors._search
     monkeypatch.setattr(actors, "_search", slow_search)
     monkeypatch.setattr(endless_actors, "_PATIENCE_SECONDS", 0)
-    verdict = check(Counting, n=2, **given).verdict("uniqueness")
+    run = check(Counting, n=2, **given)
+    verdict = run.verdict("uniqueness")
     assert (verdict.outcome.value, verdict.engine) == (outcome, engine)
-    assert ("keeps growing" in verdict.reason) == (outcome == "unknown")
+    assert run.verdict("no model error").reason.startswith("self.count keeps growing") == (outcome != "holds")
 
 
 def test_the_search_resumes_if_random_runs_find_nothing(monkeypatch):

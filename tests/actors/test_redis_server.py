@@ -11,11 +11,14 @@ import tempfile
 import time
 from collections import defaultdict
 from contextlib import ExitStack
+from pathlib import Path
 from random import Random
 
 import pytest
 
-from conclave.actors.stores.redis_server import RedisServer
+from conclave import RedisServer, check
+from conclave.actors.growth import probe_growth
+from conclave.checking.loading.find_model import find_model
 from conclave.errors import ModelMistake
 
 redis = pytest.importorskip("redis")
@@ -175,3 +178,18 @@ def test_a_missing_package_is_named(monkeypatch):
     monkeypatch.setitem(sys.modules, "lupa", None)
     with pytest.raises(ModelMistake, match=r"pip install 'fakeredis\[lua\]"):
         Driven()
+
+
+@pytest.mark.parametrize(
+    "style", ["Watching", *(pytest.param(s, marks=pytest.mark.full) for s in ("Renewing", "Fencing", "Awaiting"))]
+)
+@pytest.mark.parametrize("wrong", [False, True])
+def test_a_client_has_two_leaders_only_with_its_mistake(style, wrong):
+    run = check(f"{Path(__file__).parent}/programs/redis_clients.py:{style}", wrong=wrong)
+    assert (list(run.violated), run.holds) == (["uniqueness"] * wrong, not wrong)
+
+
+@pytest.mark.full
+def test_a_counter_in_redis_that_grows_is_named():
+    model = find_model(f"{Path(__file__).parent}/programs/redis_clients.py:Counting")()
+    assert "in RedisServer, self.keys[b'fence'] keeps growing" in probe_growth(model._tables.behavior)

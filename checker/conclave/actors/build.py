@@ -110,11 +110,12 @@ def _without_position(party: Parties) -> Parties:
     return copy
 
 
-def rebind(model: ActorSystem) -> ActorSystem:
+def rebind(model: ActorSystem, behavior: Behavior | None = None) -> ActorSystem:
     """Bind the same configuration with a new numbering, reusing the executed steps that are still valid."""
     model_type: Any = type(model)
     given = {name: model.parameters[name] for name in model.__given__}
-    return _bind(model_type._root, _numbering_of(model._tables.behavior), model_type._values, given, None)
+    numbering = _numbering_of(behavior or model._tables.behavior)
+    return _bind(model_type._root, numbering, model_type._values, given, None)
 
 
 def _numbering_of(behavior: Any) -> Numbering:

@@ -6,8 +6,7 @@ import re
 from collections import Counter, defaultdict, deque
 from collections.abc import Iterator
 from contextlib import closing
-from itertools import accumulate, takewhile
-from operator import attrgetter
+from itertools import accumulate
 from random import Random
 from typing import Any
 
@@ -23,21 +22,27 @@ _PROBE_WORK = 300_000
 _MIN_RECORDS = 5
 """A number counts as growing once it has reached this many new maxima in one history, or n more if in doubt."""
 _ENDLESS_RECORDS = 16
-_DEPTH = attrgetter("depth")
 
 
 def probe_growth(searched: Behavior, is_endless: bool = False) -> str:
     """Say what keeps growing in a few long random runs, or return "". For ``is_endless``, see ``describe_growth``."""
-    if is_endless and "growing" not in describe_growth(searched, max(searched.states.values(), key=_DEPTH)):
+    if is_endless and not any(describe_growth(searched, local, False) for local in _deepest(searched)):
         return ""  # this is far cheaper than the runs
     behavior = searched.anew()  # long histories would count against the search's limits
     steps = (step for seed in range(12) for step in ActorWalk(behavior, behavior.unstarted, Random(seed)).steps(3000))
-    states = takewhile(lambda _: behavior.work < _PROBE_WORK, (local for local, _ in steps))
     try:
-        deepest = max([*behavior.unstarted, *states], key=_DEPTH)
+        any(behavior.work > _PROBE_WORK for _ in steps)
     except Retuned:
         return ""
-    return describe_growth(behavior, deepest, is_certain=False, is_endless=is_endless)
+    growths = (describe_growth(behavior, local, False, is_endless) for local in _deepest(behavior))
+    return next(filter(None, growths), "")
+
+
+def _deepest(behavior: Behavior) -> list[LocalState]:
+    """Return for each class of actors its state with the longest history."""
+    by_depth = sorted(behavior.states.values(), key=lambda local: local.depth)
+    deepest = {behavior.config.classes[local.me]: local for local in by_depth}
+    return sorted(deepest.values(), key=lambda local: local.me)
 
 
 def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = True, is_endless: bool = False) -> str:
@@ -54,7 +59,8 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
                 series[name, bound].append(number)
     records = {key: sorted(set(accumulate(numbers, max))) for key, numbers in series.items()}
     states = [state for state in behavior.states.values() if state.is_running and state.me == local.me]
-    values = {pair for state in states[-60:] for pair in behavior.parts(state).items()}
+    sample = states[-60:] if is_certain else ()  # each of these repeats a long history
+    values = {pair for state in sample for pair in behavior.parts(state).items()}
     varied = next((name for name, _ in Counter(name for name, _ in sorted(values)).most_common(1)), "its state")
     problem, bound = f"an actor gets into ever new states, in which {varied} takes the most values", "..."
     threshold = _MIN_RECORDS + (0 if is_certain else behavior.config.n)
@@ -69,6 +75,8 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
             bound = f"(getattr(self, {attribute!r}, None) is None or {bound})"
     has_bound = overrides(behavior.config.classes[local.me], "is_within")
     remedy = "Add to is_within:" if has_bound else "Bound it: def is_within(self): return"
+    if local.me >= behavior.config.n:
+        problem = f"in {behavior.config.classes[local.me].__name__}, {problem}"
     return f"{problem}. {remedy} {bound}" if growing or is_certain else ""
 
 
@@ -88,6 +96,8 @@ def _numbers(value: Any, name: str, expr: str, bound: str, depth: int) -> Iterat
         each = bound.replace("@", f"all(@ for {x} in {expr}{'.values()' * is_dict})")
         for key, item in value.items() if isinstance(value, dict) else enumerate(value):
             field = f"{expr}.get({key!r}, 0)" if is_dict and type(item) is int else f"{expr}[{key!r}]"
+            if is_dict and type(item) is bytes and item.isdigit():  # a counter in a store
+                yield f"{name}[{key!r}]", bound.replace("@", f"int({expr}.get({key!r}, 0)) <= #"), int(item)
             inner = (field, bound) if isinstance(key, str) or isinstance(value, tuple) else (x, each)
             yield from _numbers(item, f"{name}[{format_value(key)}]", *inner, depth - 1)
     elif depth and not isinstance(value, type):

@@ -15,6 +15,7 @@ from conclave.actors.actor import overrides
 from conclave.actors.local import MAX_OUTCOMES, Behavior, EventOutcomes, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, EventKind, InternedMessage
 from conclave.actors.walks import ActorWalk
+from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake
 
 _WARM_UP_RUNS, _STABLE_RUNS, _WARM_UP_WORK = 200, 15, 300_000
@@ -93,8 +94,8 @@ class Numbering:
         self.numbers: dict[LocalState | InternedMessage, int] = {}
         self.unbounded_reason = ""
         """The error text if an actor's state space counts as infinite."""
-        self.has_limits = True
-        """False during random runs, whose length bounds them."""
+        self.deadline: Deadline | None = None
+        """If set, it takes the place of the limits: random runs go as far as time allows."""
         no_bursts = ((0,) * size,) * size
         self._needs = TableShape(1, 1, frozenset(), frozenset(), 1, (0,) * len(LookupKind), no_bursts, False)
         self._sends: dict[tuple[int, int, InternedMessage], None] = {}
@@ -234,9 +235,11 @@ class Numbering:
         self._needs = replace(self._needs, watched=self._needs.watched | watched)
 
     def exceeds_limits(self, local: LocalState) -> bool:
+        if self.deadline is not None:
+            return self.deadline.remaining == 0
         factor = _BOUNDED_FACTOR if overrides(self.behavior.config.classes[local.me], "is_within") else 1
         max_depth = MAX_DEPTH * max(factor, self.behavior.scale)
-        return self.has_limits and (local.depth > max_depth or self.numbers[local] > MAX_STATES * factor)
+        return local.depth > max_depth or self.numbers[local] > MAX_STATES * factor
 
     # Sizes
 
@@ -267,7 +270,7 @@ class Numbering:
                 states = last.states if states <= last.states else 8 * states
                 messages = last.messages if messages <= last.messages else 3 * messages
                 bursts = last.bursts if _covers(last.bursts, bursts) else _spread(bursts, len(self._shapes) > 1)
-            if not self.has_limits:  # random runs would outgrow one generation after another
+            if self.deadline is not None:  # random runs would outgrow one generation after another
                 states, messages = max(states, 1 << 17), max(messages, 1 << 13)
             states, messages = _next_power_of_two(states), _next_power_of_two(messages)
             ticks = _next_power_of_two(needs.ticks + 1) - 1
