@@ -25,6 +25,7 @@ def test_all_pages_are_listed(capsys: pytest.CaptureFixture[str]) -> None:
         ("play", "## Elections to play with"),
         ("ci", "## Continuous integration"),
         ("messages", "## How many messages"),
+        ("partial order", "# Partial-order reduction"),
         ("majority", "### Majorities"),
         ("exit status", "## Exit status"),
         ("Permutations", "## Types and variables"),  # in no heading

@@ -76,15 +76,15 @@ def sections() -> Iterator[HelpSection]:
 
 
 def find_topic(topic: str) -> list[HelpSection]:
-    """Return the page about ``topic``, or the sections with it in their heading, or the one that mentions it most.
+    """Return the page about ``topic``, or what has it in its heading, or the section that mentions it most.
 
     Raise ``UsageError`` if it occurs nowhere.
     """
-    name = _PAGE_ALIASES.get(topic, topic.replace(" ", "-"))
-    exact = [page for page in pages() if page.topic == name] or _engine_page(topic)
+    exact = [page for page in pages() if page.topic == _PAGE_ALIASES.get(topic, topic.replace(" ", "-"))]
     stem = re.sub("(ies|y|s)$", "", topic)  # match both "majority" and "majorities"
     pattern = r"\b" + "[- ]".join(map(re.escape, re.split("[- ]", stem)))
-    matches = exact or [section for section in sections() if re.search(pattern, section.topic)]
+    matches = exact or _engine_page(topic) or [section for section in sections() if re.search(pattern, section.topic)]
+    matches = matches or [page for page in pages() if re.search(pattern, page.title, re.I)][:1]
     if not matches:
         hits = {section: len(re.findall(pattern, section.text, re.I)) for section in sections()}
         matches = [section for section, count in hits.items() if count and count == max(hits.values())][:1]

@@ -173,8 +173,8 @@ def _search_summary(result: Run, everything: bool) -> str:
     elif stats is not None and not stats.complete and result.verdicts[0].outcome is Outcome.HOLDS:
         lines.append(f"{stats.total:.1f} s")  # the scope is that of a proof, not of the explorer that it stopped
     elif stats is not None:
-        transitions, ends = format_count(stats.transitions), plural(stats.terminal, "terminal state")
-        lines.append(f"{starts}{transitions} transitions, depth {stats.depth}, {ends}, {stats.total:.1f} s")
+        transitions, ends = plural(stats.transitions, "transition"), plural(stats.terminal, "terminal state")
+        lines.append(f"{starts}{transitions}, depth {stats.depth}, {ends}, {stats.total:.1f} s")
     return "\n".join(lines)
 
 
