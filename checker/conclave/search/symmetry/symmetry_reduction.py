@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 from dataclasses import replace
 from functools import cached_property
@@ -51,7 +52,7 @@ class SymmetryReduction:
     ) -> None:
         self._request, self._native, self._problem = request, native, problem
         self._decided_after, self._for_graph = decided_after, for_graph
-        self._should_detect = True
+        self._should_detect, self._started = True, time.thread_time()
         self._last_limit = self._spent = 0.0
         formulas = request.selection.temporal if native.system.model.counting else ()
         self._detect_after = DETECT_AFTER * (
@@ -87,7 +88,10 @@ class SymmetryReduction:
             return
         nodes = node.resolve(model.parameters, model).size
         limit = max(MIN_DETECTION_SECONDS, min(budget.credit, RETRY_FACTOR * (started - self._spent)))
-        if limit < max(PROOF_SECONDS_PER_TERM * self._terms * (nodes - 1), RETRY_FACTOR * self._last_limit):
+        # The estimate is in processor time. By the clock, a busy machine would start a long proof for a short search.
+        earned = max(MIN_DETECTION_SECONDS, RETRY_FACTOR * (time.thread_time() - self._started))
+        needed = PROOF_SECONDS_PER_TERM * self._terms * (nodes - 1)
+        if needed > min(limit, earned) or limit < RETRY_FACTOR * self._last_limit:
             return
         self._should_detect, self._last_limit = False, limit
         limit = limit if deadline.remaining is None else min(limit, deadline.remaining / 2)  # time to report
