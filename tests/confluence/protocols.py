@@ -21,9 +21,9 @@ class M(Crashes):
     total = Map(Crashes.Node, {total})
     clock = Map(Crashes.Node, Time)
     budget = Map(Crashes.Node, Range(3), initial=lambda m: {budgets})
+    net = Network(Crashes.Node, carries=Message, {network})
     flag = Var(Bool)
     log = Var(Fifo(Range(3), capacity=2))
-    net = Network(Crashes.Node, carries=Message, {network})
 
     def say(self, i, j, kind):
         self.net.send(i, j % 3, self.Message(kind=kind, time=self.clock[i]))
@@ -48,8 +48,8 @@ FORMULAS = (
 )
 
 
-def protocol(seed: int) -> RandomModel:
-    """The protocol with this number."""
+def protocol(seed: int, is_symmetric: bool = False) -> RandomModel:
+    """The protocol with this number. A symmetric one stays the same if the ring is rotated."""
     rng = Random(f"confluence {seed}")
     chance = lambda percent: rng.randrange(100) < percent  # noqa: E731
     has_counter, has_timer, has_cycles = chance(20), chance(8), chance(12)
@@ -78,7 +78,9 @@ def protocol(seed: int) -> RandomModel:
         )
 
     def send() -> str:
-        targets = rng.choice(["[i + 1]", "[i + 2]", "[i + 1, i + 2]", "[i + 1, i + 1]", "[0]"])
+        targets = rng.choice(
+            ["[i + 1]", "[i + 2]", "[i + 1, i + 2]", "[i + 1, i + 1]", "[i + 2]" if is_symmetric else "[0]"]
+        )
         return f"self.spend(i, {rng.randrange(3)}, [j for j in {targets} if j % 3 != i])"
 
     def action(kind: int | None) -> str:
@@ -110,7 +112,7 @@ def protocol(seed: int) -> RandomModel:
             restarts=int(crashes and chance(25)),
             time=f"Counter(spread={rng.choice([1, 2])})" if has_counter else "Range(1)",
             total=rng.choice(["Range(8)" if has_cycles else "int", "Range(8)", "Range(3)"]),
-            budgets=[rng.choice([0, 1, 1, 2]) for _ in range(3)] if chance(60) else [1, 1, 1],
+            budgets=[rng.choice([0, 1, 1, 2]) for _ in range(3)] if chance(60) and not is_symmetric else [1, 1, 1],
             network=faults + rng.choice(["capacity=5", "capacity=2", *["", ""] * (not has_cycles)]),
         )
     ]
@@ -136,7 +138,7 @@ def protocol(seed: int) -> RandomModel:
         lines += [f"            {action(kind)}" for _ in range(rng.choice([1, 1, 2]))]
     for name in "pqr":
         first, second = (test(str(rng.randrange(3)), 10) for _ in range(2))
-        if chance(40):
+        if chance(40) or is_symmetric:
             first, second = f"{rng.choice(['all', 'any'])}({test('i')} for i in self.Node if self.alive[i])", "False"
         lines += [f"    def {name}(self):", f"        return {first} or {second}"]
     if chance(60):

@@ -15,6 +15,7 @@ from conclave.language.parameter_text import parameters_from_keywords
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
+from conclave.search.symmetry import symmetry_reduction
 from tests.actors.copying import generated
 from tests.actors.test_against_copies import class_of
 from tests.confluence.protocols import protocol
@@ -24,14 +25,17 @@ from tests.random_cases import large, some
 MEMORY = 1 << 30
 
 
-def compare_protocol(seed: int) -> Counter[str]:
+def compare_protocol(seed: int, is_symmetric: bool = False) -> Counter[str]:
     """Compare the engines on a random protocol, and count what the reduced search has shown."""
-    made, shown = protocol(seed), Counter[str]()
+    made, shown = protocol(seed, is_symmetric), Counter[str]()
     request = Request(made.model(), memory=MEMORY, threads=1, has_company=True, max_states=100_000)
     reduced = run_engine(replace(request, options={"reduced_only": True}), "por")
     if reduced.figures is None or reduced.figures.states > request.max_states:
         return Counter(["no reduction"])
-    truth, place = run_engine(replace(request, options={"exhaustive": True})), f"seed {seed}\n{made}"
+    truth, place = (
+        run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True})),
+        f"seed {seed}\n{made}",
+    )
     error, reduced_error = (run.verdict(NO_MODEL_ERROR.name) for run in (truth, reduced))
     if error.outcome is Outcome.MODEL_ERROR:
         is_full_link = error.overflow is not None and error.overflow.size.name == "net"
@@ -50,6 +54,7 @@ def compare_protocol(seed: int) -> Counter[str]:
             ends = [(run.figures.terminal, run.figures.quiescent) for run in (reduced, truth)]
             assert ends[0] == ends[1], place
         shown["fewer states"] += reduced.figures.states < truth.figures.states
+        shown["symmetry"] += reduced.figures.representatives is not None
     return shown
 
 
@@ -57,6 +62,14 @@ def compare_protocol(seed: int) -> Counter[str]:
 def test_random_protocols(first: int) -> None:
     shown = sum(map(compare_protocol, range(first, first + 20)), Counter())
     assert shown["fewer states"] and shown["states holds"], shown
+
+
+@pytest.mark.parametrize("first", [0, *map(large, range(10, 300, 10))])
+def test_random_symmetric_protocols(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
+    monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 1000)
+    shown = sum((compare_protocol(seed, True) for seed in range(first, first + 10)), Counter())
+    assert first or shown["symmetry"], shown
 
 
 def compare_actors(seed: int) -> bool:

@@ -294,3 +294,8 @@ class NetworkView:
 
     def drop(self, source: Any, target: Any) -> None:
         self.queue(source, target).place().write(())
+
+
+def fifo_networks(model: Any) -> set[str]:
+    """Return the names of the networks of a bound model whose links keep their order."""
+    return {name for name, network in model.networks.items() if network.order is Order.FIFO}

@@ -8,7 +8,7 @@ from conclave.base.deadline import Cause
 from conclave.checking.engine import EXPLORER, POR, Engine, PortfolioRole, engines
 from conclave.checking.engines.bdd import has_bdd_library, require_bdd_library
 from conclave.checking.engines.explorer import NO_SYMMETRY
-from conclave.language.network import Order
+from conclave.language.network import fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.sizes import open_sizes
 from conclave.runs.request import Option, Request
@@ -40,9 +40,8 @@ class PartialOrderEngine(Engine):
 
     def can_finish(self, request: Request) -> bool:
         """Return False if the capacity of a link has to be checked."""
-        model = request.model
-        declared = model.networks.keys() - {size.name for size in open_sizes(model)}
-        return not (request.selection.errors and any(model.networks[name].order is Order.FIFO for name in declared))
+        declared = fifo_networks(request.model) - {size.name for size in open_sizes(request.model)}
+        return not (request.selection.errors and declared)
 
     def check(self, request: Request) -> Run:
         require_bdd_library()

@@ -20,7 +20,7 @@ from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.frontend.source import body_of, node_position
 from conclave.language.domains import Domain, is_unbounded
 from conclave.language.model import Model
-from conclave.language.network import Order
+from conclave.language.network import Order, fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.sizes import (
     INFINITE_SIZE,
@@ -138,7 +138,7 @@ class _SizeSearch:
     def _first_search(self) -> Run:
         model = self._request.model
         if self._engine == POR:  # each round would repeat the proof, and longer links cost next to nothing
-            links = [name for name, network in model.networks.items() if network.order is Order.FIFO]
+            links = fifo_networks(model)
             model = resized(model, {name: max(size, 8) for name, size in _values(model).items() if name in links})
         if directory := self._request.options.get("checkpoint"):
             from conclave.search.persistence import checkpoint_sizes

@@ -20,6 +20,7 @@ from conclave.compiler.system import Condition, Reduction, TransitionSystem
 from conclave.confluence.conditions import find_reduction
 from conclave.language.formula import atoms_of
 from conclave.language.negation_normal_form import to_nnf
+from conclave.language.network import fifo_networks
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.sizes import open_sizes
@@ -53,10 +54,10 @@ class ReducedCheck:
     def __init__(self, request: Request, may_use_symmetry: bool, is_alone: bool) -> None:
         self._request, self._may_use_symmetry, self._is_alone = request, may_use_symmetry, is_alone
         model = request.model
-        self._has_open_links = any(size.name in model.networks for size in open_sizes(model))
+        self._has_open_links = any(size.name in fifo_networks(model) for size in open_sizes(model))
         self._states = [prop for prop in request.selection.states if prop.is_plain or not self._has_open_links]
         self._hides_full_link = False
-        self._violations: dict[str, Verdict] = {}
+        self._reported: set[str] = set()
 
     def check(self) -> Run:
         request, chosen = self._request, self._request.selection
@@ -95,7 +96,8 @@ class ReducedCheck:
             self._request.on_progress(replace(progress, activity=progress.activity or activity * self._is_alone))
 
     def _report(self, verdict: Verdict) -> Verdict:
-        if self._request.on_verdict is not None and verdict.is_final:
+        if self._request.on_verdict is not None and verdict.is_final and verdict.property not in self._reported:
+            self._reported.add(verdict.property)
             self._request.on_verdict(verdict)
         return verdict
 
@@ -110,6 +112,8 @@ class ReducedCheck:
             except ModelMistake:  # an unbounded length does not fit into a type
                 raise Unsupported(COUNTING_UNSUPPORTED) from None
             proved, open_links = subject.system, subject.open_links
+            if len(proved.cells) != len(system.cells):  # it has resized those links, too
+                raise Unsupported("some links without a capacity keep their order, and others do not")
         visible, observed = self._questions(proved)
         if isinstance(proved.terms, OpenLinkTerms) and proved.terms.is_indexed:
             raise Unsupported(COUNTING_UNSUPPORTED)
@@ -162,7 +166,7 @@ class ReducedCheck:
         search, system = exploration.search, exploration.system
         stored = search.representatives or search.states
         details = ["with partial-order reduction" + " and symmetry" * exploration.is_reduced, "counting stored states"]
-        details += ["for links of any capacity"] * self._hides_full_link
+        details += ["in runs without a full link"] * self._hides_full_link
         coverage = Method.EXHAUSTIVE if exploration.is_complete else Method.PARTIAL
         extent = Extent(coverage, stored, details=tuple(details))
         return VerdictBuilder(POR, system.model, extent, finds_shortest=False, horizon=" and ".join(system.horizon))
