@@ -13,8 +13,8 @@ class Worker(Program):
     claims = ("uniqueness",)
 
     def main(self):
-        self.manager = Redlock([{"port": 6379 + k, "protocol": 2, "driver_info": None} for k in range(3)], 1, 1)
-        if lock := self.manager.lock("leader", 3000):
+        servers = [{"port": 6379 + k, "protocol": 2, "driver_info": None} for k in range(3)]  # without handshakes
+        if lock := Redlock(servers, retry_count=1, retry_delay=1).lock("leader", 3000):
             self.leader = self.me
             time.sleep(lock.validity // 1000)
             self.leader = None

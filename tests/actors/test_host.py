@@ -22,7 +22,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave import Actor, Party, check
+from conclave import Actor, Party, Program, check
 from conclave.actors.host import MAX_MESSAGE_BYTES, _reject_self_connection
 from conclave.actors.serve import serve
 from conclave.actors.snapshot import Snapshot
@@ -280,3 +280,11 @@ def test_a_connection_to_itself_gives_the_port_back():
         socket.create_server(address).close()
 
     asyncio.run(main())
+
+
+def test_a_program_is_not_served(tmp_path):
+    class Script(Program):
+        script = "node.py"
+
+    with pytest.raises(UsageError, match="start the real program instead"):
+        asyncio.run(serve(Script, 0, disk=tmp_path / "disk", addresses=free_addresses(3)))

@@ -10,6 +10,8 @@ from typing import Any
 from conclave.actors.actor import Actor
 from conclave.actors.config import config_of, declarations
 from conclave.actors.host import Address, Host
+from conclave.actors.programs.program import Program
+from conclave.actors.programs.server import Server
 from conclave.base.errors import UsageError
 from conclave.language.model import did_you_mean
 from conclave.language.params import Param, Parameter
@@ -51,6 +53,8 @@ async def serve(
     for name, value in parameters.items():
         values[name] = known[name].parse(value) if isinstance(value, str) else known[name].accept(value)
     config = config_of(kind, values)
+    for cls in (cls for cls in config.classes if issubclass(cls, Program | Server)):
+        raise UsageError(f"{cls.__name__} exists only on the checker's virtual machine: start the real program instead")
     numbers = {str(k): k for k in range(config.size)} | {name: k for k, name in enumerate(config.names)}
     if str(me) not in numbers:
         raise UsageError(f"there is no node or party {me}: there are {', '.join(config.names)}")

@@ -257,6 +257,7 @@ class Player {
       cell.className = "changed";
       if (before) cell.append(make("s", "", before), " ");
     }
+    if (now.length > 24 || (before || "").length > 24) cell.classList.add("long");
     cell.append(now);
     return cell;
   }

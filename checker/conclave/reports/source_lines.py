@@ -11,7 +11,6 @@ from functools import lru_cache, partial
 from types import CodeType, FrameType
 from typing import Any
 
-from conclave.actors.actor import Actor
 from conclave.actors.replay import classes_of, prepared_step
 from conclave.base.errors import Position
 from conclave.language.model import Model, RuleAction
@@ -100,10 +99,10 @@ class LineTracer:
 
 
 def _method_sources(classes: Sequence[type]) -> list[MethodSource]:
-    """Return the source of each method of the classes and their bases, excluding ``Model`` and ``Actor``."""
+    """Return the source of each method of the classes and their bases, excluding Conclave's base classes."""
     methods = []
     for base in dict.fromkeys(base for cls in classes for base in cls.__mro__):
-        if base in (*Model.__mro__, Actor):
+        if base in Model.__mro__ or base.__module__.startswith("conclave.actors."):
             continue
         for value in vars(base).values():
             if inspect.isfunction(value) and (method := _method_source(value)):

@@ -71,7 +71,8 @@ class StateTable:
         budgets = budget_names(model)
         rows: list[TableRow] = []
         for number, (name, value_type) in enumerate(model.variables.items()):
-            if name not in model.networks and value_type.size > 1:
+            is_internal = bool(run) and name in budgets and name.endswith("stopwatch")
+            if name not in model.networks and value_type.size > 1 and not is_internal:
                 cell = TableCell(printable(name), value_type, _item_getter(number))
                 is_per_node, is_algorithm = _is_keyed_by(value_type, nodes), _is_algorithm_variable(model, name)
                 plain = _per_node_rows(cell, self.columns) if is_per_node else _global_rows(cell)
