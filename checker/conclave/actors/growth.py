@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from contextlib import closing
 from itertools import accumulate
 from random import Random
+from types import ModuleType
 from typing import Any
 
 from conclave.actors.actor import Actor, overrides
@@ -103,8 +104,8 @@ def _numbers(value: Any, name: str, expr: str, bound: str, depth: int) -> Iterat
     elif depth and not isinstance(value, type):
         disk = {"disk": value.disk} if isinstance(value, Actor) else {}
         if isinstance(value, Program):
-            process: Any = value._runtime
-            named = {key: item for key, item in process.variables().items() if key in value.globals}
+            names = (key for key in value.globals if key.isidentifier() and not key.startswith("__"))
+            named = {key: value.globals[key] for key in names if not isinstance(value.globals[key], ModuleType)}
             disk, depth = {"disk": dict(value.disk), "globals": named}, min(depth, 4)
         for attribute, item in (user_attributes(value) | disk).items():
             yield from _numbers(item, f"{name}.{attribute}", f"{expr}.{attribute}", bound, depth - 1)

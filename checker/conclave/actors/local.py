@@ -107,7 +107,7 @@ class Behavior:
     """The local states and steps found so far. ``may_crash`` says for each actor whether it can crash mid-step."""
 
     scale = 1
-    """Multiplies the work of the warm-up, and the length of the histories beyond which the states count as endless."""
+    """Widens the limits of the warm-up, of the ways of a step, and of the histories of states that are not endless."""
 
     def __init__(self, config: ActorConfig, may_crash: Sequence[bool]) -> None:
         self.config, self.may_crash = config, may_crash
@@ -188,8 +188,8 @@ class Behavior:
                     moves += [outcome.move._replace(cut=cut) for cut in process.crash_points()]
             finally:
                 self._release(process, after)
-            if len(outcomes) > MAX_OUTCOMES:
-                problem = f"one step of {self.config.names[local.me]} can go in more than {MAX_OUTCOMES} ways"
+            if len(outcomes) > (limit := MAX_OUTCOMES * self.scale**2):
+                problem = f"one step of {self.config.names[local.me]} can go in more than {limit} ways"
                 raise ModelMistake(problem, "choose among fewer options", self.shared.position_of_name("choose"))
         self._steps += 1
         is_early = self._steps <= _EAGER_CHECK_STEPS and self.shared.size < 2000

@@ -85,6 +85,7 @@ class CallMonitor:
     def __init__(self, shared: SharedData, classes: Iterable[type]) -> None:
         self.shared, self._classes = shared, classes
         self._seen: dict[int, CodeType] = {}
+        self.how_to_wait = "wait with a timer, or in run with await self.sleep(...)"
         self.refusal: ModelMistake | None = None
         """Stored here because a bare ``except`` may swallow ``StepAborted``."""
 
@@ -231,7 +232,7 @@ def _abort(thread: int, monitor: CallMonitor, is_overdue: bool) -> bool:
     locks = {obj for obj in reachable if type(obj) is LOCK and obj.locked()}
     if is_overdue:
         problem = f"a step has not ended after {STEP_TIMEOUT_SECONDS:g} seconds"
-        remedy = "a step has to end: wait with a timer, or in run with await self.sleep(...)"
+        remedy = f"a step has to end: {monitor.how_to_wait}"
     elif locks:
         problem = "the actor waits for a lock that is held already, and no other thread can release it"
         remedy = "use threading.RLock(), or remove the lock: the steps of an actor never overlap"

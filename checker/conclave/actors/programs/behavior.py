@@ -61,6 +61,7 @@ class ProgramBehavior(Behavior):
         super().__init__(config, may_crash)
         self.tracer.is_complete, self.last_tick = False, math.inf
         warnings.filterwarnings("ignore", "coroutine .* was never awaited")  # as those of each discarded process
+        self.monitor.how_to_wait = "time passes only in a wait, such as time.sleep(0.1)"
         self.no_message = InternedMessage(Reset())
 
     def renewed(self) -> ProgramBehavior:

@@ -52,6 +52,7 @@ class Machine:
         self.threads: list[Thread] = []
         self.running: Thread | None = None
         self.descriptors: dict[int, Any] = {}
+        self.default_timeout: float | None = None
         self.caught: list[BaseException] = []
         self.exit_handlers: list[Callable[[], object]] = []
         self.error: BaseException | None = None

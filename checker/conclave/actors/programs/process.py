@@ -356,7 +356,15 @@ class ProgramProcess(VirtualProcess):
             kernel = machine.descriptors, sorted(network.bound.items()), sorted(network.connections.items())
             lasting = self.files.entries, sorted(self._rounds.items()), self.has_started
             try:
-                roots = self.actor, self.globals, machine.threads, kernel, lasting, machine.exit_handlers
+                roots = (
+                    self.actor,
+                    self.globals,
+                    machine.threads,
+                    kernel,
+                    lasting,
+                    machine.exit_handlers,
+                    machine.default_timeout,
+                )
                 return walk.digest(roots, self.modules.changes()), walk
             finally:
                 machine.is_quiet = was_quiet

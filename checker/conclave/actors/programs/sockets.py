@@ -12,8 +12,6 @@ from conclave.actors.programs.machine import Machine, current, is_alive, of_proc
 from conclave.actors.programs.network import ANY_HOST, LOOPBACK, Address, Endpoint, Network
 
 _PROTOCOLS = {_socket.SOCK_STREAM: "tcp", _socket.SOCK_DGRAM: "udp"}
-_DEFAULTS: dict[str, Any] = {"timeout": None}
-"""Belongs to the module ``_socket``, and so to each process."""
 
 
 def _network() -> Network:
@@ -32,7 +30,7 @@ class Socket:
     __slots__ = ("_descriptor", "_family", "_machine", "_timeout", "_type")
 
     def __init__(self, family: int = -1, type: int = -1, proto: int = -1, fileno: int | None = None) -> None:
-        self._descriptor, self._machine, self._timeout = -1, of_process(), _DEFAULTS["timeout"]
+        self._descriptor, self._machine, self._timeout = -1, of_process(), current().default_timeout
         self._family = _socket.AF_INET if family == -1 else int(family)
         self._type = _socket.SOCK_STREAM if type == -1 else int(type)
         if fileno is None and (self._family not in (_socket.AF_INET, _socket.AF_INET6) or self._type not in _PROTOCOLS):
@@ -216,14 +214,13 @@ _PURE = ("htonl", "htons", "inet_aton", "inet_ntoa", "inet_ntop", "inet_pton", "
 SOCKET: dict[str, Any] = {
     **{name: getattr(_socket, name) for name in _PURE},
     **dict.fromkeys(("socket", "SocketType"), Socket),
-    "_defaults": _DEFAULTS,
     "getaddrinfo": _resolve,
-    "getdefaulttimeout": lambda: _DEFAULTS["timeout"],
+    "getdefaulttimeout": lambda: current().default_timeout,
     "gethostbyaddr": lambda host: (host, [], [_host(host)]),
     "gethostbyname": _host,
     "gethostname": lambda: f"node{of_process().process.me}",
     "has_ipv6": False,
-    "setdefaulttimeout": lambda timeout: _DEFAULTS.update(timeout=timeout),
+    "setdefaulttimeout": lambda timeout: setattr(of_process(), "default_timeout", timeout),
     "socketpair": _pair,
 }
 SELECT: dict[str, Any] = {"select": _select, "error": OSError}
