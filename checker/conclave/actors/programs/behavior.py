@@ -54,6 +54,7 @@ class ProgramBehavior(Behavior):
         self._modules = modules or Modules(_search_path(programs), [name for cls in programs for name in cls.harmless])
         self._version, self._replays, self._collections = self.world.version, 0, gc.get_stats()
         self._spares: dict[LocalState, ProgramProcess] = {}
+        self._shown: dict[int, tuple[LocalState, Any]] = {}
         self._schedules: set[Hashable] = set()
         self._cuts: dict[Hashable, MoveOutcome] = {}
         self._remains: dict[LocalState, Remains] = {}
@@ -204,12 +205,24 @@ class ProgramBehavior(Behavior):
     def parts(self, local: LocalState) -> dict[str, str]:
         if local not in self._parts and issubclass(self.config.classes[local.me], Program):
             with ROW_LOCK, capture_output():
-                process: Any = self.replay(local)
+                process = self._next_shown(local)
                 with process.entered():
                     process.machine.is_quiet = process.shows_leader = True
                     self._parts[local] = format_program(process)
-                process.close()
+                    process.machine.is_quiet = process.shows_leader = False
         return super().parts(local)
+
+    def _next_shown(self, local: LocalState) -> Any:
+        """Return a process in a state. A report asks for one state after the other, so the last one moves on."""
+        before, process = self._shown.pop(local.me, (None, None))
+        if process is not None and before is local.parent and process.machine.is_resumable:
+            process.take(local.move)
+        else:
+            if process is not None:
+                process.close()
+            process = self.replay(local)
+        self._shown[local.me] = local, process
+        return process
 
     def _unreadable_error(self, process: CheckedProcess, error: UnreadableState | RecursionError) -> ModelMistake:
         if not isinstance(process, ProgramProcess) or not isinstance(error, UnreadableState):
