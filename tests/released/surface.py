@@ -93,7 +93,7 @@ def commands() -> Iterator[str]:
     for name, text in {"(none)": re.sub(r"^    .*", "", top, flags=re.M), **helps}.items():
         yield f"command {name}"
         for option in re.findall(r"^  (\S.*?)(?:  .*)?$", text.partition("\n\n")[2], re.M):
-            yield f"command {name} {option}"
+            yield from (f"command {name} {alias}" for alias in dict.fromkeys([option, *re.split(", (?=-)", option)]))
 
 
 def keys(place: str, value: Any) -> Iterator[str]:
