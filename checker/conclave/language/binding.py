@@ -21,7 +21,7 @@ from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
 from conclave.language.party_crashes import crash_rules, party_variables
 from conclave.language.sizes import SIZES, Overflow
-from conclave.language.source_positions import as_mistake
+from conclave.language.source_positions import as_mistake, is_environment_file
 from conclave.language.timers import TimerLeaf, tick, timers_of
 from conclave.language.types import IntType, Type
 from conclave.language.warnings import init_warnings
@@ -123,6 +123,8 @@ def _bind_variables(model: BoundModel) -> _Initializers:
         variables[name] = model._resolve(declaration, name)
         if variables[name].width > MAX_LEAVES:
             problem = f"{name} consists of {variables[name].width} values; at most {MAX_LEAVES} are possible"
+            if declaration.position is not None and is_environment_file(declaration.position.file):
+                raise UsageError(f"with so many nodes, the variable {problem}: choose a smaller n")
             raise ModelMistake(problem, "use smaller domains", declaration.position)
         initializers[name] = declaration, declaration.position
         if isinstance(declaration, Network):
