@@ -174,6 +174,8 @@ def _function(value: FunctionType) -> Parts:
 
 
 def _frame(frame: FrameType) -> Parts:
+    if frame.f_globals.get("__name__") == "importlib.resources._common":  # only keeps a file of a package at hand
+        return "resource", ()
     code, variables = frame.f_code, live_variables(frame)
     is_generated = code.co_filename == "<string>" and code.co_name == "__init__"  # by dataclasses: nothing is pending
     if (

@@ -111,9 +111,10 @@ class ProgramSystem(ActorSystem):
         if not self._has_tcp or (self._has_udp and look_up(self._segments, message, 0) == 0):
             super()._post(i, j, message)
         elif not self._is_resetting(j, i):
-            in_transit = self.tcp.count(i, j)
-            within(self.room == 0 or in_transit < self.room)
-            if self.room == 0 or in_transit < self.room:
+            room = self.room == 0 or self.tcp.count(i, j) < self.room
+            if self.room > 0:
+                within(room)
+            if room:
                 self.tcp.send(i, j, message)
 
     def _has_messages(self) -> bool:
@@ -121,7 +122,8 @@ class ProgramSystem(ActorSystem):
 
     def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
         if kind != CRASH and True in self._is_absolute:
-            within(not self._is_absolute[i] or self._reading(i) > 0)
+            last_tick = not self._is_absolute[i] or self._reading(i) > 0  # the scope names the bound by its variable
+            within(last_tick)
         super()._take(i, kind, payload, sender, way)
         if not self._is_absolute[i] and i < self.n:
             self.stopwatch[i] = self._machine(i, SPAN)
