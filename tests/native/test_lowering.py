@@ -14,7 +14,7 @@ from conclave.compiler.expr import Terms
 from conclave.native import step
 from conclave.native.compiled import NativeSystem
 from conclave.native.successors import successors
-from conclave.search.memory.label_kinds import LabelKinds
+from conclave.search.memory.sleep_sets import LabelKinds
 
 MODELS = [
     ("lamport", {"n": 2, "crashes": 1, "spread": 3, "idle_ticks": 4}),

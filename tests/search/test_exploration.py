@@ -99,7 +99,7 @@ def test_too_little_memory_to_start_is_reported_with_a_remedy() -> None:
 
 def test_more_states_than_numbers(monkeypatch: pytest.MonkeyPatch) -> None:
     """28 bits number the states of a shard; more memory would not help."""
-    for module in ("buckets", "growth", "memory_search"):
+    for module in ("shard", "growth", "memory_search"):
         monkeypatch.setattr(f"conclave.search.memory.{module}.MAX_SHARD_STATES", 700)
     exploration = explore(Request(ChangRoberts(n=5), memory=1 << 30), [])
     search = exploration.search.all_in_memory

@@ -24,8 +24,8 @@ from conclave.native.successors import successors
 from conclave.runs.horizon import HORIZONS
 from conclave.search.disk.checkpoint import Checkpoint, Identity
 from conclave.search.disk.files import RowFile, Words
-from conclave.search.memory.label_kinds import LabelKinds
 from conclave.search.memory.search_problem import SearchProblem
+from conclave.search.memory.sleep_sets import LabelKinds
 
 if TYPE_CHECKING:
     from conclave.search.persistence import SourceInfo

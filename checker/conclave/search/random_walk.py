@@ -139,7 +139,7 @@ class Walker:
         import numpy as np
 
         from conclave.search.memory.checks import FirstViolations, PropertyChecks, situations
-        from conclave.search.memory.label_kinds import LabelKinds
+        from conclave.search.memory.sleep_sets import LabelKinds
 
         rules, masks = native.system.rules, dict.fromkeys(Scope, 0)
         for k, prop in enumerate(properties):

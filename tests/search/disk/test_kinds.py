@@ -22,10 +22,9 @@ from conclave.search.disk import files as module_of_files
 from conclave.search.disk.checkpoint import Checkpoint
 from conclave.search.disk.disk_search import DiskSearch
 from conclave.search.disk.files import FileStore
-from conclave.search.memory.label_kinds import LabelKinds
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import Footprint, group_footprints
+from conclave.search.memory.sleep_sets import Footprint, LabelKinds, group_footprints
 from conclave.search.resumable import ResumableSearch
 from conclave.search.search import SearchStatus
 from tests.random_cases import cases

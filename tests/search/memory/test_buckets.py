@@ -9,15 +9,15 @@ from numpy.typing import NDArray
 from conclave.native.kernels import structs
 from conclave.native.kernels.load_kernels import load_kernels
 from conclave.search.memory.allocation import HUGE_PAGE
-from conclave.search.memory.buckets import (
+from conclave.search.memory.shard import (
     LAYOUTS,
     MAX_SHARD_STATES,
     Buckets,
+    Shard,
     bucket_bytes,
     layout_for,
     max_capacity,
 )
-from conclave.search.memory.shard import Shard
 
 SHARDS = 8
 

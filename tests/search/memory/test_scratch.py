@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from conclave.native.kernels import structs
-from conclave.search.memory.scratch import ScratchBuffers
+from conclave.search.memory.shard import ScratchBuffers
 
 NODES = 5
 

@@ -29,12 +29,11 @@ from conclave.native.compiled import NativeSystem, compile_native
 from conclave.native.kernels.structs import EXPAND, MAX_GROUPS, NEEDS_CAPACITY
 from conclave.search.memory import memory_search as module
 from conclave.search.memory import sleep_sets as commuting_module
-from conclave.search.memory.growth import rehash, run_to_end
+from conclave.search.memory.growth import ensure_capacity, rehash, run_to_end
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.sleep_sets import Footprint, footprints_of, group_footprints
 from conclave.search.memory.state_graph import build_graph
-from conclave.search.memory.tree_migration import ensure_capacity
 from conclave.search.search import SearchStatus
 from tests.random_cases import cases
 from tests.random_models import model_of

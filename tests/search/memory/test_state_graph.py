@@ -12,7 +12,7 @@ from conclave.models.lamport import Lamport
 from conclave.models.paxos import Paxos
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
-from conclave.search.memory import edge_log, memory_search
+from conclave.search.memory import memory_search, shard
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.state_graph import build_graph, evaluate, has_expanded
@@ -74,7 +74,7 @@ def test_logged_transitions_of_random_tables(table: dict[str, Any]) -> None:
 
 @pytest.mark.parametrize(("threads", "room"), [(1, 1 << 29), (2, 1 << 29), (2, 1 << 20)])
 def test_logged_transitions_of_many_rounds(monkeypatch: pytest.MonkeyPatch, threads: int, room: int) -> None:
-    monkeypatch.setattr(edge_log, "MAX_BYTES", room)
+    monkeypatch.setattr(shard, "MAX_LOG_BYTES", room)
     machine = chang_roberts([[3 * i % 11 + 1 for i in range(11)]])
     search = noting(machine, 1 << 30, threads=threads)
     assert (search.log is not None) == (room > 8 * search.transitions)

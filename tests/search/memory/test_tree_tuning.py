@@ -11,15 +11,23 @@ from hypothesis import strategies as st
 
 from conclave.native.kernels import structs
 from conclave.native.kernels.load_kernels import load_kernels
-from conclave.search.memory import buckets, growth, tree_migration
+from conclave.search.memory import growth, shard
 from conclave.search.memory import memory_search as module
-from conclave.search.memory import tree_tuning as choosing
+from conclave.search.memory import tree_shape as choosing
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.state_graph import build_graph
 from conclave.search.memory.tree import CompressionTree
-from conclave.search.memory.tree_shape import MAX_ID_BITS, ROOT_BITS, TreeShape, default_shape, nibbles_of_root
-from conclave.search.memory.tree_tuning import TreeSample, best_shape, estimate_cost
+from conclave.search.memory.tree_shape import (
+    MAX_ID_BITS,
+    ROOT_BITS,
+    TreeSample,
+    TreeShape,
+    best_shape,
+    default_shape,
+    estimate_cost,
+    nibbles_of_root,
+)
 from conclave.search.search import SearchStatus
 from tests.random_cases import cases, large
 from tests.search.memory.components import components
@@ -53,9 +61,9 @@ def often(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "RESHAPE_EARLY", 10)
     monkeypatch.setattr(module, "RESHAPE_AT", 10)
     monkeypatch.setattr(module, "WASTE", 0)
-    monkeypatch.setattr(tree_migration, "MAX_COST_RATIO", 1e9)
-    monkeypatch.setattr(tree_migration, "MAX_SAMPLE", 256)
-    monkeypatch.setattr(tree_migration, "MIGRATION_CHUNK", 50)
+    monkeypatch.setattr(growth, "MAX_COST_RATIO", 1e9)
+    monkeypatch.setattr(growth, "MAX_SAMPLE", 256)
+    monkeypatch.setattr(growth, "MIGRATION_CHUNK", 50)
     monkeypatch.setattr(module, "PARALLEL_FROM", 0)
 
 
@@ -110,7 +118,7 @@ def test_a_root_that_gets_too_narrow(
     wide = TreeShape(shape.leaves, shape.pairs, tuple((node, MAX_ID_BITS // len(shape.tops)) for node, _ in shape.tops))
     for start in (wide, shape):
         monkeypatch.setattr(module, "default_shape", lambda words, start=start: start)
-        monkeypatch.setattr(tree_migration, "MAX_SAMPLE", 300)
+        monkeypatch.setattr(growth, "MAX_SAMPLE", 300)
         search = MemorySearch(SearchProblem(*machine.arguments(), 1, 6, 4), MEMORY, threads=1)
         monkeypatch.setattr(module, "default_shape", default_shape)
         while search.advance(1) is SearchStatus.RUNNING:
@@ -162,24 +170,24 @@ def test_roots_get_shorter(monkeypatch: pytest.MonkeyPatch, threads: int) -> Non
     monkeypatch.setattr(module, "RESHAPE_AT", 300)
     monkeypatch.setattr(module, "WASTE", 1e9)
     monkeypatch.setattr(module, "_SLICE", 1e-6)
-    monkeypatch.setattr(tree_migration, "ROOT_GROWTH", 1)
+    monkeypatch.setattr(growth, "ROOT_GROWTH", 1)
     monkeypatch.setattr(module, "PARALLEL_FROM", 0)
-    narrow = tree_migration.narrow_roots
+    narrow = growth.narrow_roots
 
     def without_headroom(search: MemorySearch) -> None:
         with monkeypatch.context() as patch:  # for this call alone: a round cannot begin without headroom
-            patch.setattr(tree_migration, "row_headroom", lambda search: 0)
+            patch.setattr(growth, "row_headroom", lambda search: 0)
             narrow(search)
 
-    monkeypatch.setattr(tree_migration, "narrow_roots", without_headroom)
+    monkeypatch.setattr(growth, "narrow_roots", without_headroom)
     renamed = []
-    rename = tree_migration._repack_roots
+    rename = growth._repack_roots
 
     def noted(search: MemorySearch, tops: tuple[tuple[int, int], ...]) -> None:
         renamed.append(nibbles_of_root(tops))
         rename(search, tops)
 
-    monkeypatch.setattr(tree_migration, "_repack_roots", noted)
+    monkeypatch.setattr(growth, "_repack_roots", noted)
     search = run(machine, threads)
     assert search.tree.shape.leaves == default_shape(N).leaves
     assert 4 >= renamed[0] < renamed[-1] == search.tree.shape.root_nibbles < 16
@@ -190,14 +198,14 @@ def test_roots_get_no_longer_than_there_is_memory_for(plain: dict[str, Any]) -> 
     machine = chang_roberts(ORDER)
     search = MemorySearch(SearchProblem(*machine.arguments(), 1, 6, 4), MEMORY, threads=1)
     search.advance(1e-4)
-    tree_migration.narrow_roots(search)
+    growth.narrow_roots(search)
     shape = search.tree.shape
     assert shape.root_nibbles < 16
     search.limit = search.memory
-    assert not tree_migration.widen_roots(search, 1 << 20)
+    assert not growth.widen_roots(search, 1 << 20)
     assert search.tree.shape == shape
     search.limit = MEMORY
-    assert tree_migration.widen_roots(search, 1 << 20)
+    assert growth.widen_roots(search, 1 << 20)
     assert search.tree.shape.root_nibbles > shape.root_nibbles
     while search.advance(1) is SearchStatus.RUNNING:
         pass
@@ -218,7 +226,7 @@ def test_states_of_a_word_keep_their_roots(often: None, monkeypatch: pytest.Monk
 @pytest.mark.parametrize("threads", [1, 2])
 def test_buckets_with_wider_ids(plain: dict[str, Any], monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
     """A shard that gets more states than numbers of the shorter kind would name."""
-    monkeypatch.setattr(buckets, "LAYOUTS", ((structs.SLOTS_24, 9), (structs.SLOTS_28, 28)))
+    monkeypatch.setattr(shard, "LAYOUTS", ((structs.SLOTS_24, 9), (structs.SLOTS_28, 28)))
     monkeypatch.setattr(growth, "MIN_CAPACITY", 1 << 7)
     monkeypatch.setattr(growth, "FAST_GROWTH_UNTIL", 0)
     monkeypatch.setattr(growth, "DOUBLING_UNTIL", 0)
@@ -239,8 +247,8 @@ def test_random_components(seed: int) -> None:
         patch.setattr(module, "RESHAPE_EARLY", 5)
         patch.setattr(module, "RESHAPE_AT", 5)
         patch.setattr(module, "WASTE", 0)
-        patch.setattr(tree_migration, "MAX_COST_RATIO", 1e9)
-        patch.setattr(tree_migration, "MAX_SAMPLE", 64)
+        patch.setattr(growth, "MAX_COST_RATIO", 1e9)
+        patch.setattr(growth, "MAX_SAMPLE", 64)
         other = run(machine.machine)
     assert everything(run(machine.machine)) == everything(other)
 
@@ -307,7 +315,7 @@ def test_default_shapes() -> None:
 def test_a_sample_is_made_of_states_that_were_found() -> None:
     search = run(chang_roberts(ORDER))
     every = {tuple(search.state(i).tolist()) for i in range(search.states)}
-    sample = {tuple(row) for row in tree_migration.random_states(search, 2000).tolist()}
+    sample = {tuple(row) for row in growth.random_states(search, 2000).tolist()}
     assert sample <= every and len(sample) > 1200
 
 

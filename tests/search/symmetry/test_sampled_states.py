@@ -8,9 +8,8 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
-from conclave.search.symmetry.proof import SymmetryProver
+from conclave.search.symmetry.proof import SampledStates, SymmetryProver
 from conclave.search.symmetry.renaming import Renaming
-from conclave.search.symmetry.sampled_states import SampledStates
 from tests.random_cases import cases
 from tests.search.symmetry.alike_models import alike_model, renamed
 from tests.search.symmetry.test_proof import EXCHANGE, TURN, first_states

@@ -25,9 +25,9 @@ from conclave.search.disk.kernels_disk import BATCH, DiskControl
 from conclave.search.disk.level_start import Counts, ExternalSearch, LevelStart, RecordedState
 from conclave.search.disk.sorted_files import Candidates, VisitedFiles, merge_files
 from conclave.search.memory.checks import FirstViolations, PropertyChecks
-from conclave.search.memory.label_kinds import LabelKinds
 from conclave.search.memory.memory_search import SLEEP_SETS_AFTER
 from conclave.search.memory.search_problem import SearchProblem
+from conclave.search.memory.sleep_sets import LabelKinds
 from conclave.search.search import SearchStatus
 
 if TYPE_CHECKING:

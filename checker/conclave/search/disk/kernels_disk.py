@@ -14,8 +14,7 @@ from conclave.native.kernels.kernel_language import Bytes, Halves, Longs, Word, 
 from conclave.native.kernels.kernel_machine import call_step, folded_multiply, load, prefetch, store
 from conclave.native.kernels.structs import EVERY_STATE, GROUP_BITS, MAX_GROUPS, QUIESCENT, TERMINAL, Checks, Violations
 from conclave.search.memory.kernels_check import check_state
-from conclave.search.memory.kernels_partitions import copy_words
-from conclave.search.memory.kernels_query import same_words
+from conclave.search.memory.kernels_query import copy_words, same_words
 
 
 class DiskControl(Struct):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 import numpy as np
 from numpy.typing import NDArray
@@ -30,7 +30,8 @@ class PropertyChecks:
     def __init__(self, check: int, always: int, quiescent: int, terminal: int, to_decide: int = 0) -> None:
         rows = (always, quiescent, quiescent | terminal, to_decide)
         self.parts = max(1, -(-max(mask.bit_length() for mask in rows) // PER_CHECK))
-        self._masks = np.array([list(_split_mask(mask, self.parts)) for mask in rows], np.uint64)
+        split = [[mask >> PER_CHECK * part & (1 << PER_CHECK) - 1 for part in range(self.parts)] for mask in rows]
+        self._masks = np.array(split, np.uint64)
         self.fields = structs.Checks.new(check=check, partitions=self.parts, masks=self._masks)
 
 
@@ -56,7 +57,3 @@ class FirstViolations:
     def first(self) -> NDArray[np.int64]:
         """By property, the first violating state, or -1."""
         return np.concatenate([part.first for part in self._parts])
-
-
-def _split_mask(mask: int, parts: int) -> Iterator[int]:
-    return (mask >> PER_CHECK * part & (1 << PER_CHECK) - 1 for part in range(parts))

@@ -1,8 +1,9 @@
-"""Generates and compresses the successors of a batch of states from one shard."""
+"""Works on a batch of states from one shard: generates and compresses successors, or converts to another tree."""
 
 from __future__ import annotations
 
-from conclave.native.kernels.kernel_language import Longs, Word, inline, kernel
+from conclave.native.kernels.fields import Structs
+from conclave.native.kernels.kernel_language import Longs, Word, export, inline, kernel
 from conclave.native.kernels.kernel_machine import (
     call_step,
     compare_eight_masked,
@@ -17,21 +18,27 @@ from conclave.native.kernels.structs import (
     LANES,
     LOOKUPS,
     NEEDS_CHECK_BIT,
+    BitMove,
     Control,
     Scratch,
     SuccessorRecord,
+    Tree,
 )
-from conclave.search.memory.kernels_rows import hash_of_word
+from conclave.search.memory.kernels_rows import hash_of_word, lacks_capacity
 from conclave.search.memory.kernels_tree import (
     changed_leaves,
+    compress_unrelated,
     decompress,
     intern_leaves,
     intern_pairs,
     pack_root,
     queue_leaf_lookups,
+    record_at,
+    replace_root,
     root_at,
     row_ids_bytes,
     row_ids_of,
+    store_root,
     unpack_roots,
 )
 
@@ -175,3 +182,34 @@ def compress_batch(control: Control, scratch: Scratch, count: int, index: int) -
         for address in range(scratch.successors, at, stride):
             SuccessorRecord(address).root = pack_root(tree, row_ids_of(SuccessorRecord(address)))
     return at
+
+
+@export
+def repack(roots: int, old_nibbles: int, count: int, moves: Structs[BitMove], move_count: int, new_nibbles: int) -> int:
+    """Rearrange the bits of ``count`` packed roots in place, and change their size."""
+    for i in range(count):
+        k = i if new_nibbles <= old_nibbles else count - 1 - i  # never overwrite a root before it is read
+        root = root_at(roots, old_nibbles, k)
+        repacked = Word(0)
+        for j in range(move_count):
+            repacked |= (root >> moves[j].begin & moves[j].mask) << moves[j].target
+        replace_root(roots, new_nibbles, k, repacked)
+    return 0
+
+
+@export
+def recompress(control: Control, scratch: Scratch, roots: int, begin: int, end: int, tree: Tree, target: int) -> int:
+    """Compress states in another ``tree`` while it has capacity, and write their new roots to ``target``.
+
+    Return the first state that was not converted.
+    """
+    headroom = (BATCH + ID_BLOCK) * control.threads
+    for first in range(begin, end, BATCH):
+        if lacks_capacity(tree, headroom):
+            return first
+        count = min(BATCH, end - first)
+        load_batch(control, scratch, roots, first, count)
+        compress_unrelated(tree, scratch, batch_state(control, scratch, 0), batch_state(control, scratch, 1), count)
+        for k in range(count):
+            store_root(target, tree.root_nibbles, first + k, record_at(tree, scratch, k).root)
+    return end

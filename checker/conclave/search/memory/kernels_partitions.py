@@ -9,7 +9,7 @@ from __future__ import annotations
 from conclave.native.kernels.kernel_language import Longs, Word, Words, export, inline, kernel
 from conclave.native.kernels.kernel_machine import folded_multiply, load, prefetch, store
 from conclave.native.kernels.structs import Control, Shard
-from conclave.search.memory.kernels_query import same_words
+from conclave.search.memory.kernels_query import copy_words, same_words
 
 _ODD = 0x9E3779B97F4A7C15
 _FACTOR = 0xD6E8FEB86659FD93
@@ -28,12 +28,6 @@ def hash_of_state(state: int, words: int) -> Word:
 @inline
 def partition_of(hashed: Word, partitions: int) -> int:
     return int(((hashed >> 32) * Word(partitions)) >> 32)
-
-
-@inline
-def copy_words(source: int, target: int, words: int) -> None:
-    for k in range(words):
-        store(target + 8 * k, load(source + 8 * k))
 
 
 @kernel

@@ -26,9 +26,8 @@ from conclave.native.kernels.structs import (
     Control,
     Shard,
 )
-from conclave.search.memory.kernels_absorb import absorb
-from conclave.search.memory.kernels_expand import expand
-from conclave.search.memory.kernels_log import log_targets
+from conclave.search.memory.kernels_phases import absorb, expand
+from conclave.search.memory.kernels_query import log_targets
 
 ROUND_SHIFT = 5  # per round, a shard generates about (states >> ROUND_SHIFT) successors
 
@@ -40,16 +39,14 @@ def run(control: Control) -> int:
     """Run rounds until Python must intervene. Every thread returns the same code."""
     threads = control.threads
     while True:
-        if control.phase == EXPAND:
-            expand_shards(control)
-            if enter_barrier(control, threads):
+        stage = TO_EXPAND if control.phase == EXPAND else TO_ABSORB
+        work_on_shards(control, stage)
+        if enter_barrier(control, threads):
+            if stage == TO_EXPAND:
                 control.reason = after_expansion(control)
-                release_barrier(control, threads)
-        else:
-            absorb_shards(control)
-            if enter_barrier(control, threads):
+            else:
                 control.reason = after_absorption(control)
-                release_barrier(control, threads)
+            release_barrier(control, threads)
         if load_acquire(address_of(control.abort)) != 0:
             return ABORTED
         reason = control.reason
@@ -61,27 +58,20 @@ def run(control: Control) -> int:
 def absorb_all(control: Control) -> int:
     """Store the queued states on one thread, and end the round."""
     control.next_shard = 0
-    absorb_shards(control)
+    work_on_shards(control, TO_ABSORB)
     return end_round(control)
 
 
 @kernel
-def expand_shards(control: Control) -> None:
-    """Claim shards and expand them until none is left."""
+def work_on_shards(control: Control, stage: int) -> None:
+    """Claim shards until none is left, and expand those at ``stage`` or drain their queues."""
     index = fetch_add(address_of(control.next_shard), 1)
     while index < control.shard_count:
-        if control.shards[index].stage == TO_EXPAND:
-            expand(control, index)
-        index = fetch_add(address_of(control.next_shard), 1)
-
-
-@kernel
-def absorb_shards(control: Control) -> None:
-    """Claim shards and drain their queues until none is left."""
-    index = fetch_add(address_of(control.next_shard), 1)
-    while index < control.shard_count:
-        if control.shards[index].stage == TO_ABSORB:
-            absorb(control, index)
+        if control.shards[index].stage == stage:
+            if stage == TO_EXPAND:
+                expand(control, index)
+            else:
+                absorb(control, index)
         index = fetch_add(address_of(control.next_shard), 1)
 
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import ctypes
 import time
 from bisect import bisect_right
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING
 
 import numpy as np
 from numpy.typing import NDArray
@@ -17,19 +17,21 @@ from conclave.base.deadline import check_deadlines
 from conclave.native.kernels import structs
 from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space, free_address_space
 from conclave.search.memory.allocation import release, reserve
-from conclave.search.memory.buckets import MAX_SHARD_STATES, Buckets
 from conclave.search.memory.checks import PropertyChecks
-from conclave.search.memory.edge_log import EdgeLog
-from conclave.search.memory.growth import Maintenance, rehash, run_to_end
-from conclave.search.memory.label_kinds import LabelKinds
+from conclave.search.memory.growth import Maintenance, ensure_capacity, rehash, reshape, run_to_end
 from conclave.search.memory.numbering import Numbering
-from conclave.search.memory.scratch import ScratchBuffers, queue_bytes, scratch_bytes
-from conclave.search.memory.shard import Shard
+from conclave.search.memory.shard import (
+    MAX_SHARD_STATES,
+    Buckets,
+    EdgeLog,
+    ScratchBuffers,
+    Shard,
+    scratch_bytes,
+)
+from conclave.search.memory.sleep_sets import LabelKinds
 from conclave.search.memory.thread_pool import ThreadPool
 from conclave.search.memory.tree import CompressionTree
-from conclave.search.memory.tree_migration import ensure_capacity, reshape
-from conclave.search.memory.tree_shape import default_shape
-from conclave.search.memory.tree_tuning import MAX_TUNED_NODES, PLANNED_GROWTH
+from conclave.search.memory.tree_shape import MAX_TUNED_NODES, PLANNED_GROWTH, default_shape
 from conclave.search.search import Search, SearchStatus
 
 if TYPE_CHECKING:
@@ -71,14 +73,6 @@ _STATUS_BY_REASON = {
     structs.ALL_VIOLATED: SearchStatus.DECIDED,
     structs.TO_EXCHANGE: SearchStatus.WAITING,
 }
-
-
-class ShardRange(NamedTuple):
-    """The states of a shard with IDs from ``begin`` up to ``end``."""
-
-    shard: int
-    begin: int
-    end: int
 
 
 class MemorySearch(Search):
@@ -233,7 +227,7 @@ class MemorySearch(Search):
         rounds = self.control.rounds * 8 * SHARDS * (SHARDS + 1)
         levels = (self.depth + 2) * 8 * SHARDS
         skips = self.skip_bytes * self.frontier
-        queues = SHARDS * queue_bytes(self.control.queue)
+        queues = SHARDS * structs.QueueEntry.bytes * self.control.queue
         stored = self._buffer_bytes + self.tree.memory + self.tree.shape.root_nibbles * self.states // 2
         return stored + skips + queues + self.buckets.memory + rounds + levels
 
@@ -260,7 +254,7 @@ class MemorySearch(Search):
 
     def new_scratch(self) -> ScratchBuffers:
         """Allocate the buffers with which another thread can query this search."""
-        return ScratchBuffers.standalone(self.words, self._max_nodes, self.fanout)
+        return ScratchBuffers(structs.Scratch.new(), self.words, self._max_nodes, self.fanout, queue=0)
 
     # Queries
 
@@ -312,28 +306,24 @@ class MemorySearch(Search):
 
     def _read(self, shard: int, state: int) -> NDArray[np.uint64]:
         words = np.empty(self.words, np.uint64)
-        self.kernels.read_state(self.control, self.scratch.fields, shard, state, words)
+        self.kernels.read_states(self.control, self.scratch.fields, shard, np.array([state], np.int64), 1, words)
         return words
 
-    def _parent_ranges(self, shard: int, state: int) -> Iterator[ShardRange]:
-        """Yield the ranges that may contain the parent of a state."""
-        if state >= self._restored[shard]:
-            yield self._parent_range(shard, state)
-            return
-        starts = self.numbering().starts[:-1]
-        level = bisect_right(starts[:, shard], state) - 2
-        for source in range(SHARDS):
-            yield ShardRange(source, int(starts[level, source]), int(starts[level + 1, source]))
+    def _parent_ranges(self, shard: int, state: int) -> list[tuple[int, int, int]]:
+        """Return the ranges that may contain the parent of a state, each as a shard, a first ID and an end.
 
-    def _parent_range(self, shard: int, state: int) -> ShardRange:
-        """Return the range whose expansion first reached a state, from the records of rounds."""
+        The records of rounds tell which range first reached it. A restored state has only its level to go by.
+        """
+        if state < self._restored[shard]:
+            starts = self.numbering().starts[:-1]
+            level = bisect_right(starts[:, shard], state) - 2
+            return [(source, int(starts[level, source]), int(starts[level + 1, source])) for source in range(SHARDS)]
         rounds = self.control.rounds
         records = self._records[: rounds * SHARDS * (SHARDS + 1)].reshape(rounds, SHARDS, SHARDS + 1)
         round_index = bisect_right(records[:, shard, 1], state) - 1
         source = bisect_right(records[round_index, shard, 1:], state) - 1
-        begin = int(records[round_index, source, 0])
         end = int(records[round_index + 1, source, 0] if round_index + 1 < rounds else self.shards[source].fields.begin)
-        return ShardRange(source, begin, end)
+        return [(source, int(records[round_index, source, 0]), end)]
 
     def _reserve(self, rules: int) -> None:
         """Reserve address space for the most states that can fit in the memory limit."""
@@ -432,8 +422,7 @@ class MemorySearch(Search):
     def _require_capacity(self, count: int) -> None:
         if not run_to_end(ensure_capacity(self)):
             raise MemoryError(f"{count} states to begin with do not fit into {self.limit >> 20} MB")
-        while any(shard.filled < shard.states for shard in self.shards):
-            rehash(self, float("inf"))
+        rehash(self, float("inf"))
 
     @property
     def useful_threads(self) -> int:

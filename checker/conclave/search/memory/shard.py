@@ -1,4 +1,4 @@
-"""A shard: one hash partition of the visited set, with the buffers to expand its states.
+"""Shards: the hash partitions of the visited set, with their buffers, transition logs and buckets.
 
 The words of a state select its shard, and its root identifies it there. The order of discovery thus depends neither on
 the threads nor on the shape of the tree.
@@ -6,17 +6,69 @@ the threads nor on the shape of the tree.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 import numpy as np
 from numpy.typing import NDArray
 
 from conclave.native.kernels import structs
-from conclave.search.memory.allocation import reserve
+from conclave.search.memory.allocation import DENSE_FROM, HUGE_PAGE, reserve, reserve_words
 from conclave.search.memory.checks import FirstViolations
-from conclave.search.memory.label_kinds import MAX_SKIP_BYTES
-from conclave.search.memory.scratch import ScratchBuffers
+from conclave.search.memory.sleep_sets import MAX_SKIP_BYTES
 
 _PADDING = 16
 """Elements after the last root or sleep set that kernels may read but do not use."""
+MAX_LOG_BYTES = 1 << 29
+LOG_DIVISOR = 16
+"""The logs take at most ``MAX_LOG_BYTES``, and at most the search's memory divided by this."""
+
+_LOG_ENTRY_BYTES = 12
+LAYOUTS = ((structs.SLOTS_24, 24), (structs.SLOTS_28, 28))
+"""Pairs of slots per bucket and bits per state ID. The second is for shards that outgrow the first."""
+
+MAX_SHARD_STATES = 1 << LAYOUTS[-1][1]
+
+_MAX_LOAD = 0.9
+
+
+class ScratchBuffers:
+    """Owns the arrays whose addresses are in ``fields``.
+
+    nodes: maximum number of tree nodes.
+    queue: approximate number of entries per queue, beyond one batch. An entry is a root and a kind.
+    """
+
+    def __init__(self, fields: structs.Scratch, words: int, nodes: int, fanout: int, queue: int) -> None:
+        self.fields = fields
+        batch = fanout + structs.LOOKUPS
+        lengths = {
+            "batch": structs.BATCH * (words + structs.LANES),
+            "numbers": structs.BATCH * 2 * nodes + structs.LANES,
+            "out": (batch + 1) * words + structs.LANES,
+            "gathered": batch * words + structs.LANES,
+            "labels": fanout + 4 * structs.LOOKUPS,
+            "successors": batch * (nodes + structs.SuccessorRecord.size) + structs.LANES,
+            "free_ids": structs.IdRange.size * nodes,
+            "parents": structs.BATCH + 1,
+            "jobs": (batch * nodes + 1) * structs.Lookup.size,
+        }
+        arrays = reserve_words([*lengths.values(), *[(batch + queue) * structs.QueueEntry.size] * structs.MAX_SHARDS])
+        self._arrays, self.queues = dict(zip(lengths, arrays, strict=False)), arrays[len(lengths) :]
+        fields.set(**self._arrays)
+        for k, entries in enumerate(self.queues):
+            fields.queues[k] = entries.ctypes.data
+
+    def invalidate(self) -> None:
+        """Discard cached and reserved row IDs when the tree is replaced."""
+        self._arrays["numbers"][:] = 0
+        self._arrays["free_ids"][:] = 0
+
+
+def scratch_bytes(words: int, nodes: int, fanout: int) -> int:
+    """Estimate the size of the buffers, excluding queues."""
+    per_successor = 8 * (2 * words + nodes) + structs.SuccessorRecord.bytes + structs.Lookup.bytes * nodes
+    per_state = 8 * (words + structs.LANES + 2 * nodes)
+    return (fanout + structs.LOOKUPS) * per_successor + structs.BATCH * per_state
 
 
 class Shard:
@@ -60,13 +112,9 @@ class Shard:
     def capacity(self) -> int:
         return self.fields.capacity
 
-    def replace_roots(self, roots: NDArray[np.uint64]) -> None:
-        self.roots = roots
-        self.fields.set(roots=roots)
-
     def queued(self, shards: int) -> tuple[NDArray[np.uint64], list[NDArray[np.uint64]]]:
         """Return a copy of the queued roots, and a view of them in each queue."""
-        views = [self.scratch.queue(k)[: 2 * self.fields.lengths[k] : 2] for k in range(shards)]
+        views = [self.scratch.queues[k][: 2 * self.fields.lengths[k] : 2] for k in range(shards)]
         return np.concatenate(views), views
 
     def requeue(self, views: list[NDArray[np.uint64]], roots: NDArray[np.uint64]) -> None:
@@ -76,15 +124,104 @@ class Shard:
             view[:] = roots[begin : begin + view.size]
             begin += view.size
 
-    def drop_buckets(self) -> None:
-        self.filled = -1
-        self.fields.capacity = self.fields.bucket_count = 0
-
     def invalidate_buckets(self) -> None:
         """Mark the buckets to be cleared and rebuilt."""
         self.fields.dirty_end = self.fields.buckets + structs.CACHE_LINE * self.fields.bucket_count
         self.filled = -1
 
-    def assign_buckets(self, address: int, count: int, capacity: int, slots: int, dirty_end: int) -> None:
-        """Use ``count`` buckets at ``address``, which may hold stale data up to ``dirty_end``."""
-        self.fields.set(dirty_end=dirty_end, buckets=address, bucket_count=count, slots=slots, capacity=capacity)
+
+class EdgeLog:
+    """The transition logs of all shards: see ``kernels_query.py``. Create it before the first expansion.
+
+    Raises ``MemoryError``.
+    """
+
+    def __init__(self, shards: Sequence[Shard], memory: int) -> None:
+        self._shards = shards
+        capacity = min(MAX_LOG_BYTES, memory // LOG_DIVISOR) // _LOG_ENTRY_BYTES // len(shards)
+        self._arrays = [(reserve(capacity, np.uint64), reserve(capacity, np.uint32)) for _ in shards]
+        for shard, (log, ends) in zip(shards, self._arrays, strict=True):
+            shard.fields.set(log=log, log_ends=ends, log_capacity=capacity)
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether every transition so far has been logged."""
+        return all(shard.fields.log_capacity for shard in self._shards)
+
+    def close(self) -> None:
+        """Stop logging and free the memory. No kernel may be running."""
+        for shard in self._shards:
+            shard.fields.log_capacity = 0
+        self._arrays = []
+
+
+class Buckets:
+    """The buckets of all shards, which have equal capacity and take at most ``max_bytes``.
+
+    They share one region, so that they reach huge pages early. A large region grows in place: clearing pages that the
+    process already has is cheaper than faulting in new ones.
+    """
+
+    def __init__(self, max_bytes: int) -> None:
+        self._max_bytes = max_bytes
+        self._region: NDArray[np.uint64] = np.zeros(0, np.uint64)
+        self._used = self._dirty = 0  # bytes in use now, and bytes ever used
+
+    @property
+    def memory(self) -> int:
+        return self._used
+
+    def reallocate(self, shards: Sequence[Shard], capacity: int, min_capacity: int) -> None:
+        """Replace the buckets with ones for about ``capacity`` states per shard. Raises ``MemoryError``.
+
+        The size is rounded to huge pages, downward if that leaves ``min_capacity``. The memory may be reused, so shards
+        must clear their buckets before filling them.
+        """
+        for shard in shards:
+            shard.filled = -1
+            shard.fields.capacity = shard.fields.bucket_count = 0
+        size = bucket_bytes(capacity, len(shards))
+        if size > self._region.nbytes:
+            self._region = np.zeros(0, np.uint64)
+            self._used = self._dirty = 0
+            reserved = size if size < DENSE_FROM else max(size, self._max_bytes)
+            self._region = reserve(reserved // 8, np.uint64, dense=True)
+        begin = -(-self._region.ctypes.data // structs.CACHE_LINE) * structs.CACHE_LINE
+        slots, bits = layout_for(capacity)
+        dirty_end = self._region.ctypes.data + self._dirty
+        for used in (size // HUGE_PAGE * HUGE_PAGE, min(-(-size // HUGE_PAGE) * HUGE_PAGE, self._region.nbytes)):
+            per_shard = (self._region.ctypes.data + used - begin) // structs.CACHE_LINE // len(shards)
+            fitting = min(int((per_shard - 2) * slots * _MAX_LOAD), 1 << bits)
+            if fitting >= min_capacity:
+                break
+        self._used = used
+        self._dirty = max(self._dirty, used)
+        for k, shard in enumerate(shards):
+            address = begin + k * per_shard * structs.CACHE_LINE
+            shard.fields.set(
+                dirty_end=dirty_end, buckets=address, bucket_count=per_shard, slots=slots, capacity=fitting
+            )
+
+
+def bucket_bytes(capacity: int, shards: int) -> int:
+    """Return the memory needed for ``capacity`` states in each shard."""
+    slots, _ = layout_for(capacity)
+    return (shards * (int(capacity / _MAX_LOAD / slots) + 3) + 1) * structs.CACHE_LINE
+
+
+def layout_for(capacity: int) -> tuple[int, int]:
+    """Return the slots per bucket and the bits per state ID for a shard of this capacity."""
+    return next((layout for layout in LAYOUTS if capacity <= 1 << layout[1]), LAYOUTS[-1])
+
+
+def max_capacity(memory: float, states: int, per_state: float, shards: int) -> int:
+    """Return the largest capacity per shard that fits in ``memory`` bytes.
+
+    per_state: bytes outside the buckets for each state beyond the existing ``states``.
+    """
+    capacities = []
+    for slots, bits in LAYOUTS:
+        in_buckets = structs.CACHE_LINE / (_MAX_LOAD * slots)
+        fitting = (memory + states * per_state) / (in_buckets + per_state)
+        capacities.append(min(int(fitting) // shards, 1 << bits))
+    return max(capacities)

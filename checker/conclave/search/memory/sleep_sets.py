@@ -26,16 +26,20 @@ from dataclasses import dataclass
 from functools import reduce
 from itertools import chain
 from math import inf
+from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.expr import Expr, Op, Sort, cell_of, subterms
 from conclave.compiler.system import Instance, TransitionSystem
-from conclave.native.kernels.structs import MAX_GROUPS
+from conclave.native.kernels.structs import GROUP_BITS, MAX_GROUPS
 
 MAX_FOOTPRINTS = 256
 """Beyond this number, adjacent footprints are merged, since grouping takes quadratic time."""
+MAX_SKIP_BYTES = MAX_GROUPS // 8
+"""Maximum size of a sleep set."""
 
 
 @dataclass(frozen=True)
@@ -289,3 +293,45 @@ def _best_position(order: Sequence[int], current: int, before: int, after: int) 
         gains.append(gains[-1] + (before >> group & 1) - (after >> group & 1))
     best = max(gains)
     return current if gains[current] == best else gains.index(best)
+
+
+class LabelKinds:
+    """The kind of each label, which is its rule and its group, and the sleep set after a step of each group.
+
+    Until ``learn`` is called, all labels are in one group, whose sleep set is empty.
+    """
+
+    def __init__(self, rule_start: NDArray[np.uint32]) -> None:
+        rules = len(rule_start) - 1
+        rule_of = np.repeat(np.arange(rules, dtype=np.uint32), np.diff(rule_start).astype(np.int64))
+        self.by_label = rule_of << np.uint32(GROUP_BITS)
+        self.sleep_sets = np.zeros(MAX_GROUPS, np.uint64)
+        self.has_groups = False
+
+    @property
+    def skip_bytes(self) -> int:
+        """Bytes per stored sleep set."""
+        return -(-int(self.sleep_sets.max()).bit_length() // 8)
+
+    def learn(self, footprints: Sequence[Footprint]) -> None:
+        """Group the labels by which steps commute."""
+        grouping = group_footprints(footprints)
+        group_of = np.zeros(len(self.by_label), np.uint32)
+        for footprint, group in zip(footprints, grouping.group, strict=True):
+            group_of[footprint.first : footprint.first + footprint.count] = group
+        self._set(group_of, grouping.sleep_sets)
+
+    def as_dict(self) -> dict[str, Any] | None:
+        """Serialize the groups. Saved sleep sets refer to them, and another process might group differently."""
+        if not self.has_groups:
+            return None
+        return {"groups": (self.by_label & np.uint32(MAX_GROUPS - 1)).tolist(), "below": self.sleep_sets.tolist()}
+
+    def restore(self, content: dict[str, Any] | None) -> None:
+        if content is not None:
+            self._set(np.array(content["groups"], np.uint32), content["below"])
+
+    def _set(self, group_of: NDArray[np.uint32], sleep_sets: Sequence[int]) -> None:
+        self.by_label |= group_of
+        self.sleep_sets[: len(sleep_sets)] = sleep_sets
+        self.has_groups = True

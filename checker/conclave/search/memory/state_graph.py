@@ -15,8 +15,8 @@ from numpy.typing import NDArray
 
 from conclave.base.cores import usable_cores
 from conclave.native.kernels import structs
-from conclave.search.memory.memory_search import MemorySearch, ShardRange
-from conclave.search.memory.scratch import ScratchBuffers
+from conclave.search.memory.memory_search import MemorySearch
+from conclave.search.memory.shard import ScratchBuffers
 from conclave.search.search import SearchStatus
 
 _CHUNK = 1 << 15
@@ -49,8 +49,8 @@ class _StateRange:
     first: int
 
     @property
-    def span(self) -> ShardRange:
-        return ShardRange(self.shard, self.begin, self.end)
+    def span(self) -> tuple[int, int, int]:
+        return self.shard, self.begin, self.end
 
 
 class _EdgeArrays(NamedTuple):

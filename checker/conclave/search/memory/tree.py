@@ -84,7 +84,9 @@ class CompressionTree:
             fields.set(rows=self._rows[node])
             self._tables.append(reserve(_MIN_ENTRIES, np.uint32))
             _attach_table(fields, self._tables[node])
-        self._init_struct()
+        self._change_masks = self._changes()
+        self.fields = structs.Tree.new(leaves=len(shape.leaves), nodes=self._memory, node_count=shape.nodes)
+        self.fields.set(tops=self._tops, top_count=len(shape.tops), changes=self._change_masks)
         self.set_root_layout(shape.tops)
 
     @property
@@ -225,11 +227,6 @@ class CompressionTree:
             group, bit = divmod(word, structs.LANES)
             changes[group, masks >> bit & 1 == 1] |= np.uint64(1 << leaf)
         return changes
-
-    def _init_struct(self) -> None:
-        self._change_masks = self._changes()
-        self.fields = structs.Tree.new(leaves=len(self.shape.leaves), nodes=self._memory, node_count=self.shape.nodes)
-        self.fields.set(tops=self._tops, top_count=len(self.shape.tops), changes=self._change_masks)
 
 
 def _row_bytes(node: structs.TreeNode) -> int:

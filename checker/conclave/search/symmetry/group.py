@@ -176,7 +176,7 @@ def generated_group(permutations: Iterable[Permutation], nodes: int) -> Iterator
     for element in queue:
         yield element
         for generator in generators:
-            product = tuple(generator[name] for name in element)
+            product = compose(element, generator)
             if product not in seen:
                 seen.add(product)
                 queue.append(product)

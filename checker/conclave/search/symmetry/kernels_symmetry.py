@@ -11,8 +11,7 @@ from conclave.native.kernels.fields import Struct, cache_padded
 from conclave.native.kernels.kernel_language import Halves, Longs, Word, Words, address_of, export, kernel
 from conclave.native.kernels.kernel_machine import call_check, call_step, fetch_add, load
 from conclave.native.kernels.structs import EVERY_STATE, GROUP_BITS, TERMINAL, Control, Scratch
-from conclave.search.memory.kernels_partitions import copy_words
-from conclave.search.memory.kernels_query import load_state
+from conclave.search.memory.kernels_query import copy_words, load_state
 
 _LOW = 0xFFFFFFFF
 _MIN_COUNTED = 8  # for fewer permutations, the atomic counter would cost more than trying them

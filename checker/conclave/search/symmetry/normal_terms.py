@@ -94,25 +94,22 @@ class NormalTerms(Terms):
                     return self.eq(a.args[0], b.args[0])
             if (a.op is Op.CONCAT or b.op is Op.CONCAT) and a.low >= 0 and b.low >= 0:
                 width = max(a.high, b.high).bit_length()
-                return self.and_(*(self._iff(self._bit(a, k), self._bit(b, k)) for k in range(width)))
+                return self.and_(*(self.eq(self._bit(a, k), self._bit(b, k)) for k in range(width)))
             if b.is_const and a.op is Op.ITE:
                 return self._distribute(a, ("eq", b), lambda part: self.eq(part, b))
             if b.is_const and a.high == a.low + 1 == b.data:
                 return self.not_(self.eq(a, self.int(a.low)))
         return super().eq(a, b)
 
-    def _iff(self, a: Expr, b: Expr) -> Expr:
-        return self.eq(self.truth(a), self.truth(b))
-
     # Masks: concatenations of bits.
 
     def _bit(self, mask: Expr, k: builtins.int) -> Expr:
-        return self.extract(mask, k, 1)
+        return self.truth(self.extract(mask, k, 1))
 
     def _bitwise(self, operation: Callable[..., Expr], *masks: Expr) -> Expr:
         """Apply a Boolean operation to masks bit by bit."""
         width = max(mask.high for mask in masks).bit_length()
-        bits = [operation(*(self.truth(self._bit(mask, k)) for mask in masks)) for k in range(width)]
+        bits = [operation(*(self._bit(mask, k) for mask in masks)) for k in range(width)]
         return self.concat([(self.number(bit), 1) for bit in bits])
 
     def bitand(self, a: Expr, b: Expr) -> Expr:
@@ -132,7 +129,7 @@ class NormalTerms(Terms):
     def popcount(self, a: Expr) -> Expr:
         total = self.int(0)
         for k in range(a.high.bit_length()):
-            total = self.add(total, self._bit(a, k))
+            total = self.add(total, self.extract(a, k, 1))
         return total
 
     def extract(self, a: Expr, shift: builtins.int, width: builtins.int) -> Expr:

@@ -111,8 +111,7 @@ class SymmetryReduction:
     def _quotient(self, node: Domain[Any], nodes: int) -> QuotientSearch | None:
         """Start a search of representatives, or return None if the symmetry group is trivial."""
         from conclave.search.symmetry.group import find_group
-        from conclave.search.symmetry.proof import SymmetryProver
-        from conclave.search.symmetry.sampled_states import SampledStates
+        from conclave.search.symmetry.proof import SampledStates, SymmetryProver
 
         system, request, unreduced = self._native.system, self._request, self.current.unreduced
         samples = None if unreduced is None else SampledStates(self._native, node, unreduced, self._terms)
