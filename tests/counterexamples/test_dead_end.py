@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 
 from conclave import AG, EF, EX, Bool, Model, Var, atom, implies, recoverable, rule, when
-from conclave.counterexamples.dead_end import confirm_dead_end, explain_dead_end
+from conclave.counterexamples.confirm import confirm_dead_end
+from conclave.counterexamples.why_temporal import explain_dead_end
 from conclave.language.properties import ReportHints
 from conclave.language.steps import Step
 from conclave.liveness.resolve import resolve_atoms

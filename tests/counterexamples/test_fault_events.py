@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from conclave import ANY, UNLIMITED
-from conclave.counterexamples.fault_events import FaultEvents
+from conclave.counterexamples.blame import FaultEvents
 from tests.reports.examples import Hasty, run
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from conclave.counterexamples.ltl_text import describe_failure, describe_false, describe_true
+from conclave.counterexamples.why_temporal import describe_failure, describe_false, describe_true
 from conclave.language.formula import (
     Formula,
     always,

@@ -7,7 +7,7 @@ from itertools import permutations
 import pytest
 
 from conclave import UNLIMITED
-from conclave.counterexamples.reordering import REORDERED, actors_of, count_switches, reorder_trace
+from conclave.counterexamples.reordering import REORDERED, count_switches, reorder_trace
 from conclave.reports.evidence import trace_player
 from conclave.reports.markup import escape
 from conclave.reports.sequence.text import diagram_text
@@ -29,7 +29,7 @@ def ends_as(end: object) -> object:
 def least_switches(trace: Trace) -> int:
     """By trying every order of the steps that keeps each node's own order and leads to the same state."""
     interpreter = Interpreter(trace.model)
-    best = count_switches(actors_of(trace.steps))
+    best = count_switches(trace.steps)
     for order in set(permutations(range(len(trace)))):
         if any(
             trace.steps[a].actor == trace.steps[b].actor and a > b for k, a in enumerate(order) for b in order[k + 1 :]
@@ -43,7 +43,7 @@ def least_switches(trace: Trace) -> int:
             state = outcome.state
         else:
             if state == trace.states[-1]:
-                best = min(best, count_switches([trace.steps[k].actor for k in order]))
+                best = min(best, count_switches([trace.steps[k] for k in order]))
     return best
 
 
@@ -53,7 +53,7 @@ def test_no_order_has_fewer_switches(seed: int) -> None:
     retold = reorder_trace(trace, ends_as(trace.states[-1]))  # type: ignore[arg-type]
     assert retold.states[-1] == trace.states[-1]
     if len(retold) == len(trace):
-        assert count_switches(actors_of(retold.steps)) == least_switches(trace)
+        assert count_switches(retold.steps) == least_switches(trace)
 
 
 def entangled() -> Trace:

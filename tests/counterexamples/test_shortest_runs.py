@@ -11,7 +11,7 @@ from typing import Any
 import numpy as np
 import pytest
 
-from conclave.counterexamples.shortest_runs import simplest_path
+from conclave.counterexamples.minimization import simplest_path
 from tests.random_cases import cases
 
 LABELS, ACTORS = 8, 3

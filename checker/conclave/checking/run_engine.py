@@ -43,7 +43,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
 
         result = explain_growth(result)
     for trace in [v.trace for v in result.verdicts if v.outcome is Outcome.MODEL_ERROR and v.trace is not None]:
-        from conclave.checking.hints.out_of_range import out_of_range_hint
+        from conclave.checking.hints.common_mistakes import out_of_range_hint
 
         if (hint := out_of_range_hint(trace)) and hint not in result.notes:
             result = replace(result, notes=(*result.notes, hint))

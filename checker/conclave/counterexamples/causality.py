@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
-from conclave.language.model import Model, State
+from conclave.language.model import State
 from conclave.language.types import MapType, Plain, Type
 from conclave.runs.arrows import Arrow, arrows_of
 from conclave.runs.interpreter import Interpreter
@@ -38,9 +38,10 @@ class CausalGraph:
         self.trace = trace
         self.arrows = arrows_of(trace)
         self._interpreter = Interpreter(trace.model)
-        names = list(trace.model.variables)
+        self._names = names = list(trace.model.variables)
         self.links = {names.index(name) for name in trace.model.networks}
-        self._ignored = {names.index(name) for name in budget_names(trace.model)}
+        budgets = budget_names(trace.model)
+        self._variables = {k: trace.model.variables[name] for k, name in enumerate(names) if name not in budgets}
 
     @cached_property
     def dependencies(self) -> tuple[Dependency, ...]:
@@ -63,8 +64,8 @@ class CausalGraph:
         last_write: dict[StatePath, tuple[int, Plain]] = {}
         for step in self.trace.steps[: number - 1]:
             if step.state is not None:
-                for cell, old in _changed_cells(self.trace.model, step.before, step.state):
-                    if cell[0] not in self._ignored:
+                for k, value_type in self._variables.items():
+                    for cell, old in _diff(value_type, step.before[k], step.state[k], (k,)):
                         last_write[cell] = step.number, old
         by_writer: dict[int, dict[StatePath, Plain]] = {}
         for cell, (writer, old) in last_write.items():
@@ -74,7 +75,7 @@ class CausalGraph:
     def _behaves_differently(self, step: TraceStep, earlier: Mapping[StatePath, Plain]) -> bool:
         """Return whether the step has a different effect if some cells are reset to earlier values."""
         is_link = any(cell[0] in self.links for cell in earlier)
-        if is_link and step.received is not None and any(step.rule.network == self._name(cell) for cell in earlier):
+        if is_link and step.received is not None and any(step.rule.network == self._names[cell[0]] for cell in earlier):
             return False  # The arrow already records this dependency.
         outcome = self._interpreter.perform(with_values(step.before, earlier), step.step)
         if outcome is None:
@@ -84,9 +85,6 @@ class CausalGraph:
         kept = {cell: value_at(step.state, cell) for cell in earlier}
         untouched = {cell: value for cell, value in kept.items() if is_link or value == value_at(step.before, cell)}
         return with_values(outcome.state, untouched) != step.state or outcome.sent != step.sent
-
-    def _name(self, cell: StatePath) -> str:
-        return list(self.trace.model.variables)[cell[0]]
 
     def critical_writes(self, is_bad: Callable[[State], bool]) -> dict[int, list[StatePath]]:
         """Return, by step, the writes whose undoing makes the last state satisfy the property."""
@@ -118,13 +116,8 @@ class CausalGraph:
         return frozenset(past)
 
 
-def _changed_cells(model: Model, before: State, after: State) -> Iterator[tuple[StatePath, Plain]]:
-    """Yield each location that differs between two states, with its old value."""
-    for index, (value_type, old, new) in enumerate(zip(model.variables.values(), before, after, strict=True)):
-        yield from _diff(value_type, old, new, (index,))
-
-
 def _diff(value_type: Type, old: Plain, new: Plain, cell: StatePath) -> Iterator[tuple[StatePath, Plain]]:
+    """Yield each location in which two values differ, with its old value."""
     if old == new:
         return
     if type(value_type) is MapType:

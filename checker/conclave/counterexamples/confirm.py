@@ -1,27 +1,51 @@
-"""Confirms the lassos of the temporal engine with the reference interpreter.
+"""Confirms the counterexamples of the temporal engine with the reference interpreter.
 
-The interpreter replays the lasso and recomputes the enabled steps in each state. It thus establishes independently that
-the loop closes, is fair and violates the formula.
+The interpreter replays a *lasso* and recomputes the enabled steps in each state. It thus establishes independently that
+the loop closes, is fair and violates the formula. A *bad prefix* is a finite run that violates an LTL formula however
+it continues, even beyond the horizon. A *dead end* refutes a CTL formula: it is a state from which a goal is
+unreachable.
 """
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Callable, Collection, Hashable
+from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
+from conclave.base.errors import ConclaveError
 from conclave.language.counters import ENABLED_STEPS, counter_values, map_counters
-from conclave.language.formula import Atom, Formula, atoms_of, steps_of
+from conclave.language.formula import (
+    And,
+    Atom,
+    Constant,
+    CtlFormula,
+    Formula,
+    Implies,
+    Not,
+    Or,
+    atoms_of,
+    is_propositional,
+    steps_of,
+)
 from conclave.language.model import Model, State
 from conclave.language.rules import Fairness
 from conclave.language.steps import Argument, Step
 from conclave.language.types import Plain
 from conclave.liveness.graph.fairness import STRONG, WEAK, FairnessKind
 from conclave.liveness.graph.step_names import matches_step_name
-from conclave.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso
+from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
+from conclave.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso, evaluate
 from conclave.runs.absolute_counters import loop_growth
 from conclave.runs.interpreter import Interpreter
-from conclave.runs.replay import ReplayError
+from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import Trace
+
+MAX_SHRINK_STEPS = 40
+"""Longer prefixes are not shrunk by deleting steps."""
+MAX_CONFIRMED_STATES = 150
+"""Number of states that the interpreter searches before it trusts the engine's result."""
 
 
 class Observer:
@@ -92,11 +116,8 @@ def atom_function(atom: Atom) -> Callable[[Any], Any]:
     return lambda model: predicate(model, *atom.arguments)
 
 
-def observe_lasso(trace: Trace, formula: Formula) -> tuple[ObservedRun, list[FairnessKind]]:
-    """Return the lasso as the interpreter sees it, and the kind of each fairness group.
-
-    Raises ``ReplayError`` if the run stops although a fair step is enabled.
-    """
+def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
+    """Return the lasso as the interpreter sees it. Raise ``ReplayError`` unless it is fair and violates the formula."""
     assert trace.loop_start is not None
     observer = Observer(trace.model, loop_growth(trace))
     positions = [observer.observe(step.before, step.step, formula) for step in trace]
@@ -106,13 +127,115 @@ def observe_lasso(trace: Trace, formula: Formula) -> tuple[ObservedRun, list[Fai
         if fair_steps:
             raise ReplayError(f"the run is said to end where {fair_steps[0]} has to happen")
         positions.append(observer.observe(last, None, formula))
-    return ObservedRun(tuple(positions), trace.loop_start, last), observer.kinds
-
-
-def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
-    """Return the observed lasso, or raise ``ReplayError`` unless it is fair and violates the formula."""
-    run, kinds = observe_lasso(trace, formula)
-    problems = check_lasso(run, formula, kinds)
+    run = ObservedRun(tuple(positions), trace.loop_start, last)
+    problems = check_lasso(run, formula, observer.kinds)
     if problems:
         raise ReplayError(f"the run that is to refute {formula} does not: {'; '.join(problems)}")
     return run
+
+
+def shortest_bad_prefix(trace: Trace, formula: Formula) -> Trace:
+    """Find the shortest bad prefix of a trace by binary search, or raise ``ReplayError`` if there is none."""
+    run, goal = observe_atoms(trace, formula), up_to_horizon(formula)
+    lengths = range(len(trace) + 1)
+    length = bisect_left(lengths, True, key=lambda length: not evaluate(exit_after(run, length), goal)[0])
+    if length == len(lengths):
+        raise ReplayError(f"the run that is to refute {formula} does not")
+    return replace(trace, steps=trace.steps[:length], loop_start=None)
+
+
+def shrink_to_bad_prefix(trace: Trace, formula: Formula) -> Trace:
+    """Cut a lasso to a bad prefix and greedily delete unneeded steps. Return it unchanged if it has no bad prefix."""
+    try:
+        prefix = shortest_bad_prefix(trace, formula)
+    except ReplayError:
+        return trace
+    number = len(prefix) if len(prefix) <= MAX_SHRINK_STEPS else 0
+    while number:
+        rest = [step.step for step in prefix if step.number != number]
+        with suppress(ConclaveError):
+            prefix = shortest_bad_prefix(replay(prefix.model, prefix.initial, rest), formula)
+        number = min(number - 1, len(prefix))
+    return prefix
+
+
+def observe_atoms(trace: Trace, formula: Formula) -> list[Position]:
+    """Evaluate the formula's state and step atoms at each position of the trace."""
+    observer, no_groups = Observer(trace.model), frozenset[int]()
+    positions = []
+    for state, step in zip(trace.states, (*trace, None), strict=True):
+        atoms = frozenset(name for name, atom in atoms_of(formula).items() if observer.holds(atom, state))
+        taken = frozenset(name for name in steps_of(formula) if step is not None and observer.is_named(step.step, name))
+        positions.append(Position(state, atoms, taken, no_groups, no_groups))
+    return positions
+
+
+def exit_after(positions: list[Position], length: int) -> ObservedRun:
+    """Return the run that crosses the horizon after ``length`` steps."""
+    last = replace(positions[length], steps=frozenset({TO_SINK.name}))
+    outside = Position(IN_SINK, frozenset({IN_SINK.name}), frozenset(), frozenset(), frozenset())
+    return ObservedRun((*positions[:length], last, outside), length + 1, IN_SINK)
+
+
+def confirm_dead_end(trace: Trace, formula: Formula) -> None:
+    """Search for the supposedly unreachable goal, and raise ``ReplayError`` if it is found.
+
+    This covers ``AG p``, ``AG EF p`` and ``AG (q -> EF p)``, up to ``MAX_CONFIRMED_STATES`` states.
+    """
+    observer = Observer(trace.model)
+    last = trace.states[-1]
+    if (premise := premise_of(formula)) is not None and not holds_in_state(observer, premise, last):
+        raise ReplayError(f"the run that is to refute {formula} ends in a state where {premise} does not hold")
+    goal = reachability_goal(formula)
+    if goal is None:
+        match formula:
+            case CtlFormula(path="A", operator="G", operands=(invariant,)) if is_propositional(invariant):
+                if holds_in_state(observer, invariant, last):
+                    raise ReplayError(f"the run that is to refute {formula} ends in a state where {invariant} holds")
+        return
+    seen = {last}
+    stack = [last]
+    while stack and len(seen) < MAX_CONFIRMED_STATES:
+        state = stack.pop()
+        if holds_in_state(observer, goal, state):
+            raise ReplayError(f"{goal} is said to be out of reach, but the interpreter reaches it")
+        for outcome in observer.interpreter.outcomes(state):
+            if outcome.state is not None and outcome.state not in seen:
+                seen.add(outcome.state)
+                stack.append(outcome.state)
+
+
+def premise_of(formula: Formula) -> Formula | None:
+    """Return ``q`` if the formula is ``AG (q -> ...)`` with a propositional ``q``."""
+    match formula:
+        case CtlFormula(path="A", operator="G", operands=(Implies(premise, _),)) if is_propositional(premise):
+            return premise
+    return None
+
+
+def reachability_goal(formula: Formula) -> Formula | None:
+    """Return ``p`` if the formula is ``AG EF p`` or ``AG (q -> EF p)`` with a propositional ``p``."""
+    match formula:
+        case CtlFormula(path="A", operator="G", operands=(Implies(_, body) | body,)):
+            match body:
+                case CtlFormula(path="E", operator="F", operands=(p,)) if is_propositional(p):
+                    return p
+    return None
+
+
+def holds_in_state(observer: Observer, formula: Formula, state: State) -> bool:
+    """Evaluate a propositional formula in a state."""
+    match formula:
+        case Constant(value):
+            return value
+        case Atom():
+            return observer.holds(formula, state)
+        case Not(operand):
+            return not holds_in_state(observer, operand, state)
+        case And(left, right):
+            return holds_in_state(observer, left, state) and holds_in_state(observer, right, state)
+        case Or(left, right):
+            return holds_in_state(observer, left, state) or holds_in_state(observer, right, state)
+        case Implies(left, right):
+            return not holds_in_state(observer, left, state) or holds_in_state(observer, right, state)
+    raise AssertionError(formula)

@@ -7,22 +7,184 @@ If the test is inconclusive, the explanation is dropped.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from graphlib import CycleError, TopologicalSorter
+
+import numpy as np
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
 from conclave.counterexamples.causality import StatePath, value_at, with_values
-from conclave.counterexamples.continuations import Continuations, RunPoint
+from conclave.counterexamples.confirm import Observer, holds_in_state, reachability_goal
 from conclave.language.counters import normal_form, reset_dead_counters
-from conclave.language.formula import Formula, is_ctl
+from conclave.language.formula import (
+    Eventually,
+    Formula,
+    Implies,
+    Not,
+    Or,
+    atoms_of,
+    is_ctl,
+    is_propositional,
+    steps_of,
+)
 from conclave.language.model import Model, RuleAction, State
-from conclave.language.properties import Property, Scope
+from conclave.language.properties import Property, Scope, is_checked_if_enabled
+from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
+from conclave.liveness.decide import check
+from conclave.liveness.graph.csr import Graph
+from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.runs.interpreter import Interpreter, Message, StepOutcome
 from conclave.runs.refutation import holds_at_end
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import Trace, TraceStep
+
+MAX_STATES = 1000
+"""The state budget for explaining one run, about half a second of work."""
+
+
+@dataclass(frozen=True)
+class RunPoint:
+    """A state and the step that led to it. ``number`` is that step's number in the original trace, if any."""
+
+    state: State
+    step: Step | None = None
+    number: int | None = None
+
+
+class Continuations:
+    """Exhaustive queries on the runs that continue from a state without faults.
+
+    All queries raise ``ReplayError`` if the state budget is exceeded.
+    """
+
+    def __init__(self, model: Model, cache: dict[State, list[StepOutcome]]) -> None:
+        """``cache`` holds computed successors and can be shared among the traces of one model."""
+        self.model = model
+        self._interpreter = Interpreter(model)
+        self._rules = {rule.name: rule for rule in model.rules}
+        self._non_fault_rules = [rule for rule in model.rules if rule.kind is not RuleKind.FAULT]
+        self._budget = MAX_STATES // 3 if model.counting else MAX_STATES  # Unbounded counters make steps slower.
+        self._cache = cache
+        self._seen: set[State] = set()
+
+    def outcomes(self, state: State) -> list[StepOutcome]:
+        """Return the outcomes of all enabled steps that are not faults."""
+        check_deadlines()
+        self._seen.add(state)
+        if len(self._seen) > self._budget:
+            raise ReplayError("the run can go on in too many ways")
+        if state not in self._cache:
+            steps = self._interpreter.steps(state, self._non_fault_rules)
+            results = (self._interpreter.perform(state, step) for step in steps)
+            self._cache[state] = [outcome for outcome in results if outcome is not None]
+        return self._cache[state]
+
+    def _reachable(self, start: State) -> Iterator[State]:
+        """Lazily yield the states that are reachable from ``start``."""
+        seen, stack = {start}, [start]
+        while stack:
+            state = stack.pop()
+            yield state
+            for outcome in self.outcomes(state):
+                if outcome.state is not None and outcome.state not in seen:
+                    seen.add(outcome.state)
+                    stack.append(outcome.state)
+
+    def values_at_ends(self, start: State, prop: Property) -> Iterator[object]:
+        """Lazily yield the value of a property of quiescent or terminal states in each such reachable state."""
+        ends = (state for state in self._reachable(start) if self._is_in_scope(state, prop))
+        return (self._interpreter.evaluate(prop.function, state) for state in ends)
+
+    def _is_in_scope(self, state: State, prop: Property) -> bool:
+        """Return whether the property applies to a state. Raises ``ReplayError`` at a model error or the horizon."""
+        outcomes = self.outcomes(state)
+        if not all(is_checked_if_enabled(self._rules[outcome.step.rule], prop.scope) for outcome in outcomes):
+            return False
+        if any(outcome.state is None for outcome in outcomes) or self._interpreter.is_at_horizon(state):
+            raise ReplayError("the run can go on in a way that the model does not tell")
+        return True
+
+    def always_fail(self, run: Sequence[RunPoint], prop: Property | Formula) -> bool:
+        """Return whether every extension of the run violates the property and stays inside the bounds."""
+        states = list(self._reachable(run[-1].state))
+        if any(self._interpreter.is_at_horizon(state) for state in states):
+            return False
+        if isinstance(prop, Formula):
+            return self.always_satisfy(run, Not(prop))
+        successors = {s: [step.state for step in self.outcomes(s) if step.state is not None] for s in states}
+        return _is_acyclic(successors) and not any(self.values_at_ends(run[-1].state, prop))
+
+    def can_reach(self, start: State, goals: Sequence[Formula]) -> bool:
+        """Return whether a state is reachable in which one of the state formulas ``goals`` holds."""
+        observer = Observer(self.model)
+        return any(holds_in_state(observer, goal, state) for state in self._reachable(start) for goal in goals)
+
+    def always_satisfy(self, run: Sequence[RunPoint], formula: Formula, excluded: Step | None = None) -> bool:
+        """Return whether an LTL formula holds on every fair extension of the run.
+
+        excluded: a step that the extensions never take and that is exempt from fairness.
+        """
+        observer, goals = Observer(self.model), _sufficient_goals(formula)
+        states = [point.state for point in run]
+        edges = [[(point.step, number)] for number, point in enumerate(run[1:], start=1) if point.step is not None]
+        numbers = {states[-1]: len(states) - 1}
+        while len(edges) < len(states):
+            state, outgoing = states[len(edges)], list[tuple[Step, int]]()
+            if any(holds_in_state(observer, goal, state) for goal in goals):
+                edges.append(outgoing)
+                continue
+            for outcome in self.outcomes(state):
+                if outcome.step == excluded:
+                    continue
+                if outcome.state is None:
+                    raise ReplayError("the run can go on to a fault of the model")
+                if outcome.state not in numbers:
+                    numbers[outcome.state] = len(states)
+                    states.append(outcome.state)
+                outgoing.append((outcome.step, numbers[outcome.state]))
+            if not outgoing and self._interpreter.is_at_horizon(state):
+                raise ReplayError("the run can go on to the horizon")
+            edges.append(outgoing)
+        return self._holds(observer, states, edges, formula)
+
+    def _holds(
+        self, observer: Observer, states: list[State], edges: list[list[tuple[Step, int]]], formula: Formula
+    ) -> bool:
+        """Model-check the formula on the fair runs of an explicit graph."""
+        labels = {step: number for number, step in enumerate(dict.fromkeys(step for out in edges for step, _ in out))}
+        used = [labels[step] for out in edges for step, _ in out]
+        fairness = FairnessGroups.from_array([observer.fairness_group(step) for step in labels], observer.kinds)
+        targets = [target for outgoing in edges for _, target in outgoing]
+        graph = Graph.from_arrays(np.cumsum([0, *map(len, edges)]), targets, used, [0])
+        atoms = {
+            name: np.array([observer.holds(atom, state) for state in states], np.bool_)
+            for name, atom in atoms_of(formula).items()
+        }
+        steps = {name: np.array([observer.is_named(step, name) for step in labels]) for name in steps_of(formula)}
+        return check(graph, formula, atoms, steps, fairness, finds_vacuity=False).holds
+
+
+def _is_acyclic(successors: dict[State, list[State]]) -> bool:
+    try:
+        TopologicalSorter(successors).prepare()
+    except CycleError:
+        return False
+    return True
+
+
+def _sufficient_goals(formula: Formula) -> list[Formula]:
+    """Return state formulas such that reaching any of them satisfies the formula."""
+    match formula:
+        case Or(left, right):
+            return _sufficient_goals(left) + _sufficient_goals(right)
+        case Implies(_, right):
+            return _sufficient_goals(right)
+        case Eventually(goal) if is_propositional(goal) and not steps_of(goal):
+            return [goal]
+    return []
 
 
 @dataclass(frozen=True)
@@ -59,7 +221,6 @@ class Counterfactual:
         """
         self.trace, self.prop, self.model = trace, prop, model or trace.model
         self._interpreter = Interpreter(trace.model)
-        self._rules = {rule.name: rule for rule in trace.model.rules}
         cache = {} if cache is None else cache
         self._continuations = Continuations(self.model, cache)
         self._witness_search = Continuations(self.model, cache)
@@ -85,7 +246,7 @@ class Counterfactual:
         state = self.trace.states[number]
         try:
             assert isinstance(self.prop, Formula)
-            return self._continuations.can_satisfy(self._normalize(state), self.prop)
+            return self._continuations.can_reach(self._normalize(state), _sufficient_goals(self.prop))
         except ConclaveError:
             return False
 
@@ -116,9 +277,9 @@ class Counterfactual:
 
     def _can_hold(self, run: list[RunPoint]) -> bool:
         if isinstance(self.prop, Property):
-            return self._witness_search.holds_in_some_end(run[-1].state, self.prop)
-        reaches_goal = self._witness_search.can_satisfy(run[-1].state, self.prop)
-        return reaches_goal or self._witness_search.can_be_satisfied(run, self.prop)
+            return any(self._witness_search.values_at_ends(run[-1].state, self.prop))
+        reaches_goal = self._witness_search.can_reach(run[-1].state, _sufficient_goals(self.prop))
+        return reaches_goal or not self._witness_search.always_satisfy(run, Not(self.prop))
 
     def _prefix(self, length: int) -> list[RunPoint]:
         later = frozenset(range(length + 1, len(self.trace) + 1))
@@ -151,7 +312,7 @@ class Counterfactual:
                 if taken is not None:
                     if taken.state is None:
                         return None
-                    state = self._clear_dead_counters(taken.state)
+                    state = self._normalize(taken.state, reset_dead_counters)
                     points.append(RunPoint(state, taken.step))
             if step.number in intervention.without:
                 continue
@@ -161,18 +322,12 @@ class Counterfactual:
             if outcome.state is None:
                 return None
             frozen_values = {cell: value_at(state, cell) for cell in intervention.frozen.get(step.number, ())}
-            state = self._clear_dead_counters(with_values(outcome.state, frozen_values))
+            state = self._normalize(with_values(outcome.state, frozen_values), reset_dead_counters)
             points.append(RunPoint(state, outcome.step, step.number))
         return points
 
-    def _clear_dead_counters(self, state: State) -> State:
-        if self.model is self.trace.model:
-            return state
-        self.model.load(state)
-        return reset_dead_counters(self.model)
-
     def _delivery(self, state: State, message: Message) -> StepOutcome | None:
-        rules = [rule for rule in self._rules.values() if rule.network == message.network]
+        rules = [rule for rule in self.trace.model.rules if rule.network == message.network]
         ends = (message.target, message.source, message.content)
         for step in self._interpreter.steps(state, [rule for rule in rules if rule.action is RuleAction.METHOD]):
             if tuple(argument.value for argument in step.arguments[:3]) == ends:
@@ -192,17 +347,19 @@ class Counterfactual:
     def _satisfies(self, run: list[RunPoint] | None) -> bool:
         if run is None:
             return False
-        if isinstance(self.prop, Property) and self.prop.scope is Scope.ALWAYS:
-            return all(self._interpreter.evaluate(self.prop.function, point.state) for point in run)
+        if self.is_invariant:
+            return not any(self.is_bad(point.state) for point in run)
         run = self._normalized_run(run)
         if isinstance(self.prop, Property):
-            return self._continuations.holds_in_all_ends(run[-1].state, self.prop)
+            return all(self._continuations.values_at_ends(run[-1].state, self.prop))
         if is_ctl(self.prop):
-            return self._continuations.can_reach(run[-1].state, self.prop)
+            goal = reachability_goal(self.prop)
+            return goal is not None and self._continuations.can_reach(run[-1].state, [goal])
         return self._continuations.always_satisfy(run, self.prop)
 
-    def _normalize(self, state: State) -> State:
+    def _normalize(self, state: State, form: Callable[[Model], State] = normal_form) -> State:
+        """Bring the counters of a state into ``form``, if the trace shows their actual values."""
         if self.model is self.trace.model:
             return state
         self.model.load(state)
-        return normal_form(self.model)
+        return form(self.model)

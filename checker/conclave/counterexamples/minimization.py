@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.counterexamples.shortest_runs import simplest_path
 from conclave.language.properties import Property
-from conclave.liveness.graph.csr import BoolArray
+from conclave.liveness.graph.csr import BoolArray, GraphArrays, Int32Array, Int64Array
 from conclave.liveness.graph.labels import Labels
+from conclave.liveness.graph.lasso import Path
 from conclave.native.kernels.structs import PER_CHECK
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
@@ -20,6 +22,17 @@ from conclave.search.memory.state_graph import StateGraph, build_graph, evaluate
 
 MAX_STATES = 500_000
 """With more states up to the violation's depth, minimization is too slow and the first counterexample is kept."""
+_BEAM_WIDTH = 20_000
+"""Number of partial paths kept per level, preferring those with the fewest switches."""
+
+_INFINITY = np.iinfo(np.int32).max
+
+
+_SWITCH_COST = 1 << 20
+"""The cost of a context switch, which outweighs any total penalty for late faults."""
+
+_Key = tuple[int, int | None]
+"""A state and the last actor: the key of the dynamic program."""
 
 
 def minimize_counterexamples(exploration: Exploration, result: Run) -> Run:
@@ -89,3 +102,113 @@ def _states_in_scope(graph: StateGraph, is_allowed: BoolArray) -> BoolArray:
     disallowed = ~is_allowed[graph.labels]
     total = np.concatenate(([0], np.cumsum(disallowed, dtype=np.int64)))
     return np.asarray(total[graph.offsets[1:]] == total[graph.offsets[:-1]], np.bool_)
+
+
+def simplest_path(graph: GraphArrays, is_goal: BoolArray, is_fault: BoolArray, actor: Int64Array) -> Path | None:
+    """Return a path to a goal that minimizes length, faults and context switches in this order, or None.
+
+    Ties go to early faults, whose effects are easier to follow. In very large graphs the switches may not be minimal.
+    ``is_goal`` is indexed by state; ``is_fault`` and ``actor`` (any id of the acting party) by label.
+    """
+    levels = _levels(graph, is_goal)
+    if levels is None:
+        return None
+    depth = np.full(graph.offsets.size - 1, -1, np.int32)
+    for number, level in enumerate(levels):
+        depth[level] = number
+    cost = _fewest_faults(graph, levels, depth, is_goal, is_fault)
+    return _fewest_switches(graph, levels, depth, cost, is_fault, actor)
+
+
+def _edges(graph: GraphArrays, states: NDArray[Any]) -> tuple[Int64Array, Int64Array]:
+    """Return the source and index of each edge that leaves the given states."""
+    counts = graph.offsets[states + 1] - graph.offsets[states]
+    sources = np.repeat(states, counts)
+    ranks = np.arange(int(counts.sum()), dtype=np.int64) - np.repeat(np.cumsum(counts) - counts, counts)
+    return sources, np.repeat(graph.offsets[states], counts) + ranks
+
+
+def _levels(graph: GraphArrays, is_goal: BoolArray) -> list[Int64Array] | None:
+    """Return the BFS levels up to the first one that contains a goal."""
+    seen = np.zeros(graph.offsets.size - 1, np.bool_)
+    level = np.unique(np.asarray(graph.initial, np.int64))
+    levels = []
+    while level.size:
+        seen[level] = True
+        levels.append(level)
+        if is_goal[level].any():
+            return levels
+        _, edges = _edges(graph, level)
+        successors = np.unique(graph.targets[edges].astype(np.int64))
+        level = successors[~seen[successors]]
+    return None
+
+
+def _fewest_faults(
+    graph: GraphArrays, levels: list[Int64Array], depth: Int32Array, is_goal: BoolArray, is_fault: BoolArray
+) -> Int32Array:
+    """Return, for each state, the fewest faults on a shortest path to a goal, or ``_INFINITY``."""
+    cost = np.full(graph.offsets.size - 1, _INFINITY, np.int32)
+    last = levels[-1]
+    cost[last[is_goal[last]]] = 0
+    for number in range(len(levels) - 2, -1, -1):
+        sources, edges = _edges(graph, levels[number])
+        targets = graph.targets[edges].astype(np.int64)
+        is_on_path = (depth[targets] == number + 1) & (cost[targets] < _INFINITY)
+        sources, edges, targets = sources[is_on_path], edges[is_on_path], targets[is_on_path]
+        np.minimum.at(cost, sources, cost[targets] + is_fault[graph.labels[edges]].astype(np.int32))
+    return cost
+
+
+def _fewest_switches(
+    graph: GraphArrays,
+    levels: list[Int64Array],
+    depth: Int32Array,
+    cost: Int32Array,
+    is_fault: BoolArray,
+    actor: Int64Array,
+) -> Path:
+    """Among the paths with the fewest faults, return one with the fewest switches.
+
+    Ties are broken by labels, because state numbers depend on the number of threads.
+    """
+    starts = levels[0]
+    min_faults = int(cost[starts].min())
+    layer: dict[_Key, int] = {(int(s), None): -_SWITCH_COST for s in starts if cost[s] == min_faults}
+    rank = {key: number for number, key in enumerate(layer)}  # Lexicographic order of the paths by labels.
+    parents_by_level: list[dict[_Key, tuple[_Key, int]]] = []
+    for number, _ in enumerate(levels[1:]):
+        scores: dict[_Key, tuple[int, int, int]] = {}
+        parents: dict[_Key, tuple[_Key, int]] = {}
+        for (state, last), penalty in layer.items():
+            for label, target in _optimal_edges(graph, depth, cost, is_fault, state):
+                current = int(actor[label])
+                total = penalty + _SWITCH_COST * (current != last) + number * bool(is_fault[label])
+                key: _Key = (target, current)
+                score = (total, rank[state, last], label)
+                if key not in scores or score < scores[key]:
+                    scores[key] = score
+                    parents[key] = ((state, last), label)
+        best = sorted(scores, key=lambda candidate: scores[candidate])[:_BEAM_WIDTH]
+        layer = {candidate: scores[candidate][0] for candidate in best}
+        rank = {candidate: k for k, candidate in enumerate(sorted(best, key=lambda candidate: scores[candidate][1:]))}
+        parents_by_level.append(parents)
+    cursor = min(layer, key=lambda candidate: (layer[candidate], rank[candidate]))
+    steps = []
+    for parents in reversed(parents_by_level):
+        parent, label = parents[cursor]
+        steps.append((label, cursor[0]))
+        cursor = parent
+    return Path(cursor[0], tuple(reversed(steps)))
+
+
+def _optimal_edges(
+    graph: GraphArrays, depth: Int32Array, cost: Int32Array, is_fault: BoolArray, state: int
+) -> Iterator[tuple[int, int]]:
+    """Yield the label and target of each edge that continues a shortest path with the fewest faults."""
+    for edge in range(int(graph.offsets[state]), int(graph.offsets[state + 1])):
+        label, target = int(graph.labels[edge]), int(graph.targets[edge])
+        if depth[target] != depth[state] + 1 or cost[target] == _INFINITY:
+            continue
+        if cost[target] + int(is_fault[label]) == cost[state]:
+            yield label, target

@@ -13,7 +13,6 @@ from itertools import pairwise
 
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
-from conclave.language.types import Plain
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import replay
 from conclave.runs.trace import Trace, TraceStep
@@ -34,11 +33,10 @@ def reorder_trace(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
     parts = [trace.steps[:loop_start], trace.steps[loop_start:]]
     if trace.fault is not None:
         parts = [trace.steps[:-1], trace.steps[-1:]]
-    reordered_parts = [_beam_search(trace.model, part) for part in parts]
-    steps = [step for part in reordered_parts for step in part]
-    if count_switches(actors_of(trace.steps)) <= _switches_of(trace, steps):
+    steps = [step for part in parts for step in _beam_search(trace.model, part)]
+    if count_switches(trace.steps) <= count_switches(steps):
         return trace
-    reordered = replay(trace.model, trace.initial, steps, trace.loop_start)
+    reordered = replay(trace.model, trace.initial, [step.step for step in steps], trace.loop_start)
     if reordered.states[-1] != trace.states[-1] or not refutes(reordered):
         return trace
     return replace(_shortest_prefix(reordered, refutes), remark=REORDERED)
@@ -51,19 +49,8 @@ def _shortest_prefix(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
     return next((prefix for prefix in prefixes if refutes(prefix)), trace)
 
 
-def actors_of(steps: Sequence[TraceStep]) -> list[Plain]:
-    """Return the actor of each step, which is None for the environment and for links."""
-    return [step.actor for step in steps]
-
-
-def count_switches(actors: Sequence[Plain]) -> int:
-    return sum(a != b for a, b in pairwise(actors))
-
-
-def _switches_of(trace: Trace, steps: Sequence[Step]) -> int:
-    """Count the context switches in a permutation of the trace's steps."""
-    actor_of = {step.step: step.actor for step in trace}
-    return count_switches([actor_of[step] for step in steps])
+def count_switches(steps: Sequence[TraceStep]) -> int:
+    return sum(a.actor != b.actor for a, b in pairwise(steps))
 
 
 @dataclass(frozen=True)
@@ -77,12 +64,11 @@ class _Schedule:
     order: tuple[int, ...]
 
 
-def _beam_search(model: Model, steps: Sequence[TraceStep]) -> list[Step]:
+def _beam_search(model: Model, steps: Sequence[TraceStep]) -> Sequence[TraceStep]:
     """Return the best order found that reaches the same state, or else the original order."""
-    original = [step.step for step in steps]
     if len(steps) < 3 or steps[-1].state is None:
-        return original
-    actors = list(dict.fromkeys(actors_of(steps)))
+        return steps
+    actors = list(dict.fromkeys(step.actor for step in steps))
     queues = [[k for k, step in enumerate(steps) if step.actor == actor] for actor in actors]
     beam = [_Schedule((0,) * len(actors), steps[0].before, -1, -1, ())]
     beam_width = max(_STEP_BUDGET // (len(steps) * len(actors)), 10)
@@ -95,7 +81,7 @@ def _beam_search(model: Model, steps: Sequence[TraceStep]) -> list[Step]:
                 if schedule.done[actor] == len(queue):
                     continue
                 k = queue[schedule.done[actor]]
-                key = (schedule.state, original[k])
+                key = (schedule.state, steps[k].step)
                 if key not in successors:
                     outcome = interpreter.perform(*key)
                     successors[key] = None if outcome is None else outcome.state
@@ -106,9 +92,9 @@ def _beam_search(model: Model, steps: Sequence[TraceStep]) -> list[Step]:
         beam = sorted(candidates.values(), key=lambda b: (_cost_bound(b, totals), b.order))[:beam_width]
     complete = [schedule for schedule in beam if schedule.state == steps[-1].state]
     if not complete:
-        return original
+        return steps
     best = min(complete, key=lambda b: (b.cost, b.order))
-    return [original[k] for k in best.order]
+    return [steps[k] for k in best.order]
 
 
 def _extend(schedule: _Schedule, actor: int, k: int, state: State) -> _Schedule:

@@ -5,10 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from conclave.counterexamples.blame import BlameAnalysis, deliver_in_order
+from conclave.counterexamples.blame import BlameAnalysis, FaultEvents, deliver_in_order
 from conclave.counterexamples.causality import CausalGraph, Dependency, StatePath, value_at, with_values
 from conclave.counterexamples.counterfactual import Counterfactual, Intervention
-from conclave.counterexamples.fault_events import FaultEvents
 from conclave.language.formula import Formula
 from conclave.language.model import Model, State
 from conclave.language.properties import Property
@@ -18,7 +17,7 @@ from conclave.language.types import MapType, Plain, Type
 from conclave.runs.arrows import Arrow, MessageOutcome
 from conclave.runs.interpreter import StepOutcome
 from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import join_with_and, printable
+from conclave.runs.trace_text import join_with_and, printable, short_node_name
 
 MAX_ANALYZED_STEPS = 120
 """Longer traces get no causal analysis, which re-executes each step once for every earlier write."""
@@ -236,7 +235,9 @@ class _InvariantExplainer:
         assert crash.state is not None
         cells = [d.cells[0] for d in self.causes.dependencies if d.source == crash.number and d.dependent in needed]
         lost = [cell for cell in cells if value_at(crash.state, cell) == value_at(self.trace.initial, cell)]
-        names = [self._resolve_path(cell)[0].removesuffix(f"[{self.faults.short_name(party)}]") for cell in lost]
+        names = [
+            self._resolve_path(cell)[0].removesuffix(f"[{short_node_name(self.trace.model, party)}]") for cell in lost
+        ]
         variables = join_with_and(list(dict.fromkeys(names)))
         text = f"{self.faults.name(party)} forgets {variables} in step {crash.number}, when it goes down"
         if has_tables(self.trace.model):  # an actor's state is one variable

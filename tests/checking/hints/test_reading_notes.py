@@ -3,7 +3,7 @@
 import pytest
 
 from conclave import Model, check
-from conclave.checking.hints.reading_notes import reading_notes
+from conclave.checking.hints.lints import reading_notes
 from conclave.command.show import show_run
 from conclave.reports.run_page import run_report
 from tests.language.own_names import derive

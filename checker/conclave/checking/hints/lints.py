@@ -1,14 +1,22 @@
-"""Lints for models: constructs that are legal but almost certainly unintended."""
+"""Lints for models: constructs that are legal but almost certainly unintended.
+
+These are suspicious rules, invariants that hold only because their premise is never true, and declarations that
+Conclave may interpret differently than their author expects.
+"""
 
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
-from conclave.checking.hints.vacuity import vacuous_invariants
-from conclave.frontend.source import source_of
+from conclave.base.errors import ModelFault
+from conclave.frontend.source import FunctionSource, source_of
+from conclave.language import types
+from conclave.language.bytecode import functions_of, is_user_class, uses_in
 from conclave.language.crashes import Crashes
+from conclave.language.domains import Among, Map
 from conclave.language.election import Election
+from conclave.language.expressions import evaluate
 from conclave.language.marks import mark_of
 from conclave.language.model import Model, Rule
 from conclave.language.rules import RuleKind
@@ -26,6 +34,8 @@ _EDGE_SAMPLES = 12
 
 _SPREAD_SAMPLES = 200
 """Approximate number of evenly spaced states searched for steps of crashed nodes."""
+_MAX_VACUITY_STATES = 5000
+"""The interpreter evaluates the premises, which is too slow for a mere hint on larger models."""
 
 
 def lint_model(exploration: Exploration, rule_stats: Sequence[RuleStatistics]) -> Iterator[str]:
@@ -116,17 +126,14 @@ def _faults_without_super(model: Model) -> Iterator[str]:
         function = rule.function
         if rule.kind is not RuleKind.FAULT or function is None or function.__module__.startswith("conclave."):
             continue
-        is_builtin = any(rule.name in vars(base) for base in type(model).__mro__ if _is_language_class(base))
+        language = (base for base in type(model).__mro__ if base.__module__.startswith("conclave.language."))
+        is_builtin = any(rule.name in vars(base) for base in language)
         if is_builtin and "super" not in function.__code__.co_names:
             hint = "; what a node loses is said in forget(i)" if rule.name == "crash" else ""
             yield (
                 f"{rule.name} does not call super().{rule.name}(...), and so no longer does what it does in all "
                 f"other models{hint}"
             )
-
-
-def _is_language_class(cls: type) -> bool:
-    return cls.__module__.startswith("conclave.language.")
 
 
 def _lacks_actor(rule: Rule, model_class: type[Model]) -> bool:
@@ -186,3 +193,101 @@ def _alternatives(returned: ast.expr | None) -> Iterator[ast.expr]:
         yield from (*_alternatives(returned.body), *_alternatives(returned.orelse))
     else:
         yield returned or ast.Constant(None)
+
+
+def vacuous_invariants(exploration: Exploration) -> Iterator[str]:
+    """Yield a message for each of the user's invariants whose premise is false in all reachable states."""
+    states, model = exploration.search.states, exploration.model
+    if (
+        states > _MAX_VACUITY_STATES
+        or exploration.is_reduced
+        or not (exploration.is_complete and exploration.has_random_access)
+    ):
+        return
+    checked = {prop.name for prop in exploration.request.selection.states}
+    interpreter = Interpreter(model)
+    for name in model.invariant_names:
+        function = getattr(type(model), name)
+        if name.replace("_", " ") not in checked or function.__module__.startswith("conclave."):
+            continue
+        source = source_of(function)
+        premise = _premise(_returned(source))
+        if premise is None or function.__code__.co_freevars:
+            continue
+        holds = eval(f"lambda {', '.join(source.parameters)}: {ast.unparse(premise)}", source.function.__globals__)
+        try:
+            if any(interpreter.evaluate(holds, exploration.state(k)) for k in range(states)):
+                continue
+        except ModelFault:  # the premise may rely on an earlier condition
+            continue
+        yield f"{name.replace('_', ' ')} holds vacuously: no state is reachable with {_describe(premise)}"
+
+
+def _returned(source: FunctionSource) -> ast.expr | None:
+    match [s for s in source.body if not (isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant))]:
+        case [ast.Return(value=value)]:
+            return value
+    return None
+
+
+def _premise(formula: ast.expr | None) -> ast.expr | None:
+    """Return the premise ``p`` of an invariant of the form ``not p or q`` or ``all(q for i in ... if p)``."""
+    match formula:
+        case ast.BoolOp(op=ast.Or(), values=values):
+            premises = [v.operand for v in values if isinstance(v, ast.UnaryOp) and isinstance(v.op, ast.Not)]
+            premises = premises[: max(len(values) - 1, 1)]
+            if premises:
+                return premises[0] if len(premises) == 1 else ast.BoolOp(ast.And(), premises)
+        case ast.Call(func=ast.Name("all"), args=[ast.GeneratorExp(elt=elt, generators=generators)]):
+            inner = _premise(elt)
+            if inner is not None or any(clause.ifs for clause in generators):
+                generator = ast.GeneratorExp(inner or ast.Constant(True), generators)
+                return ast.Call(ast.Name("any", ast.Load()), [generator], [])
+    return None
+
+
+def _describe(condition: ast.expr) -> str:
+    """Format a premise, such as ``self.leads(i) for some i in self.Node``."""
+    match condition:
+        case ast.Call(args=[ast.GeneratorExp(elt=elt, generators=generators)]):
+            parts = [test for generator in generators for test in generator.ifs]
+            parts += [] if isinstance(elt, ast.Constant) else [elt]
+            bindings = (f"{ast.unparse(g.target)} in {ast.unparse(g.iter)}" for g in generators)
+            return f"{' and '.join(map(_describe, parts))} for some {', '.join(bindings)}"
+    return ast.unparse(condition)
+
+
+def reading_notes(model: Model) -> list[str]:
+    return [*_one_value_for_all_keys(model), *_accidental_fault_bounds(model)]
+
+
+def _one_value_for_all_keys(model: Model) -> Iterator[str]:
+    """Note an ``Among`` as the initial value of a map: unlike ``Anything``, it chooses once for all keys."""
+    for name, declaration in model.declared_variables.items():
+        map_type = model.variables[name]
+        if not isinstance(declaration, Map) or not isinstance(map_type, types.MapType) or len(map_type.keys) < 2:
+            continue
+        starts = model.initial_values[name].listed
+        if len(starts) < 2 or any(len(set(start)) > 1 for start in starts):
+            continue
+        initial = evaluate(declaration.initial, model.parameters, model)
+        if isinstance(initial, Among) and not all(isinstance(v, Mapping | list | tuple) for v in initial.values):
+            yield (
+                f"all keys of {name} start with the same value, since Among chooses once for the whole Map; to choose "
+                "for each key, write Map(keys, Var(values, initial=Among([...])))"
+            )
+
+
+def _accidental_fault_bounds(model: Model) -> Iterator[str]:
+    """Note a parameter that bounds a fault because of its name, while the model uses it for something else."""
+    user_classes = [base for base in type(model).__mro__ if is_user_class(base)]
+    for rule in model.rules:
+        if rule.counter is None or not any(rule.bound in vars(base) for base in user_classes):
+            continue
+        uses = [use for function in functions_of(user_classes) for use in uses_in(function)]
+        uses_counter = any(use.name == rule.counter for use in uses)
+        if not uses_counter and any(use.name == rule.bound and not use.is_switch for use in uses):
+            yield (
+                f"the parameter {rule.bound} also bounds how often the fault {rule.name} happens in a run; "
+                "rename one of them if it should not"
+            )

@@ -147,7 +147,7 @@ class ReducedCheck:
                 visible.append(formulas.terms.or_(predicate.error, formulas.terms.not_(predicate.value)))
         for temporal, formula in self._request.selection.temporal:
             from conclave.checking.verdicts.temporal import formula_errors
-            from conclave.counterexamples.dead_end import premise_of
+            from conclave.counterexamples.confirm import premise_of
 
             with formula_errors(temporal):
                 parts = [part for part in (formula, temporal.witness(system.model)) if part is not None]

@@ -17,7 +17,7 @@ import numpy as np
 from conclave.audit.by_coverage import audit_atoms
 from conclave.checking.verdicts.horizon import downgrade_without_progress
 from conclave.checking.verdicts.temporal import confirm_violation, decide, evaluate_all, valuation_of, witness_of
-from conclave.counterexamples.dead_end import premise_of, reachability_goal
+from conclave.counterexamples.confirm import premise_of, reachability_goal
 from conclave.language.final_conditions import final_condition
 from conclave.language.formula import TRUE, Atom, Formula, Implies, atoms_of, is_ctl
 from conclave.language.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf

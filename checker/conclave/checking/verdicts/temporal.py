@@ -8,11 +8,15 @@ from contextlib import contextmanager
 from dataclasses import replace
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.counterexamples.bad_prefix import explain_bad_prefix, shortest_bad_prefix, shrink_to_bad_prefix
-from conclave.counterexamples.confirm import atom_function, confirm_lasso
-from conclave.counterexamples.dead_end import confirm_dead_end, explain_dead_end, reachability_goal
-from conclave.counterexamples.ltl_text import describe_true
-from conclave.counterexamples.why_lasso import explain_lasso
+from conclave.counterexamples.confirm import (
+    atom_function,
+    confirm_dead_end,
+    confirm_lasso,
+    reachability_goal,
+    shortest_bad_prefix,
+    shrink_to_bad_prefix,
+)
+from conclave.counterexamples.why_temporal import describe_true, explain_bad_prefix, explain_dead_end, explain_lasso
 from conclave.language.formula import Formula, atoms_of, is_ctl, steps_of
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty

@@ -1,13 +1,26 @@
-"""Explains in one sentence why a lasso violates a temporal property."""
+"""Explains in one sentence why a lasso, a bad prefix or a dead end violates a temporal property."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from conclave.counterexamples.confirm import Observer
-from conclave.counterexamples.ltl_text import describe_failure
+from conclave.counterexamples.confirm import Observer, exit_after, observe_atoms, reachability_goal
 from conclave.language.counters import counter_minima
-from conclave.language.formula import Always, Eventually, Formula, Implies, Or, is_propositional
+from conclave.language.formula import (
+    Always,
+    And,
+    Atom,
+    Constant,
+    CtlFormula,
+    Eventually,
+    Formula,
+    Implies,
+    LeadsTo,
+    Not,
+    Or,
+    StepAtom,
+    is_propositional,
+)
 from conclave.language.properties import ReportHints
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Step
@@ -88,12 +101,6 @@ def _describe_end(trace: Trace, observer: Observer) -> str:
     return f"after step {len(trace)} {text}" if len(trace) else text
 
 
-def _describe_message(trace: Trace, message: Message) -> str:
-    model = trace.model
-    source, target = node_name(model, message.source), node_name(model, message.target)
-    return f"the message {format_content(model, message)} from {source} to {target}"
-
-
 def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace) -> str:
     """Describe a nonempty loop. ``denormalized`` is the same trace with the actual counter values."""
     assert trace.loop_start is not None
@@ -103,7 +110,9 @@ def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace) -> str
     subject = f"step {first} repeats" if first == last else f"steps {first} {connective} {last} repeat"
     is_explained = describe_random_choices(trace, loop) or describe_zeno(trace, loop)
     starved = _describe_starved_steps(denormalized, loop, observer)
-    remarks = [text for text in (_describe_faults(loop), starved, _describe_ignored_message(denormalized)) if text]
+    faults = " and ".join(dict.fromkeys(step.rule.name for step in loop if step.is_fault_of_environment))
+    repeated = f"each time with the fault {faults}" if faults else ""
+    remarks = [text for text in (repeated, starved, _describe_ignored_message(denormalized)) if text]
     if not remarks and not is_explained:
         remarks = [_describe_loop_rules(trace, loop)]
     return f"{subject} forever" + (f" ({'; '.join(remarks)})" if remarks else "")
@@ -154,11 +163,6 @@ def describe_parties(trace: Trace, nodes: Sequence[Plain | None]) -> str:
     return join_with_and(names)
 
 
-def _describe_faults(loop: Sequence[TraceStep]) -> str:
-    faults = list(dict.fromkeys(step.rule.name for step in loop if step.is_fault_of_environment))
-    return f"each time with the fault {' and '.join(faults)}" if faults else ""
-
-
 def _describe_ignored_message(trace: Trace) -> str:
     """Describe the first message in the loop whose receipt has no effect."""
     for step in trace.steps[trace.loop_start :]:
@@ -191,7 +195,9 @@ def _describe_step(trace: Trace, step: Step) -> str:
     if network is None:
         return str(step)
     target, source, content = (argument.value for argument in step.arguments[:3])
-    return f"the arrival of {_describe_message(trace, Message(network, source, target, content))}"
+    model = trace.model
+    text = format_content(model, Message(network, source, target, content))
+    return f"the arrival of the message {text} from {node_name(model, source)} to {node_name(model, target)}"
 
 
 def _abbreviated_list(names: Sequence[str]) -> str:
@@ -199,3 +205,96 @@ def _abbreviated_list(names: Sequence[str]) -> str:
     if len(names) <= MAX_NAMED_STEPS:
         return ", ".join(names)
     return f"{', '.join(names[:MAX_NAMED_STEPS])} and {len(names) - MAX_NAMED_STEPS} more"
+
+
+def explain_dead_end(trace: Trace, formula: Formula, wording: ReportHints) -> str:
+    goal = reachability_goal(formula)
+    when = f"after step {len(trace)}" if len(trace) else "from the start"
+    details = ""
+    if wording.told_by is not None:
+        denormalized = with_absolute_counters(trace)
+        denormalized.model.load(denormalized.states[-1])
+        details = f": {wording.told_by(denormalized.model)}"
+    if goal is not None:
+        problem = wording.otherwise or f"there is no way left to a state where {describe_true(goal)}"
+        if not len(trace):  # The goal was never reachable.
+            problem = problem.replace("no longer", "not")
+        return f"{when} {problem}{details}"
+    match formula:
+        case CtlFormula(path="A", operator="G", operands=(invariant,)):
+            return f"{when} {describe_false(invariant)}{details}"
+    return f"'{formula}' fails in the initial state of this run{details}"
+
+
+def explain_bad_prefix(trace: Trace, formula: Formula, wording: ReportHints) -> str:
+    run = exit_after(observe_atoms(trace, formula), len(trace))
+    return f"{wording.otherwise or describe_failure(run, formula)}, whatever happens next"
+
+
+def describe_failure(run: ObservedRun, formula: Formula) -> str:
+    """Describe the violation by matching the formula against common patterns."""
+    match formula:
+        case And(left, right):
+            return describe_failure(run, right if evaluate(run, left)[0] else left)
+        case Implies(_, right):
+            return describe_failure(run, right)
+        case Or(left, right) if not is_propositional(formula):
+            return f"{describe_failure(run, left)}, nor otherwise: {describe_failure(run, right)}"
+        case Eventually(Always(p)) if is_propositional(p):
+            if any(evaluate(run, p)[run.loop_start :]):
+                return f"infinitely often, {describe_false(p)}"
+            return _never_from_loop_on(run, p)
+        case Eventually(p) if is_propositional(p):
+            return f"at no moment {describe_true(p)}"
+        case Always(Eventually(p)) if is_propositional(p):
+            return _never_from_loop_on(run, p)
+        case LeadsTo(p, q) | Always(Implies(p, Eventually(q))) if is_propositional(p) and is_propositional(q):
+            unanswered = zip(evaluate(run, p), evaluate(run, Eventually(q)), strict=True)
+            position = next(k for k, (requested, answered) in enumerate(unanswered) if requested and not answered)
+            when = _describe_position(position)
+            return f"{when} {describe_true(p)}, but from then on at no moment {describe_true(q)}"
+        case Always(p) if is_propositional(p):
+            return f"{_describe_position(evaluate(run, p).index(False))} {describe_false(p)}"
+    return f"'{formula}' does not hold of this run"
+
+
+def _never_from_loop_on(run: ObservedRun, p: Formula) -> str:
+    if run.loop_start:
+        return f"from step {run.loop_start + 1} on, {describe_false(p)}"
+    return f"at no moment {describe_true(p)}"
+
+
+def describe_true(formula: Formula) -> str:
+    """Return a clause saying that a propositional formula holds."""
+    match formula:
+        case Atom(name=name):
+            return f"'{name}' holds"
+        case StepAtom(name=name):
+            return f"the step {name} is taken"
+        case Not(operand):
+            return describe_false(operand)
+        case And(left, right):
+            return f"{describe_true(left)} and {describe_true(right)}"
+        case Or(left, right):
+            return f"{describe_true(left)} or {describe_true(right)}"
+        case Constant(value):
+            return "anything holds" if value else "the impossible holds"
+    return f"'{formula}' holds"
+
+
+def describe_false(formula: Formula) -> str:
+    """Return a clause saying that a propositional formula does not hold."""
+    match formula:
+        case Atom(name=name, otherwise=negated_text):
+            return negated_text or f"'{name}' does not hold"
+        case StepAtom(name=name):
+            return f"the step {name} is not taken"
+        case Not(operand):
+            return describe_true(operand)
+        case Or(left, right):
+            return f"{describe_false(left)} and {describe_false(right)}"
+    return f"'{formula}' does not hold"
+
+
+def _describe_position(position: int) -> str:
+    return f"after step {position}" if position else "at first"
