@@ -8,6 +8,7 @@ from functools import cache
 
 from conclave import UNLIMITED, Bool, Election, Map, Model, Network, Optional, Party, Record, receive, rule, when
 from conclave.language.steps import Step
+from conclave.reports.graphs.small_graph import SmallGraph
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import replay
 from conclave.runs.trace import Trace
@@ -198,3 +199,11 @@ def made_run(trace: Trace, outcome: Outcome = Outcome.VIOLATED, **given: str) ->
             Verdict("recovery", Outcome.UNKNOWN, "no violation within 25 steps", "symbolic", reason="out of time"),
         ),
     )
+
+
+def depths(graph: SmallGraph) -> list[int]:
+    """The distance of each vertex from the initial states. The edges are listed breadth-first."""
+    found = {k: 0 for k, vertex in enumerate(graph.vertices) if vertex.is_initial}
+    for edge in graph.edges:
+        found.setdefault(edge.target, found[edge.source] + 1)
+    return [found[k] for k in range(len(graph.vertices))]

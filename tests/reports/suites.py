@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conclave.reports.suite_rows import RowDifference, SuiteRow
+from conclave.reports.output import RowDifference, SuiteRow
 from conclave.runs.verdict import Outcome, Run, Verdict
 from tests.reports.examples import Hasty, made_run, run, two_leaders
 

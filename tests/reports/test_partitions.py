@@ -7,7 +7,7 @@ from itertools import product
 import pytest
 
 from conclave import check
-from conclave.reports.partitions import PartitionSpan, partition_spans, wrap_partition_labels
+from conclave.reports.flow import PartitionSpan, partition_spans, wrap_partition_labels
 from conclave.reports.sequence.svg import sequence_svg
 from conclave.reports.sequence.text import diagram_text
 from conclave.reports.text import trace_text

@@ -6,7 +6,7 @@ from fractions import Fraction
 from xml.etree import ElementTree
 
 from conclave.reports import notebook  # noqa: F401 - draws what is shown
-from conclave.reports.probability_section import MAX_BARS, PALE_BARS_NOTE, distribution_svg, probability_section
+from conclave.reports.evidence import MAX_BARS, PALE_BARS_NOTE, distribution_svg, probability_section
 from conclave.runs.probabilistic_results import Average, Chances, Distribution, Value
 
 HALF = Distribution("rounds", *2 * [tuple(1 - Fraction(1, 2**k) for k in range(8))])

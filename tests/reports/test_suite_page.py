@@ -7,7 +7,7 @@ import re
 import zlib
 from pathlib import Path
 
-from conclave.reports.suite_page import suite_report
+from conclave.reports.run_page import suite_report
 from tests.reports.browser import Browser
 from tests.reports.suites import as_expected, differing, erring, mistaken
 

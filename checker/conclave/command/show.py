@@ -136,8 +136,7 @@ def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: boo
     has_text = _explains_itself(verdict.property, trace.model)
     views, folded = [], frozenset[int]()
     if has_tables(trace.model) and not everything:
-        from conclave.reports.flow import message_flow
-        from conclave.reports.routine_steps import routine_steps
+        from conclave.reports.flow import message_flow, routine_steps
 
         folded = routine_steps(message_flow(trace))
     if everything or not has_text or has_tables(trace.model):  # only the list shows actors' data

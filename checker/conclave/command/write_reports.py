@@ -15,7 +15,7 @@ from conclave.runs.verdict import Run
 
 if TYPE_CHECKING:
     from conclave.checking.suites.compare import SuiteResult
-    from conclave.reports.suite_rows import SuiteRow
+    from conclave.reports.output import SuiteRow
 
 
 def add_outputs(command: argparse.ArgumentParser, kind: str) -> None:
@@ -70,7 +70,7 @@ def _write(output: OutputFormat, args: argparse.Namespace, text: str | None) -> 
 
 
 def row_of(checked: SuiteResult) -> SuiteRow:
-    from conclave.reports.suite_rows import RowDifference, SuiteRow
+    from conclave.reports.output import RowDifference, SuiteRow
     from conclave.runs.scope_text import describe_faults
 
     configuration, result = checked.configuration, checked.run

@@ -1,20 +1,31 @@
-"""The message flow of a trace: the lanes, arrows and spans of its sequence diagram, before layout."""
+"""The content of a sequence diagram, before layout: lanes, arrows, spans, partitions, and the steps to fold."""
 
 from __future__ import annotations
 
+import textwrap
+from collections import defaultdict
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from itertools import combinations, permutations
 
-from conclave.language.model import RuleAction, State
-from conclave.language.rules import RuleKind
+from conclave.base.numerals import plural
+from conclave.language.model import Model, RuleAction, State
+from conclave.language.partitions import Partitions
+from conclave.language.rules import RuleKind, Timing
+from conclave.language.tables import has_tables
 from conclave.language.types import Plain
 from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.runs.parties import is_party_of, is_same_party, node_type, parties
 from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import short_node_name
+from conclave.runs.trace_text import node_name, short_node_name
 
 MAX_LANES_WITH_IDLE = 16
 """With more parties than this, idle parties get no lane."""
+_MIN_LINE_WIDTH = 12
+_LONG_RUN = 20
+"""Runs of up to this many steps are shown in full."""
+_SHOWN_STEPS = 14
 
 
 @dataclass(frozen=True)
@@ -43,6 +54,10 @@ class MessageFlow:
     leading: tuple[LaneSpan, ...]
     down: tuple[LaneSpan, ...]
     paused: tuple[LaneSpan, ...]
+
+    @property
+    def lane_names(self) -> list[str]:
+        return ["the system" if party is None else node_name(self.trace.model, party) for party in self.lanes]
 
     def lane_of(self, step: TraceStep) -> int | None:
         """Return the lane of a step, or None for a global step or a step of a link, which is drawn on its arrow."""
@@ -131,28 +146,22 @@ class FinalStatus:
     is_wrong: bool = False
 
 
-def final_statuses(flow: MessageFlow) -> list[FinalStatus]:
+def final_statuses(flow: MessageFlow) -> Iterator[FinalStatus]:
     trace = flow.trace
     last = len(trace.states) - 1
     leaders = {span.lane for span in flow.leading if span.first <= last <= span.last}
-    statuses = []
     for k, party in enumerate(flow.lanes):
-        if party is None:
-            statuses.append(FinalStatus(""))
-        elif flow.is_down(k, last):
-            statuses.append(FinalStatus("down"))
+        is_node = party is not None and (not trace.nodes or any(is_same_party(party, node) for node in trace.nodes))
+        followed = query_view(trace, trace.states[-1], "leader_of", party) if is_node else None
+        if flow.is_down(k, last):
+            yield FinalStatus("down")
         elif k in leaders:
-            statuses.append(FinalStatus("leads", leads=True))
-        elif trace.nodes and not any(is_same_party(party, node) for node in trace.nodes):
-            statuses.append(FinalStatus(""))
+            yield FinalStatus("leads", leads=True)
+        elif followed is not None and any(is_same_party(followed, owner) for owner in flow.lanes):
+            name = short_node_name(trace.model, followed)
+            yield FinalStatus(f"follows {name}", is_wrong=flow.lane(followed) not in leaders)
         else:
-            followed = query_view(trace, trace.states[-1], "leader_of", party)
-            if followed is None or not any(is_same_party(followed, owner) for owner in flow.lanes):
-                statuses.append(FinalStatus(""))
-            else:
-                name = short_node_name(trace.model, followed)
-                statuses.append(FinalStatus(f"follows {name}", is_wrong=flow.lane(followed) not in leaders))
-    return statuses
+            yield FinalStatus("")
 
 
 def idle_steps(flow: MessageFlow) -> frozenset[int]:
@@ -168,10 +177,9 @@ def idle_steps(flow: MessageFlow) -> frozenset[int]:
 def query_view(trace: Trace, state: State, view: str, *arguments: Plain) -> object:
     """Evaluate a method of the model in a state. Return None if the method is missing or raises."""
     try:
-        value: object = trace.view(state, view, *arguments)
+        return trace.view(state, view, *arguments)
     except Exception:
         return None  # A broken view must not prevent the trace from being shown.
-    return value
 
 
 def is_live_leader(trace: Trace, state: State, node: Plain) -> bool:
@@ -200,3 +208,117 @@ def _spans(states: list[dict[int, int | None]]) -> tuple[LaneSpan, ...]:
         for lane, term in terms.items():
             open_spans.setdefault(lane, (number, term))
     return tuple(sorted(spans, key=lambda span: span.first))
+
+
+@dataclass(frozen=True)
+class PartitionSpan:
+    """A loss of connectivity that is constant from state ``first`` to state ``last``, inclusive.
+
+    label: ``0 | 1, 2`` for a partition, ``0–2`` for a link that is down in both directions, ``0→2`` for one direction.
+    """
+
+    label: str
+    first: int
+    last: int
+
+
+def partition_spans(trace: Trace) -> tuple[PartitionSpan, ...]:
+    """Return the spans in order, or none if the model does not define ``reaches``."""
+    if not hasattr(type(trace.model), "reaches"):
+        return ()
+    spans: list[PartitionSpan] = []
+    for number, state in enumerate(trace.states):
+        label = _connectivity_label(trace, state)
+        if spans and spans[-1].last == number - 1 and spans[-1].label == label:
+            spans[-1] = PartitionSpan(label, spans[-1].first, number)
+        elif label:
+            spans.append(PartitionSpan(label, number, number))
+    return tuple(spans)
+
+
+def wrap_partition_labels(
+    spans: tuple[PartitionSpan, ...], max_width: int, lines_per_state: int = 1
+) -> dict[PartitionSpan, list[str]]:
+    """Wrap the labels as narrowly as possible, using at most ``lines_per_state`` lines for each state of a span."""
+    narrowest: dict[PartitionSpan, list[str]] = {}
+    for width in range(max_width, _MIN_LINE_WIDTH - 1, -1):
+        wrapped = {span: textwrap.wrap(span.label, width, break_long_words=False) for span in spans}
+        overflows = any(len(lines) > lines_per_state * (span.last - span.first + 1) for span, lines in wrapped.items())
+        if narrowest and overflows:
+            break
+        narrowest = wrapped
+    return narrowest
+
+
+def partition_variables(model: Model) -> frozenset[str]:
+    """Return the variables whose information the partition labels already show."""
+    return frozenset(("broken", "broken_for_good", "cut_for_good")) if isinstance(model, Partitions) else frozenset()
+
+
+def _connectivity_label(trace: Trace, state: State) -> str:
+    nodes = trace.nodes
+    unreachable = {(i, j) for i, j in permutations(nodes, 2) if query_view(trace, state, "reaches", i, j) is False}
+    if not unreachable:
+        return ""
+    names = {node: short_node_name(trace.model, node) for node in nodes}
+    groups = _connected_groups(nodes, unreachable)
+    if len(unreachable) == sum(len(group) * (len(nodes) - len(group)) for group in groups):
+        return " | ".join(", ".join(names[node] for node in group) for group in groups)
+    links = []
+    for i, j in combinations(nodes, 2):
+        if (i, j) in unreachable and (j, i) in unreachable:
+            links.append(f"{names[i]}–{names[j]}")
+        elif (i, j) in unreachable:
+            links.append(f"{names[i]}→{names[j]}")
+        elif (j, i) in unreachable:
+            links.append(f"{names[j]}→{names[i]}")
+    return ", ".join(links)
+
+
+def _connected_groups(nodes: tuple[Plain, ...], cut: set[tuple[Plain, Plain]]) -> list[list[Plain]]:
+    """Return the weakly connected components of the network."""
+    groups: list[list[Plain]] = []
+    for node in nodes:
+        linked = [group for group in groups if not all({(node, peer), (peer, node)} <= cut for peer in group)]
+        joined = sorted([node, *(peer for group in linked for peer in group)], key=nodes.index)
+        groups = [group for group in groups if group not in linked] + [joined]
+    return sorted(groups, key=lambda group: nodes.index(group[0]))
+
+
+def routine_steps(flow: MessageFlow) -> frozenset[int]:
+    """Return the steps besides faults, changes of leadership, the ends of the run, and the rarest changes.
+
+    A report folds them in a long run of actors. Heartbeats and retries change the same attributes again and again, so
+    the rarer a change, the more it tells.
+    """
+    trace = flow.trace
+    if len(trace) <= _LONG_RUN or not has_tables(trace.model):
+        return frozenset()
+    shown = {len(trace), *(step.number for step in trace if step.is_fault_of_environment)}
+    shown |= set() if trace.loop_start is None else {trace.loop_start + 1}
+    shown |= {number for span in flow.leading for number in (span.first, span.last + 1)}
+    shown |= {a.sent for a in flow.arrows if a.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)}
+    for numbers in sorted(_steps_by_attribute(trace), key=len):
+        if len(shown | numbers) <= _SHOWN_STEPS:
+            shown |= numbers
+    return frozenset(step.number for step in trace) - shown
+
+
+def _steps_by_attribute(trace: Trace) -> list[set[int]]:
+    """Return for each attribute the relevant steps that change it in any actor, other than that actor's start."""
+    steps = defaultdict[str, set[int]](set)
+    for step in trace:
+        if step.number not in trace.aside and step.rule.name != "on_start":
+            for change in (change for change in step.changes if change.variable == "actor"):
+                steps[change.place.partition("].")[2]].add(step.number)
+    return list(steps.values())
+
+
+def describe_fold(trace: Trace, first: int, folded: frozenset[int]) -> str:
+    """Describe the consecutive folded steps from ``first`` on; "" if ``first`` does not begin such a stretch."""
+    if first - 1 in folded:
+        return ""
+    end = next(number for number in range(first, len(trace) + 2) if number not in folded)
+    ticks = sum(step.rule.timing is Timing.TICK for step in trace.steps[first - 1 : end - 1])
+    others = end - first - ticks
+    return ", ".join([plural(others, "step")] * bool(others) + [plural(ticks, "tick")] * bool(ticks))

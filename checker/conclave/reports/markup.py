@@ -1,15 +1,25 @@
-"""Builds HTML and SVG safely: any string that is not ``Markup`` is escaped."""
+"""Builds HTML and SVG safely: any string that is not ``Markup`` is escaped, and absolute paths are removed."""
 
 from __future__ import annotations
 
 import base64
 import html
 import json
+import os
+import re
 import zlib
+from collections.abc import Sequence
+from contextlib import suppress
+from functools import cache
+from importlib.resources import files
+from pathlib import Path
 from typing import Any
 
-from conclave.reports.private_paths import without_absolute_paths
 from conclave.runs.trace_text import printable
+
+_FILE_SUFFIX = re.compile(r"\.(?:py|toml|smt2)\b")
+_PATH_START = re.compile(r"(?<![\w./<])/")
+_MAX_PATH_LENGTH = 1024
 
 
 class Markup(str):
@@ -67,3 +77,51 @@ def embedded_json(element_id: str, data: Any) -> Markup:
     for char in "<>&":
         text = text.replace(char, f"\\u{ord(char):04x}")
     return element("script", Markup(text), type="application/json", id=element_id)
+
+
+def svg_image(width: float, height: float, class_: str, styles: Sequence[str], *shapes: Markup) -> Markup:
+    """Return an SVG that stands alone, with its own style sheets and background."""
+    style, paper = (
+        element("style", Markup(resource(*styles))),
+        element("rect", class_="paper", width=width, height=height),
+    )
+    size = {"width": width, "height": height, "viewBox": f"0 0 {width:g} {height:g}"}
+    return element("svg", style, paper, *shapes, xmlns="http://www.w3.org/2000/svg", class_=class_, **size)
+
+
+@cache
+def resource(*names: str) -> str:
+    """Return style sheets or scripts, such as ``page.css``, with indentation stripped to keep pages small."""
+    texts = (files("conclave.reports").joinpath(name).read_text(encoding="utf-8") for name in names)
+    return "".join(f"{line.strip()}\n" for text in texts for line in text.splitlines())
+
+
+def without_absolute_paths(text: str) -> str:
+    """Make each path in HTML or a script relative to the working directory, or reduce it to the file name.
+
+    Pages are shared, and should not reveal the names of users, projects or machines.
+    """
+    parts, consumed, shorten = [], 0, cache(_shorten)
+    for suffix in _FILE_SUFFIX.finditer(text):
+        delimiters = (text.rfind(delimiter, consumed, suffix.start()) for delimiter in '"<\n')
+        first = max(consumed, suffix.start() - _MAX_PATH_LENGTH, *delimiters)
+        for slash in _PATH_START.finditer(text, first, suffix.start()):
+            if (short := shorten(text[slash.start() : suffix.end()])) is not None:
+                parts += [text[consumed : slash.start()], short]
+                consumed = suffix.end()
+                break
+    return "".join([*parts, text[consumed:]])
+
+
+def _shorten(escaped: str) -> str | None:
+    """Return the tail of a path with its escaping intact, or None if no such file exists."""
+    decodings = [escaped, html.unescape(escaped)]
+    with suppress(ValueError):
+        decodings += [json.loads(f'"{text}"') for text in decodings]
+    path = next((Path(text) for text in decodings if os.path.isfile(text)), None)
+    if path is None:
+        return None
+    part_count = 1
+    with suppress(ValueError, OSError):
+        part_count = len(path.relative_to(Path.cwd()).parts)
+    return "/".join(escaped.split("/")[-part_count:])

@@ -9,21 +9,13 @@ from __future__ import annotations
 import base64
 from collections.abc import Sequence
 
-from conclave.reports.evidence import outcome_badge, trace_caption
-from conclave.reports.markup import EMPTY, Markup, element, join
+from conclave.reports.evidence import outcome_badge, probability_section, trace_caption
+from conclave.reports.markup import EMPTY, Markup, element, join, resource
 from conclave.reports.page import paragraph, warning_boxes
-from conclave.reports.probability_section import probability_section
-from conclave.reports.resources import resource
 from conclave.reports.sequence.svg import sequence_svg
 from conclave.reports.text import trace_text
 from conclave.runs.display_hooks import picture_renderers, text_renderers
-from conclave.runs.probabilistic_results import Chances
-from conclave.runs.trace import Trace
 from conclave.runs.verdict import Run, Verdict
-
-
-def verdict_html(verdict: Verdict) -> str:
-    return _with_styles(_verdict_markup(verdict))
 
 
 def run_html(run: Run) -> str:
@@ -48,10 +40,6 @@ def _verdict_row(verdicts: Sequence[Verdict], reason: str) -> Markup:
     return element("tr", element("td", outcome_badge(verdicts[0])), names, element("td", reason))
 
 
-def probabilities_html(probabilities: Chances) -> str:
-    return _with_styles(probability_section(probabilities))
-
-
 def _verdict_markup(verdict: Verdict) -> Markup:
     trace, name = verdict.trace, element("strong", verdict.property)
     return join(
@@ -74,14 +62,15 @@ def _image(svg: str) -> Markup:
     return element("div", picture, style="max-height: 55vh; overflow: auto")
 
 
-def _trace_svg(trace: Trace) -> str:
-    return sequence_svg(trace, is_light=True)
-
-
 def _with_styles(content: Markup) -> str:
-    style = element("style", Markup("".join(map(resource, ("colors.css", "marks.css", "notebook.css")))))
+    style = element("style", Markup(resource("colors.css", "marks.css", "notebook.css")))
     return element("div", style, content, class_="conclave")
 
 
-picture_renderers.update(Trace=_trace_svg, Verdict=verdict_html, Run=run_html, Chances=probabilities_html)
+picture_renderers.update(
+    Trace=lambda trace: sequence_svg(trace, is_light=True),
+    Verdict=lambda verdict: _with_styles(_verdict_markup(verdict)),
+    Run=run_html,
+    Chances=lambda chances: _with_styles(probability_section(chances)),
+)
 text_renderers.update(Trace=trace_text)

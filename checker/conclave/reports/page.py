@@ -1,4 +1,4 @@
-"""The HTML skeleton of all pages: a single file with a strict content security policy."""
+"""The HTML skeleton of all pages, each a single file with a strict content security policy, and the explorer's page."""
 
 from __future__ import annotations
 
@@ -7,9 +7,7 @@ import hashlib
 from collections.abc import Sequence
 
 from conclave.language.warnings import ModelWarning
-from conclave.reports.markup import EMPTY, Markup, element, join
-from conclave.reports.private_paths import without_absolute_paths
-from conclave.reports.resources import resource
+from conclave.reports.markup import EMPTY, Markup, element, join, resource, without_absolute_paths
 from conclave.runs.trace_text import format_position
 
 _STYLES = ("colors.css", "dark.css", "marks.css", "sequence/sequence.css", "page.css")
@@ -53,7 +51,7 @@ def html_page(
         element("meta", name="color-scheme", content="light dark"),
         element("title", title),
         element("link", rel="icon", href="data:,"),
-        element("style", Markup("".join(resource(name) for name in _STYLES) + style)),
+        element("style", Markup(resource(*_STYLES) + style)),
     )
     content = element("body", body, *(element("script", Markup(code)) for code in scripts), class_="conclave")
     return f"<!DOCTYPE html>\n{element('html', head, content, lang='en')}\n"
@@ -76,3 +74,34 @@ def slug(text: str) -> str:
     """Convert text to a URL fragment of lowercase letters, digits and dashes."""
     dashed = "".join(c if c.isascii() and c.isalnum() else "-" for c in text.lower())
     return "-".join(part for part in dashed.split("-") if part)[:60] or "x"
+
+
+def live_page(title: str, summary: str, model: str = "", warnings: Sequence[ModelWarning] = ()) -> str:
+    """Return the explorer page.
+
+    Its script gets all data through ``askModel``. That function queries the server, unless ``model`` is given: a script
+    that implements it and makes the page standalone.
+    """
+    keys = [("←", "one step back"), ("→", "one step on"), ("1", "… 9: take that step"), ("Backspace", "undo")]
+    shortcuts = [element("span", element("kbd", key), f" {action}") for key, action in keys]
+    body = element(
+        "main",
+        element("h1", title),
+        paragraph(summary, "muted"),
+        element("nav", class_="chips"),
+        warning_boxes(warnings),
+        element("div", class_="start"),
+        element("details", element("summary", "Search for a state"), element("div", class_="tools"), class_="search"),
+        element("p", class_="said", role="status", hidden=True),
+        element("div", element("div", class_="run"), element("div", class_="next"), class_="live"),
+        element("div", *shortcuts, class_="legend"),
+    )
+    style = resource("live/live.css")
+    if model:
+        return html_page(f"{title}: Conclave", body, client_script(), style=style, prelude=model)
+    script = resource("live/server.js") + client_script()
+    return html_page(f"{title}: Conclave", body, script, style=style, connect="'self'")
+
+
+def client_script() -> str:
+    return resource("player.js", "live/live.js")

@@ -13,7 +13,11 @@ MAX_DIGITS = 15
 
 def describe_cost(cost: Cost) -> str:
     """Return text such as ``minimum 4, maximum 10``, plus the range for runs that never reach the goal."""
-    return f"{_describe_range(cost)}{_describe_unsuccessful(cost)}"
+    minimum = "no run reaches this;" if cost.fewest.value is None else f"minimum {cost.fewest},"
+    text = f"{minimum} maximum {describe_maximum(cost.most)}"
+    if cost.fewest_in_vain.value is None:
+        return text
+    return f"{text}; {cost.fewest_in_vain} to {describe_maximum(cost.most_in_vain)} in runs that never reach this"
 
 
 def describe_maximum(maximum: Bound) -> str:
@@ -30,18 +34,6 @@ def attained_bounds(costs: tuple[Cost, ...]) -> list[tuple[str, Bound]]:
         suffix = " in all" if cost.what != quantity else ""
         bounds += [(f"minimum of {quantity}{suffix}", cost.fewest), (f"maximum of {quantity}{suffix}", cost.most)]
     return [(label, bound) for label, bound in bounds if bound.trace is not None]
-
-
-def _describe_range(cost: Cost) -> str:
-    if cost.fewest.value is None:
-        return f"no run reaches this; maximum {describe_maximum(cost.most)}"
-    return f"minimum {cost.fewest}, maximum {describe_maximum(cost.most)}"
-
-
-def _describe_unsuccessful(cost: Cost) -> str:
-    if cost.fewest_in_vain.value is None:
-        return ""
-    return f"; {cost.fewest_in_vain} to {describe_maximum(cost.most_in_vain)} in runs that never reach this"
 
 
 def probability_rows(probabilities: Chances) -> list[tuple[str, str]]:

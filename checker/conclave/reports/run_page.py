@@ -1,44 +1,56 @@
-"""The HTML report of a single check: the verdicts and the evidence for each."""
+"""The HTML reports, of a single check and of suites: the verdicts, each linked to its evidence."""
 
 from __future__ import annotations
 
 import linecache
 from collections.abc import Sequence
 from itertools import groupby
+from typing import Any
 
 from conclave.base.errors import Position
 from conclave.base.numerals import format_count, plural
-from conclave.reports.evidence import evidence_section, outcome_badge, property_chip
-from conclave.reports.markup import EMPTY, Markup, element, join
+from conclave.reports.evidence import (
+    SectionLink,
+    evidence_body,
+    evidence_section,
+    outcome_badge,
+    probability_section,
+    property_chip,
+)
+from conclave.reports.markup import EMPTY, Markup, compressed_markup, element, join, resource
+from conclave.reports.output import SuiteRow, group_by_model, property_names, suite_summary, suite_warnings
 from conclave.reports.page import html_page, paragraph, slug, warning_boxes
-from conclave.reports.probability_section import probability_section
 from conclave.reports.quantity_text import attained_bounds, describe_cost
-from conclave.reports.resources import resource
 from conclave.reports.sequence.svg import sequence_svg
-from conclave.reports.standalone.embedded_explorer import EmbeddedExplorer, embedded_explorer, explorer_scripts
+from conclave.reports.standalone.standalone_page import EmbeddedExplorer, embedded_explorer, explorer_scripts
 from conclave.runs.coverage import UnreachedLines
 from conclave.runs.scope_text import absent_faults
+from conclave.runs.trace import Trace
 from conclave.runs.trace_text import doc_summary, format_position
 from conclave.runs.verdict import Outcome, RuleStatistics, Run, Statistics, Verdict
 
+_SCRIPTS = ("player.js", "report.js")
+_MAX_EMBEDDED_MODELS = 10
+"""Each embedded explorer adds about 50 KB."""
 
-def report_script() -> str:
-    return resource("player.js") + resource("report.js")
+
+_TITLE = "What is claimed, and what was found"
 
 
 def run_report(run: Run) -> str:
     section_ids, explorer = evidence_ids(run), embedded_explorer(run)
+    rows = map(_verdict_row, run.verdicts, section_ids)
     body = element(
         "main",
         element("h1", run.title),
-        paragraph(_model_summary(run), "muted"),
+        paragraph(doc_summary(type(run.model).__doc__ or ""), "muted"),  # an inherited one describes another class
         element("nav", *(property_chip(*pair) for pair in zip(run.verdicts, section_ids, strict=True)), class_="chips"),
         warning_boxes(run.warnings),
         EMPTY if run.chances is None else probability_section(run.chances),
         _evidence_sections(run, section_ids, explorer),
         element("h2", "What was checked"),
         join(paragraph(scope) for scope in dict.fromkeys(verdict.scope for verdict in run.verdicts)),
-        _verdict_table(run, section_ids),
+        element("div", element("table", element("tbody", *rows), class_="verdicts"), class_="wide"),
         paragraph(_scope_disclaimer(run)),
         join(paragraph(f"Note: {note}") for note in run.remarks),
         _unreached_source(run.unreached),
@@ -46,7 +58,7 @@ def run_report(run: Run) -> str:
         statistics_section(run, is_open=run.holds),
         EMPTY if explorer is None else explorer.markup,
     )
-    return html_page(f"{run.title}: Conclave", body, report_script(), frame_scripts=explorer_scripts(explorer))
+    return html_page(f"{run.title}: Conclave", body, resource(*_SCRIPTS), frame_scripts=explorer_scripts(explorer))
 
 
 def evidence_ids(run: Run, prefix: str = "") -> list[str]:
@@ -57,23 +69,14 @@ def evidence_ids(run: Run, prefix: str = "") -> list[str]:
     return ids
 
 
-def _first_shown(run: Run) -> int:
-    """Return the index of the verdict to show first: the first with a trace, or else the first that fails."""
-    ranks = [(v.trace is None, v.outcome is Outcome.HOLDS, k) for k, v in enumerate(run.verdicts)]
-    return min(ranks)[2] if ranks else 0
-
-
 def _evidence_sections(run: Run, section_ids: list[str], explorer: EmbeddedExplorer | None) -> Markup:
-    first = _first_shown(run)
+    """Return the sections. The first with a trace is shown first, or else the first that fails."""
+    ranks = [(v.trace is None, v.outcome is Outcome.HOLDS, k) for k, v in enumerate(run.verdicts)]
+    first = min(ranks)[2] if ranks else 0
     return join(
         evidence_section(verdict, section_id, first=k == first, explorer=explorer)
         for k, (verdict, section_id) in enumerate(zip(run.verdicts, section_ids, strict=True))
     )
-
-
-def _verdict_table(run: Run, section_ids: list[str]) -> Markup:
-    rows = [_verdict_row(v, section_id) for v, section_id in zip(run.verdicts, section_ids, strict=True)]
-    return element("div", element("table", element("tbody", *rows), class_="verdicts"), class_="wide")
 
 
 def _verdict_row(verdict: Verdict, section_id: str) -> Markup:
@@ -87,10 +90,6 @@ def _verdict_row(verdict: Verdict, section_id: str) -> Markup:
         element("td", text),
         data_evidence=section_id,
     )
-
-
-def _model_summary(run: Run) -> str:
-    return doc_summary(type(run.model).__doc__ or "")  # an inherited docstring describes another class
 
 
 def _scope_disclaimer(run: Run) -> str:
@@ -137,20 +136,16 @@ def statistics_section(run: Run, is_open: bool = False) -> Markup:
     """Return the state space and per-rule statistics, collapsed unless ``is_open``."""
     if run.figures is None and not run.rules:
         return EMPTY
-    title = _describe_size(run.figures) if run.figures is not None else "What the rules did"
+    title, stats = "What the rules did", run.figures
+    if stats is not None:
+        complete = "explored completely" if stats.complete else "explored in part"
+        title = f"{format_count(stats.states)} states, {format_count(stats.transitions)} steps, {complete}"
     table = _rules_table(run.rules) if run.rules else ""
-    totals = _statistics_paragraph(run.figures)
+    totals = EMPTY if stats is None else _statistics_paragraph(stats)
     return element("details", element("summary", title), totals, table, class_="for-print", open=is_open)
 
 
-def _describe_size(stats: Statistics) -> str:
-    complete = "explored completely" if stats.complete else "explored in part"
-    return f"{format_count(stats.states)} states, {format_count(stats.transitions)} steps, {complete}"
-
-
-def _statistics_paragraph(stats: Statistics | None) -> Markup:
-    if stats is None:
-        return EMPTY
+def _statistics_paragraph(stats: Statistics) -> Markup:
     parts = [
         f"{format_count(stats.initial)} initial states" if stats.initial > 1 else "",
         f"depth {format_count(stats.depth)}",
@@ -177,3 +172,129 @@ def _rules_table(rules: tuple[RuleStatistics, ...]) -> Markup:
         for rule in rules
     ]
     return element("div", element("table", element("thead", head), element("tbody", *rows)), class_="wide")
+
+
+def suite_report(rows: Sequence[SuiteRow]) -> str:
+    """Return the page, with unexpected results highlighted and explained."""
+    properties = property_names(rows)
+    ids = [evidence_ids(row.run, f"{k + 1}-") if row.run is not None else [] for k, row in enumerate(rows)]
+    explorers = _explorers(rows)
+    body = element(
+        "main",
+        element("h1", _TITLE),
+        paragraph(suite_summary(rows), "reason"),
+        warning_boxes(suite_warnings(rows)),
+        _matrix(rows, properties, ids),
+        _matrix_legend(rows),
+        _sections(rows, ids, explorers),
+        *(explorer.markup for explorer in explorers if explorer is not None),
+    )
+    return html_page(f"{_TITLE}: Conclave", body, resource(*_SCRIPTS), frame_scripts=explorer_scripts(*explorers))
+
+
+def _explorers(rows: Sequence[SuiteRow]) -> list[EmbeddedExplorer | None]:
+    """Return each row's explorer. Only the first few unexpected rows embed a page."""
+    embedded = [k for k, row in enumerate(rows) if not row.as_expected][:_MAX_EMBEDDED_MODELS]
+    return [
+        None if row.run is None else embedded_explorer(row.run, f"explorer-{k + 1}", embed_page=k in embedded)
+        for k, row in enumerate(rows)
+    ]
+
+
+def _matrix(rows: Sequence[SuiteRow], properties: list[str], ids: list[list[str]]) -> Markup:
+    head = element("tr", element("th", "configuration"), *(element("th", name, scope="col") for name in properties))
+    index = {id(row): k for k, row in enumerate(rows)}
+    bodies = []
+    for model, model_rows in group_by_model(rows):
+        band = element("tr", element("th", model, colspan=len(properties) + 1, class_="algorithm"))
+        lines = [_matrix_row(row, properties, ids[index[id(row)]]) for row in model_rows]
+        bodies.append(element("tbody", band, *lines))
+    return element("div", element("table", element("thead", head), *bodies, class_="matrix"), class_="wide high")
+
+
+def _matrix_row(row: SuiteRow, properties: list[str], ids: list[str]) -> Markup:
+    notes = join(element("div", f"≠ {text}", class_="difference") for text in row.other_differences())
+    name = element("th", row.name, element("div", row.environment, class_="muted small"), notes, scope="row")
+    if row.run is None:
+        return element("tr", name, element("td", f"! {row.mistake}", colspan=len(properties), class_="difference"))
+    cells = {v.property: (v, id_) for v, id_ in zip(row.verdicts, ids, strict=True)}
+    unchecked = element("td", element("span", "–", title="not asked of this model"), class_="muted")
+    return element("tr", name, *(_cell(row, *cells[prop]) if prop in cells else unchecked for prop in properties))
+
+
+def _cell(row: SuiteRow, verdict: Verdict, section_id: str) -> Markup:
+    differences = row.differences_of(verdict.property)
+    steps = element("div", _describe_length(verdict.trace), class_="muted small") if verdict.trace is not None else ""
+    notes = join(element("div", f"≠ {text}", class_="difference") for text in differences)
+    hint = row.because.get(verdict.property) or verdict.reason or verdict.vacuous or verdict.scope
+    badge = outcome_badge(verdict, href=f"#{section_id}", expected=not differences, title=hint)
+    return element("td", badge, steps, notes, data_evidence=section_id)
+
+
+def _describe_length(trace: Trace) -> str:
+    if not len(trace):
+        return "from the start"
+    return ("a loop, " if trace.loop_start is not None else "in ") + plural(len(trace), "step")
+
+
+def _matrix_legend(rows: Sequence[SuiteRow]) -> Markup:
+    seen = dict.fromkeys(verdict.outcome for row in rows for verdict in row.verdicts)
+    meaning = {
+        Outcome.HOLDS: "in every run",
+        Outcome.VIOLATED: "follow the link to the run that breaks it; red where nobody expected that",
+        Outcome.UNKNOWN: "not decided",
+        Outcome.MODEL_ERROR: "the model itself goes wrong",
+    }
+    parts = [element("span", outcome_badge(o, expected=True), " ", text) for o, text in meaning.items() if o in seen]
+    if any(not row.as_expected for row in rows):
+        parts.append(element("span", element("span", "≠", class_="difference"), " differs from what is expected"))
+    return element("div", *parts, class_="legend")
+
+
+def _sections(rows: Sequence[SuiteRow], ids: list[list[str]], explorers: list[EmbeddedExplorer | None]) -> Markup:
+    """Return a section for each cell. A trace shared by several properties of a row is drawn once and linked.
+
+    The bodies of a row are compressed together, because they are mostly identical.
+    """
+    parts: list[Markup] = []
+    first = _first_shown(rows)
+    for k, row in enumerate(rows):
+        drawn: dict[Any, SectionLink] = {}
+        bundle = f"bundle-{k + 1}"
+        bodies: list[Markup] = []
+        for verdict, section_id in zip(row.verdicts, ids[k], strict=True):
+            same_run = None
+            if verdict.trace is not None:
+                key = (verdict.trace.initial, *verdict.trace.names, verdict.trace.loop_start)
+                same_run = drawn.get(key)
+                drawn.setdefault(key, SectionLink(section_id, verdict.property))
+            heading, is_first = f"{row.title}: {verdict.property}", (k, verdict.property) == first
+            expected = not row.differences_of(verdict.property)
+            parts.append(
+                evidence_section(verdict, section_id, first=is_first, heading=heading, expected=expected, bundle=bundle)
+            )
+            body = evidence_body(verdict, section_id, explorers[k], _expectation_details(row, verdict), same_run)
+            bodies.append(element("div", body, data_of=section_id))
+        parts.append(element("div", compressed_markup(join(bodies)), id=bundle, hidden=True))
+    return join(parts)
+
+
+def _expectation_details(row: SuiteRow, verdict: Verdict) -> Markup:
+    expected = row.expected.get(verdict.property, Outcome.HOLDS)
+    differences = row.differences_of(verdict.property)
+    notes = join(element("p", f"≠ {text}", class_="difference") for text in differences)
+    if not differences and expected is not Outcome.HOLDS:
+        because = row.because.get(verdict.property, "")
+        notes = paragraph(f"Expected: {expected.marked}{f', {because}' if because else ''}", "muted")
+    statistics = statistics_section(row.run) if row.run is not None and verdict.trace is None else Markup("")
+    return join([element("p", row.environment, class_="muted mono") if row.environment else "", notes, statistics])
+
+
+def _first_shown(rows: Sequence[SuiteRow]) -> tuple[int, str] | None:
+    """Return the row and property to show first, preferring differences and then verdicts with a trace."""
+    ranks = [
+        (not row.differences_of(verdict.property), verdict.trace is None, k, verdict.property)
+        for k, row in enumerate(rows)
+        for verdict in row.verdicts
+    ]
+    return min(ranks)[2:] if ranks else None

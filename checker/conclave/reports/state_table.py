@@ -74,7 +74,8 @@ class StateTable:
             is_internal = bool(run) and name in budgets and name.endswith("stopwatch")
             if name not in model.networks and value_type.size > 1 and not is_internal:
                 cell = TableCell(printable(name), value_type, _item_getter(number))
-                is_per_node, is_algorithm = _is_keyed_by(value_type, nodes), _is_algorithm_variable(model, name)
+                is_per_node = isinstance(value_type, MapType) and nodes is not None and value_type.domain == nodes
+                is_algorithm = _is_algorithm_variable(model, name)
                 plain = _per_node_rows(cell, self.columns) if is_per_node else _global_rows(cell)
                 for row in list(_attribute_rows(cell, self.columns, run)) or plain:
                     rows.append(replace(row, is_budget=name in budgets, is_algorithm=is_algorithm))
@@ -115,10 +116,6 @@ class StateTable:
 def _is_algorithm_variable(model: Model, name: str) -> bool:
     owner = next((base for base in type(model).__mro__ if name in vars(base)), None)
     return owner is not None and not owner.__module__.startswith("conclave.language.")
-
-
-def _is_keyed_by(value_type: Type, key_type: Type | None) -> bool:
-    return isinstance(value_type, MapType) and key_type is not None and value_type.domain == key_type
 
 
 def _per_node_rows(parent: TableCell, columns: tuple[str, ...]) -> Iterator[TableRow]:

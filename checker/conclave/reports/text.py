@@ -7,8 +7,7 @@ from collections.abc import Iterator
 
 from conclave.language.rules import Timing
 from conclave.language.tables import has_tables
-from conclave.reports.partitions import partition_spans, partition_variables
-from conclave.reports.routine_steps import describe_fold
+from conclave.reports.flow import describe_fold, partition_spans, partition_variables
 from conclave.runs.trace import Change, Trace, TraceStep
 from conclave.runs.trace_text import (
     budget_names,

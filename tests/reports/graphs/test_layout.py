@@ -10,9 +10,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conclave.reports.graphs.layout import BoxSizes, GraphLayout, layout_graph
+from conclave.reports.graphs.layout import BoxSizes, GraphLayout, layered_layout, layout_graph
 from conclave.reports.graphs.small_graph import GraphEdge, GraphVertex, SmallGraph
-from conclave.reports.graphs.sugiyama import layered_layout
 
 
 def graph(count: int, pairs: list[tuple[int, int]]) -> SmallGraph:

@@ -21,7 +21,7 @@ from conclave.reports.graphs.small_graph import SmallGraph, fold_graph, reachabl
 from conclave.reports.graphs.svg import small_graph_svg
 from conclave.runs.interpreter import Interpreter
 from tests.reports.browser import Browser
-from tests.reports.examples import Hasty, Hostile
+from tests.reports.examples import Hasty, Hostile, depths
 
 
 @cache
@@ -43,7 +43,7 @@ def test_sizes_match_independent_counts() -> None:
     """Chang and Roberts, three nodes, every order of identities, counted by SPIN, TLC and Rumur."""
     graph = reachable_graph(ChangRoberts(n=3))
     terminal = sum(node.is_terminal for node in graph.vertices)
-    assert (len(graph.vertices), len(graph.edges), max(graph.depths), terminal) == (150, 300, 6, 6)
+    assert (len(graph.vertices), len(graph.edges), max(depths(graph)), terminal) == (150, 300, 6, 6)
 
 
 def test_a_graph_that_is_too_large_is_refused() -> None:
@@ -63,7 +63,7 @@ def test_folding_by_leader() -> None:
 
 
 def test_folding_by_a_custom_key() -> None:
-    folded = fold_graph(hasty(), lambda number, node: "first" if number == 0 else "rest")
+    folded = fold_graph(hasty(), lambda node: "first" if node.is_initial else "rest")
     assert [node.count for node in folded.vertices] == [1, len(hasty().vertices) - 1]
 
 

@@ -5,9 +5,8 @@ from __future__ import annotations
 import pytest
 
 from conclave.reports.graphs.small_graph import reachable_graph
-from conclave.reports.live.lookahead import look_ahead, new_leader_goal, predicate_goal
-from conclave.reports.live.simulator import StepSimulator
-from tests.reports.examples import Hasty
+from conclave.reports.live.simulator import StepSimulator, look_ahead, new_leader_goal, predicate_goal
+from tests.reports.examples import Hasty, depths
 
 
 @pytest.mark.parametrize("group", ["1 leads", "0 and 1 lead"])
@@ -15,7 +14,7 @@ def test_the_nearest_state(group: str) -> None:
     """The distance in the whole graph, which another function builds, is the length of the way found."""
     model = Hasty(n=2, crashes=1)
     graph = reachable_graph(model)
-    nearest = min(depth for depth, node in zip(graph.depths, graph.vertices, strict=True) if node.group == group)
+    nearest = min(depth for depth, node in zip(depths(graph), graph.vertices, strict=True) if node.group == group)
     walk = StepSimulator(model)
     wanted = {state for state, node in zip(graph.states, graph.vertices, strict=True) if node.group == group}
     found = look_ahead(walk, walk.initial[0], lambda state: state in wanted, 60)

@@ -17,7 +17,7 @@ def test_enabled_steps() -> None:
     trace = walk.trace(0, ["ask(i=0)", "crash(i=2)"])
     possible = walk.enabled_steps(trace.states[-1])
     outcomes = Interpreter(walk.model).outcomes(trace.states[-1])
-    assert [(one.step, one.details.state) for one in possible] == [(o.step, o.state) for o in outcomes]
+    assert [(one.step, one.state) for one in possible] == [(o.step, o.state) for o in outcomes]
     told = {one["name"]: one for one in map(walk.step_json, possible)}
     win = told["win(i=0)"]
     assert win["node"] == "0"
@@ -53,7 +53,7 @@ def test_initial_states_have_distinct_descriptions() -> None:
     assert len(words) == len(set(words)) == 6
     assert words[0] == "identity: 0: 1, 1: 2, 2: 3"
     assert StepSimulator(Hasty(n=2)).describe_initial_states() == ["the initial state"]
-    assert walk.initial_index(walk.initial[4]) == 4
+    assert walk.trace_json(walk.trace(4, [])) == {"initial": 4, "steps": []}
 
 
 def test_a_run_that_is_back_in_an_earlier_state_is_a_loop() -> None:

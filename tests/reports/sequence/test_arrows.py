@@ -7,7 +7,7 @@ from itertools import pairwise
 from hypothesis import given
 from hypothesis import strategies as st
 
-from conclave.reports.sequence.arrows import route_around
+from conclave.reports.sequence.frame import route_around
 from conclave.reports.sequence.labels import Point, Rect
 
 BOXES = [Rect(100 * k, 44 * row, 100 * k + 70, 44 * row + 26) for k in range(4) for row in range(12)]

@@ -7,8 +7,7 @@ from itertools import combinations
 import pytest
 
 from conclave.reports.flow import message_flow
-from conclave.reports.sequence.arrows import arrow_tooltip
-from conclave.reports.sequence.frame import ROW_HEIGHT, SequenceLayout
+from conclave.reports.sequence.frame import ROW_HEIGHT, SequenceLayout, arrow_tooltip
 from conclave.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH, layout_sequence
 from conclave.runs.arrows import MessageOutcome
 from tests.reports.examples import Hasty, Hostile, busy_run, run

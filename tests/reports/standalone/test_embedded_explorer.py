@@ -7,9 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from conclave.reports.run_page import run_report
-from conclave.reports.standalone import embedded_explorer
-from conclave.reports.suite_page import suite_report
+from conclave.reports.run_page import run_report, suite_report
+from conclave.reports.standalone import standalone_page
 from tests.reports.browser import Browser
 from tests.reports.examples import made_run, two_leaders
 from tests.reports.suites import as_expected, differing, erring, mistaken
@@ -36,7 +35,7 @@ def test_a_counterexample_can_be_left_at_any_step(chromium: Browser, tmp_path: P
 
 def test_a_report_names_the_command_where_it_does_not_hold_the_model(monkeypatch: pytest.MonkeyPatch) -> None:
     assert 'id="explorer"' in run_report(made_run(two_leaders()))
-    monkeypatch.setattr(embedded_explorer, "MAX_EMBEDDED_INSTANCES", 3)
+    monkeypatch.setattr(standalone_page, "MAX_EMBEDDED_INSTANCES", 3)
     page = run_report(made_run(two_leaders()))
     assert 'id="explorer"' not in page
     assert "conclave explore hasty n=3" in page

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections import deque
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from conclave.base.errors import UsageError
@@ -65,24 +64,6 @@ class SmallGraph:
     states: tuple[State, ...] = ()
     """The state of each vertex; empty if the graph is folded."""
 
-    @property
-    def depths(self) -> list[int]:
-        """The distance of each vertex from the initial states, or -1 if it is unreachable."""
-        depths = [-1] * len(self.vertices)
-        queue = deque(k for k, vertex in enumerate(self.vertices) if vertex.is_initial)
-        for k in queue:
-            depths[k] = 0
-        successors: list[list[int]] = [[] for _ in self.vertices]
-        for edge in self.edges:
-            successors[edge.source].append(edge.target)
-        while queue:
-            k = queue.popleft()
-            for target in successors[k]:
-                if depths[target] < 0:
-                    depths[target] = depths[k] + 1
-                    queue.append(target)
-        return depths
-
 
 def describe_leaders(model: Model, state: State) -> tuple[str, str]:
     """Return a long and a short description of the live leaders in a state."""
@@ -96,40 +77,16 @@ def describe_leaders(model: Model, state: State) -> tuple[str, str]:
     return f"{' and '.join(names)} {'leads' if len(names) == 1 else 'lead'}", ",".join(names)
 
 
-def build_graph(
-    model: Model, title: str, states: Sequence[State], transitions: Iterable[tuple[int, int, Step]], initial: list[int]
-) -> SmallGraph:
-    """Build a graph from states and (source, target, step) triples."""
-    faults = {rule.name for rule in model.rules if rule.kind is RuleKind.FAULT}
-    edges = tuple(
-        GraphEdge(s, t, printable(str(step)), step.rule, step.rule in faults, label=_edge_label(model, step))
-        for s, t, step in transitions
-    )
-    non_terminal = {edge.source for edge in edges}
-    initial_set = set(initial)
-    vertices = []
-    for k, state in enumerate(states):
-        group, label = describe_leaders(model, state)
-        text = f"state {k}\n{_describe_state(model, state)}"
-        queued = sum(link.count(";") + 1 for *_, link in links_in_use(model, state))
-        vertices.append(
-            GraphVertex(text, printable(group), printable(label), 1, k in initial_set, k not in non_terminal, queued)
-        )
-    return SmallGraph(title, tuple(vertices), edges, tuple(states))
-
-
 def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> SmallGraph:
     """Explore a small model with the reference interpreter, omitting steps that end in a model error.
 
     Raises ``UsageError`` if there are more than ``max_states`` states.
     """
     interpreter = Interpreter(model)
-    numbers: dict[State, int] = {}
-    initial = [numbers.setdefault(state, len(numbers)) for state in model.initial_states()]
-    queue = deque(numbers)
+    states = list(dict.fromkeys(model.initial_states()))
+    numbers, initial = {state: k for k, state in enumerate(states)}, len(states)
     transitions: list[tuple[int, int, Step]] = []
-    while queue:
-        state = queue.popleft()
+    for source, state in enumerate(states):  # the list grows
         for outcome in interpreter.outcomes(state):
             if outcome.state is None:
                 continue
@@ -137,18 +94,29 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
                 if len(numbers) >= max_states:
                     raise UsageError(f"there are more than {max_states} states; choose smaller parameters")
                 numbers[outcome.state] = len(numbers)
-                queue.append(outcome.state)
-            transitions.append((numbers[state], numbers[outcome.state], outcome.step))
-    return build_graph(model, title or type(model).__name__, list(numbers), transitions, initial)
+                states.append(outcome.state)
+            transitions.append((source, numbers[outcome.state], outcome.step))
+    faults = {rule.name for rule in model.rules if rule.kind is RuleKind.FAULT}
+    edges = tuple(
+        GraphEdge(s, t, printable(str(step)), step.rule, step.rule in faults, label=_edge_label(model, step))
+        for s, t, step in transitions
+    )
+    non_terminal = {edge.source for edge in edges}
+    vertices = []
+    for k, state in enumerate(states):
+        group, label = map(printable, describe_leaders(model, state))
+        text = f"state {k}\n{_describe_state(model, state)}"
+        queued = sum(link.count(";") + 1 for *_, link in links_in_use(model, state))
+        vertices.append(GraphVertex(text, group, label, 1, k < initial, k not in non_terminal, queued))
+    return SmallGraph(title or type(model).__name__, tuple(vertices), edges, tuple(states))
 
 
-def fold_graph(graph: SmallGraph, key: Callable[[int, GraphVertex], str] | None = None) -> SmallGraph:
+def fold_graph(graph: SmallGraph, key: Callable[[GraphVertex], str] = lambda vertex: vertex.group) -> SmallGraph:
     """Merge the vertices that have the same key, by default their group.
 
     Edges within a class are dropped, and parallel edges between classes are merged.
     """
-    key_of = key if key is not None else lambda number, vertex: vertex.group
-    keys = [key_of(k, vertex) for k, vertex in enumerate(graph.vertices)]
+    keys = [key(vertex) for vertex in graph.vertices]
     numbers = {name: k for k, name in enumerate(dict.fromkeys(keys))}
     vertices = []
     for name in numbers:

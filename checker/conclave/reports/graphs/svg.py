@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from conclave.reports.graphs.layout import layout_graph
+from conclave.reports.graphs.layout import BoxSizes, EdgeRoute, layout_graph
 from conclave.reports.graphs.small_graph import MAX_DRAWN_STATES, GraphEdge, GraphVertex, SmallGraph, fold_graph
-from conclave.reports.graphs.sugiyama import BoxSizes, EdgeRoute
-from conclave.reports.markup import Markup, element, join
-from conclave.reports.resources import resource
+from conclave.reports.markup import Markup, element, join, svg_image
 from conclave.reports.sequence.labels import truncate
 
 _MARGIN = 28.0
@@ -25,11 +23,13 @@ def small_graph_svg(graph: SmallGraph) -> str:
 
     A large graph is folded by leader and number of messages in transit, or by leader alone if it is still too large.
     """
-    shown = graph if len(graph.vertices) <= MAX_DRAWN_STATES else fold_graph(graph, lambda _, vertex: _fold_key(vertex))
+    shown = graph if len(graph.vertices) <= MAX_DRAWN_STATES else fold_graph(graph, _fold_key)
     if shown is not graph and len(shown.vertices) > _MAX_GROUPS:
         shown = fold_graph(graph)
-    names = list(dict.fromkeys(vertex.group for vertex in shown.vertices))
-    colors = {name: f"g{k % _COLORS}" for k, name in enumerate(sorted(names, key=_legend_order))}
+    names = sorted(
+        {vertex.group for vertex in shown.vertices}, key=lambda name: (name != "nobody leads", len(name), name)
+    )
+    colors = {name: f"g{k % _COLORS}" for k, name in enumerate(names)}
     size, has_labels = _vertex_size(shown), len(shown.vertices) <= _MAX_LABELED_VERTICES
     labels = [truncate(edge.label, _MAX_EDGE_CHARS) if has_labels else "" for edge in shown.edges]
     label_sizes = [(len(text) * _LABEL_CHAR_WIDTH + 6, 13.0) if text else (0.0, 0.0) for text in labels]
@@ -51,27 +51,12 @@ def small_graph_svg(graph: SmallGraph) -> str:
         ),
         transform=f"translate({_MARGIN:g} {_MARGIN:g})",
     )
-    return element(
-        "svg",
-        element("style", Markup("".join(resource(name) for name in _STYLES))),
-        element("rect", class_="paper", width=width, height=height),
-        drawing,
-        _legend(shown, colors, bottom),
-        xmlns="http://www.w3.org/2000/svg",
-        class_="state-graph",
-        width=width,
-        height=height,
-        viewBox=f"0 0 {width:g} {height:g}",
-    )
+    return svg_image(width, height, "state-graph", _STYLES, drawing, _legend(shown, colors, bottom))
 
 
 def _fold_key(vertex: GraphVertex) -> str:
     in_transit = f"{vertex.in_transit} on the way" if vertex.in_transit else ""
     return ", ".join(filter(None, [vertex.group, in_transit]))
-
-
-def _legend_order(name: str) -> tuple[bool, int, str]:
-    return (name != "nobody leads", len(name), name)
 
 
 def _vertex_size(graph: SmallGraph) -> tuple[float, float]:

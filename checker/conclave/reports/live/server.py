@@ -10,13 +10,14 @@ import hmac
 import json
 import secrets
 from collections.abc import Callable
+from contextlib import suppress
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 from conclave.language.warnings import warnings_of
-from conclave.reports.live.live_page import live_page
 from conclave.reports.live.session import ExplorerSession
+from conclave.reports.page import live_page
 
 HOST = "127.0.0.1"
 _MAX_REQUEST_BYTES = 1 << 20
@@ -24,8 +25,6 @@ _MAX_REQUEST_BYTES = 1 << 20
 
 class LiveServer(ThreadingHTTPServer):
     """Serves one session."""
-
-    daemon_threads = True
 
     def __init__(self, session: ExplorerSession, title: str, summary: str, port: int = 0) -> None:
         super().__init__((HOST, port), _Handler)
@@ -130,14 +129,9 @@ def _parse_json_object(text: bytes) -> dict[str, Any] | None:
     return parsed if isinstance(parsed, dict) else None
 
 
-def serve(
-    session: ExplorerSession, title: str, summary: str = "", port: int = 0, ready: Callable[[str], None] | None = None
-) -> None:
+def serve(session: ExplorerSession, title: str, summary: str, port: int, ready: Callable[[str], None]) -> None:
     """Serve the page until interrupted, after passing its URL to ``ready``. Raises ``OSError`` if the port is taken."""
     with LiveServer(session, title, summary, port) as server:
-        if ready is not None:
-            ready(server.address)
-        try:
+        ready(server.address)
+        with suppress(KeyboardInterrupt):
             server.serve_forever()
-        except KeyboardInterrupt:
-            return

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from operator import methodcaller
 from typing import Any
 
 from conclave.base.errors import ConclaveError, UsageError
@@ -12,13 +13,17 @@ from conclave.language.properties import Property
 from conclave.language.warnings import ModelWarning, warnings_of
 from conclave.reports.evidence import trace_caption
 from conclave.reports.flow import message_flow, query_view
-from conclave.reports.live.lookahead import LookaheadResult, is_in_scope, look_ahead, new_leader_goal, predicate_goal
-from conclave.reports.live.simulator import StepSimulator
+from conclave.reports.live.simulator import (
+    StepSimulator,
+    is_in_scope,
+    look_ahead,
+    new_leader_goal,
+    predicate_goal,
+)
 from conclave.reports.sequence.layout import DESKTOP_WIDTH
 from conclave.reports.sequence.svg import draw_sequence
 from conclave.reports.state_table import StateTable
 from conclave.reports.trace_data import trace_data
-from conclave.runs.absolute_counters import normalized_step_names
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import describe_loop, format_position, printable, short_node_name
 from conclave.runs.verdict import Run
@@ -50,7 +55,7 @@ class ExplorerSession:
         self._result: Run | None = None
         self._properties = {prop.name: prop for prop in properties}
         self.predicates = {**{prop.name: prop.function for prop in properties}, **_node_predicates(model)}
-        self._handlers: dict[str, Callable[[Mapping[str, Any]], dict[str, Any]]] = {
+        self.endpoints: dict[str, Callable[[Mapping[str, Any]], dict[str, Any]]] = {
             "start": self.start,
             "run": self.run,
             "next": self.next,
@@ -58,21 +63,17 @@ class ExplorerSession:
             "check": self.check,
         }
 
-    @property
-    def endpoints(self) -> Collection[str]:
-        return self._handlers.keys()
-
     def handle(self, endpoint: str, request: Mapping[str, Any]) -> dict[str, Any]:
         """Dispatch a request. A ``ConclaveError`` becomes the response ``{"problem": message}``."""
         try:
-            return self._handlers[endpoint](request)
+            return self.endpoints[endpoint](request)
         except ConclaveError as problem:
             return {"problem": str(problem)}
 
     def start(self, request: Mapping[str, Any]) -> dict[str, Any]:
         """Return the initial states, and the predicates and cells that can be searched for."""
         with self._lock:
-            table = StateTable(self._simulator.model)
+            table = StateTable(self.model)
             return {
                 "initial": self._simulator.describe_initial_states(),
                 "predicates": list(self.predicates),
@@ -96,12 +97,14 @@ class ExplorerSession:
             trace = self._trace(request)
             if trace.fault is not None:
                 return {"possible": [], "true": [], "violated": [], "election": None}
-            state = trace.states[-1]
+            state, election = trace.states[-1], None
+            if hasattr(type(self.model), "is_leader"):
+                election = self._look_ahead(state, new_leader_goal(self._simulator, state), _HINT_SECONDS)
             return {
                 "possible": [self._simulator.step_json(enabled) for enabled in self._simulator.enabled_steps(state)],
                 "true": [name for name in self.predicates if self._has_value(name, True, state)],
                 "violated": [name for name in self._properties if self._has_value(name, False, state)],
-                "election": self._next_election(state, _HINT_SECONDS),
+                "election": election,
             }
 
     def search(self, request: Mapping[str, Any]) -> dict[str, Any]:
@@ -111,7 +114,7 @@ class ExplorerSession:
             if trace.fault is not None:
                 raise UsageError("nothing follows a model error")
             state = trace.states[-1]
-            return _result_json(look_ahead(self._simulator, state, self._parse_goal(request, state), _SEARCH_SECONDS))
+            return self._look_ahead(state, self._parse_goal(request, state), _SEARCH_SECONDS)
 
     def check(self, request: Mapping[str, Any]) -> dict[str, Any]:
         """Return the model's verdicts and their traces, running the checker on the first call."""
@@ -120,19 +123,11 @@ class ExplorerSession:
         with self._check_lock:
             if self._result is None:
                 self._result = self._check()
-        entries = []
         with self._lock:
-            for verdict in self._result.verdicts:
-                entry: dict[str, Any] = {
-                    "property": printable(verdict.property),
-                    "outcome": verdict.outcome.value,
-                    "reason": printable(f"vacuously: {verdict.vacuous}" if verdict.vacuous else verdict.reason),
-                }
-                if verdict.trace is not None and verdict.trace.initial in self._simulator.initial:
-                    entry["initial"] = self._simulator.initial_index(verdict.trace.initial)
-                    entry["steps"] = normalized_step_names(self._simulator.model, verdict.trace)
+            entries = [self._simulator.verdict_json(verdict) for verdict in self._result.verdicts]
+            for entry, verdict in zip(entries, self._result.verdicts, strict=True):
+                if "steps" in entry:
                     entry["ending"] = printable(trace_caption(verdict))
-                entries.append(entry)
         shown = warnings_of(self.model)  # The page already shows these; the compiler may add more.
         warnings = [_describe_warning(warning) for warning in self._result.warnings if warning not in shown]
         return {"verdicts": entries, "warnings": warnings}
@@ -157,10 +152,9 @@ class ExplorerSession:
         applies = prop is None or is_in_scope(self._simulator, prop, state)
         return applies and predicate_goal(self._simulator, self.predicates[name], value)(state)
 
-    def _next_election(self, state: State, seconds: float) -> dict[str, Any] | None:
-        if not hasattr(type(self._simulator.model), "is_leader"):
-            return None
-        return _result_json(look_ahead(self._simulator, state, new_leader_goal(self._simulator, state), seconds))
+    def _look_ahead(self, state: State, is_goal: Callable[[State], bool], seconds: float) -> dict[str, Any]:
+        result = look_ahead(self._simulator, state, is_goal, seconds)
+        return {"steps": result.steps, "looked": result.explored, "whole": result.is_exhaustive, "depth": result.depth}
 
     def _parse_goal(self, request: Mapping[str, Any], state: State) -> Callable[[State], bool]:
         kind = request.get("what")
@@ -172,15 +166,11 @@ class ExplorerSession:
                 raise UsageError(f"there is no predicate {name}")
             return lambda candidate: self._has_value(name, bool(request.get("value", True)), candidate)
         if kind == "cell":
-            table, cell, text = StateTable(self._simulator.model), request.get("place"), request.get("text")
+            table, cell, text = StateTable(self.model), request.get("place"), request.get("text")
             if type(cell) is not int or not isinstance(text, str) or not 0 <= cell < len(table.paths()):
                 raise UsageError("say which variable is to hold what")
             return lambda candidate: table.cells(candidate)[cell] == text
         raise UsageError("say what to search for: an election, a predicate, or what a variable is to hold")
-
-
-def _result_json(result: LookaheadResult) -> dict[str, Any]:
-    return {"steps": result.steps, "looked": result.explored, "whole": result.is_exhaustive, "depth": result.depth}
 
 
 def _node_predicates(model: Model) -> dict[str, Predicate]:
@@ -190,12 +180,8 @@ def _node_predicates(model: Model) -> dict[str, Predicate]:
     for method, phrase in (("is_leader", "leads"), ("is_alive", "is up")):
         for node in nodes:
             if query_view(Trace(model, model.dump(), ()), model.dump(), method, node) is not None:
-                predicates[f"{short_node_name(model, node)} {phrase}"] = _node_predicate(method, node)
+                predicates[f"{short_node_name(model, node)} {phrase}"] = methodcaller(method, node)
     return predicates
-
-
-def _node_predicate(method: str, node: object) -> Predicate:
-    return lambda model: getattr(model, method)(node)
 
 
 def _describe_warning(warning: ModelWarning) -> str:

@@ -1,15 +1,19 @@
-"""Steps through a model with the reference interpreter."""
+"""Steps through a model with the reference interpreter, and looks ahead for a limited time."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import time
+from collections import deque
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from itertools import islice
 from typing import Any
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import ModelFault, UsageError
 from conclave.language.model import InitialKind, Model, State
-from conclave.language.steps import Step
+from conclave.language.properties import Property, is_checked_if_enabled
+from conclave.reports.flow import is_live_leader
+from conclave.runs.absolute_counters import normalized_step_names
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import replay, trace_step
 from conclave.runs.trace import Trace, TraceStep
@@ -22,16 +26,9 @@ from conclave.runs.trace_text import (
     printable,
     short_node_name,
 )
+from conclave.runs.verdict import Verdict
 
 MAX_INITIAL_STATES = 500
-
-
-@dataclass(frozen=True)
-class EnabledStep:
-    """An enabled step and its effects."""
-
-    step: Step
-    details: TraceStep
 
 
 class StepSimulator:
@@ -42,7 +39,7 @@ class StepSimulator:
         self.interpreter = Interpreter(model)
         self.initial = list(islice(model.initial_states(), MAX_INITIAL_STATES))
         self._rules = {rule.name: rule for rule in model.rules}
-        self._enabled_cache: dict[State, list[EnabledStep]] = {}
+        self._enabled_cache: dict[State, list[TraceStep]] = {}
 
     def describe_initial_states(self) -> list[str]:
         """Describe each initial state by the variables that have several initial values."""
@@ -55,14 +52,13 @@ class StepSimulator:
             descriptions.append(printable("; ".join(parts)) or "the initial state")
         return descriptions
 
-    def enabled_steps(self, state: State, number: int = 1) -> list[EnabledStep]:
-        """Return the enabled steps in the interpreter's order. ``number`` is their position in the trace."""
+    def enabled_steps(self, state: State) -> list[TraceStep]:
+        """Return the enabled steps in the interpreter's order."""
         if state not in self._enabled_cache:
             if len(self._enabled_cache) > 2000:
                 self._enabled_cache.clear()
             self._enabled_cache[state] = [
-                EnabledStep(o.step, trace_step(self.model, self._rules[o.step.rule], number, state, o))
-                for o in self.interpreter.outcomes(state)
+                trace_step(self.model, self._rules[o.step.rule], 1, state, o) for o in self.interpreter.outcomes(state)
             ]
         return self._enabled_cache[state]
 
@@ -82,26 +78,30 @@ class StepSimulator:
             if match is None:
                 raise UsageError(f"step {number}, {name}, is not possible there")
             steps.append(match.step)
-            state = match.details.state
+            state = match.state
             states.append(state)
         first = states.index(state)
         return replay(self.model, self.initial[initial], steps, first if first < len(steps) else None)
 
-    def initial_index(self, state: State) -> int:
-        try:
-            return self.initial.index(state)
-        except ValueError:
-            raise UsageError(f"only the first {MAX_INITIAL_STATES} initial states can be explored") from None
+    def trace_json(self, trace: Trace | None) -> dict[str, Any]:
+        """Return the arguments with which ``trace`` rebuilds a trace; nothing if its initial state is left out."""
+        if trace is None or trace.initial not in self.initial:
+            return {}
+        return {"initial": self.initial.index(trace.initial), "steps": normalized_step_names(self.model, trace)}
 
-    def step_json(self, enabled: EnabledStep) -> dict[str, Any]:
-        step = enabled.details
+    def verdict_json(self, verdict: Verdict, default_reason: str = "") -> dict[str, Any]:
+        reason = f"vacuously: {verdict.vacuous}" if verdict.vacuous else verdict.reason or default_reason
+        entry = {"property": printable(verdict.property), "outcome": verdict.outcome.value, "reason": printable(reason)}
+        return entry | self.trace_json(verdict.trace)
+
+    def step_json(self, step: TraceStep) -> dict[str, Any]:
         actor = "" if step.actor is None else short_node_name(self.model, step.actor)
         effects = [format_send(self.model, message) for message in step.sent]
         effects += [printable(f"{c.place}: {c.before} → {c.after}") for c in step.changes]
         if step.fault is not None:
             effects.append(printable(f"model error: {step.fault}"))
         return {
-            "name": str(enabled.step),
+            "name": str(step.step),
             "words": format_step(self.model, step),
             "kind": format_step_kind(step),
             "node": actor,
@@ -109,3 +109,78 @@ class StepSimulator:
             "effects": effects,
             "error": step.fault is not None,
         }
+
+
+@dataclass(frozen=True)
+class LookaheadResult:
+    """The result of a lookahead.
+
+    steps: the step names of a shortest path to a goal state, or None if none was found.
+    explored: the number of states seen.
+    is_exhaustive: whether all reachable states were seen.
+    depth: the distance up to which all states were seen.
+    """
+
+    steps: list[str] | None
+    explored: int
+    is_exhaustive: bool
+    depth: int
+
+
+def look_ahead(
+    simulator: StepSimulator, start: State, is_goal: Callable[[State], bool], seconds: float, max_states: int = 50_000
+) -> LookaheadResult:
+    """Search breadth-first for the nearest goal state other than ``start``."""
+    deadline = time.monotonic() + seconds
+    parents: dict[State, tuple[State, str] | None] = {start: None}
+    queue = deque([(start, 0)])
+    depth = 0
+    while queue:
+        state, depth = queue.popleft()
+        if time.monotonic() > deadline or len(parents) > max_states:
+            return LookaheadResult(None, len(parents), False, depth)
+        for enabled in simulator.enabled_steps(state):
+            successor = enabled.state
+            if successor is None or successor in parents:
+                continue
+            parents[successor] = (state, str(enabled.step))
+            if is_goal(successor):
+                return LookaheadResult(_path_to(parents, successor), len(parents), False, depth)
+            queue.append((successor, depth + 1))
+    return LookaheadResult(None, len(parents), True, depth)
+
+
+def _path_to(parents: dict[State, tuple[State, str] | None], state: State) -> list[str]:
+    steps = []
+    while (parent := parents[state]) is not None:
+        state, name = parent
+        steps.append(name)
+    return steps[::-1]
+
+
+def new_leader_goal(simulator: StepSimulator, start: State) -> Callable[[State], bool]:
+    """Return a predicate for states with a live leader that is not a leader in ``start``."""
+    before = live_leaders(simulator, start)
+    return lambda state: bool(live_leaders(simulator, state) - before)
+
+
+def live_leaders(simulator: StepSimulator, state: State) -> frozenset[object]:
+    view = Trace(simulator.model, state, ())
+    return frozenset(node for node in view.nodes if is_live_leader(view, state, node))
+
+
+def is_in_scope(simulator: StepSimulator, prop: Property, state: State) -> bool:
+    """Return whether a property applies to a state. Agreement, for example, applies only to quiescent states."""
+    return all(is_checked_if_enabled(enabled.rule, prop.scope) for enabled in simulator.enabled_steps(state))
+
+
+def predicate_goal(simulator: StepSimulator, predicate: Callable[..., object], value: bool) -> Callable[[State], bool]:
+    """Return a test for states in which ``predicate`` has the given value. A model error matches neither value."""
+
+    def holds(state: State) -> bool:
+        try:
+            return bool(simulator.interpreter.evaluate(predicate, state)) is value
+        except ModelFault:
+            return False
+
+    return holds

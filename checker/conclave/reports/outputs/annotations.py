@@ -9,8 +9,7 @@ from pathlib import Path
 
 from conclave.base.errors import Position
 from conclave.language.source_positions import class_position
-from conclave.reports.output import OutputFormat
-from conclave.reports.suite_rows import SuiteRow, blame_position, suite_warnings
+from conclave.reports.output import OutputFormat, SuiteRow, blame_position, suite_warnings
 from conclave.runs.trace_text import printable
 
 _WORKSPACE = "GITHUB_WORKSPACE"

@@ -8,8 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from xml.etree import ElementTree
 
-from conclave.reports.output import OutputFormat
-from conclave.reports.suite_rows import SuiteRow, blame_position, group_by_model
+from conclave.reports.output import OutputFormat, SuiteRow, blame_position, group_by_model
 from conclave.runs.trace_text import printable
 from conclave.runs.verdict import Verdict
 
@@ -32,7 +31,6 @@ def junit_xml(rows: Sequence[SuiteRow]) -> str:
 
 
 def _add_cases(suite: ElementTree.Element, row: SuiteRow) -> None:
-    statistics = None if row.run is None else row.run.figures
     if row.run is None:
         case = _add_case(suite, row, "model")
         error = ElementTree.SubElement(case, "error", message=printable(row.mistake.split("\n")[0]))
@@ -44,7 +42,7 @@ def _add_cases(suite: ElementTree.Element, row: SuiteRow) -> None:
         if differences:
             failure = ElementTree.SubElement(case, "failure", message=printable("; ".join(differences)))
             failure.text = printable(_failure_details(row, verdict))
-    case = _add_case(suite, row, "sizes and rules", statistics.total if statistics is not None else 0.0)
+    case = _add_case(suite, row, "sizes and rules", 0.0 if row.run.figures is None else row.run.figures.total)
     other_differences = row.other_differences()
     if other_differences:
         failure = ElementTree.SubElement(case, "failure", message=printable("; ".join(other_differences)))

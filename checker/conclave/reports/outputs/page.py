@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from conclave.reports.output import OutputFormat
-from conclave.reports.suite_rows import SuiteRow
+from conclave.reports.output import OutputFormat, SuiteRow
 from conclave.runs.verdict import Run
 
 
@@ -18,7 +17,7 @@ def _render_run(run: Run) -> str:
 
 def _render_suites(rows: Sequence[SuiteRow]) -> str:
     from conclave.checking.verdicts.simplification import simplify_traces
-    from conclave.reports.suite_page import suite_report
+    from conclave.reports.run_page import suite_report
 
     return suite_report([replace(row, run=simplify_traces(row.run)) if row.run is not None else row for row in rows])
 

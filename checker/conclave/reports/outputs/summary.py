@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from conclave.reports.output import OutputFormat
-from conclave.reports.suite_rows import (
+from conclave.reports.output import (
+    OutputFormat,
     SuiteRow,
     blame_position,
     group_by_model,

@@ -6,9 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import accumulate, product
 
-from conclave.reports.flow import MessageFlow, drop_idle_lanes
-from conclave.reports.partitions import partition_spans, wrap_partition_labels
-from conclave.reports.sequence.arrows import arrow_direction, completed_lines, duplication_point
+from conclave.reports.flow import MessageFlow, drop_idle_lanes, partition_spans, wrap_partition_labels
 from conclave.reports.sequence.frame import (
     BAND_WIDTH,
     BOX_CHAR_WIDTH,
@@ -18,19 +16,24 @@ from conclave.reports.sequence.frame import (
     MAX_PARTITION_CHARS,
     TAIL_HEIGHT,
     SequenceLayout,
+    arrow_direction,
     box_text,
+    completed_lines,
+    duplication_point,
     row_height,
     step_box,
 )
-from conclave.reports.sequence.label_placement import LabelPlacer, labels_along, labels_beside
 from conclave.reports.sequence.labels import (
     CHAR_WIDTH,
     LINE_HEIGHT,
     ArrowLine,
     Label,
+    LabelPlacer,
     OccupancyMap,
     Point,
     Rect,
+    labels_along,
+    labels_beside,
     truncate,
 )
 from conclave.runs.arrows import Arrow, MessageOutcome

@@ -12,15 +12,20 @@ from itertools import zip_longest
 
 from rich.cells import cell_len
 
-from conclave.language.types import Plain
-from conclave.reports.flow import MessageFlow, final_statuses, message_flow
-from conclave.reports.partitions import PartitionSpan, partition_spans, wrap_partition_labels
-from conclave.reports.routine_steps import describe_fold
-from conclave.reports.sequence.frame import box_text
+from conclave.reports.flow import (
+    MessageFlow,
+    PartitionSpan,
+    describe_fold,
+    final_statuses,
+    message_flow,
+    partition_spans,
+    wrap_partition_labels,
+)
+from conclave.reports.sequence.frame import box_text, step_icon
 from conclave.reports.text import trace_text
 from conclave.runs.arrows import Arrow, MessageOutcome
 from conclave.runs.trace import Trace, TraceStep
-from conclave.runs.trace_text import describe_loop, format_content, format_step, node_name, printable, short_node_name
+from conclave.runs.trace_text import describe_loop, format_content, format_step, printable, short_node_name
 
 _MIN_LANE_WIDTH, _MAX_LANE_WIDTH = 7, 30
 
@@ -32,14 +37,10 @@ def diagram_text(trace: Trace, width: int = 80, folded: frozenset[int] = frozens
     partitions = wrap_partition_labels(partition_spans(trace), _MAX_LANE_WIDTH)
     side_width = max((cell_len(line) + 3 for lines in partitions.values() for line in lines), default=0)
     lane_width = min((width - gutter - max(side_width, 7 * bool(partitions))) // len(flow.lanes), _MAX_LANE_WIDTH)
-    names = [_lane_name(flow, node) for node in flow.lanes]
+    names = flow.lane_names
     if lane_width < max(_MIN_LANE_WIDTH, *(cell_len(word) for name in names for word in name.split())):
         return trace_text(trace, width, folded)
     return "\n".join(_TextDiagram(flow, gutter, lane_width, partitions).lines(folded))
-
-
-def _lane_name(flow: MessageFlow, node: Plain | None) -> str:
-    return "the system" if node is None else node_name(flow.trace.model, node)
 
 
 class _TextDiagram:
@@ -51,9 +52,9 @@ class _TextDiagram:
     def __init__(
         self, flow: MessageFlow, gutter: int, lane_width: int, partitions: dict[PartitionSpan, list[str]]
     ) -> None:
-        self.flow, self.gutter, self.lane_width, self.partitions = flow, gutter, lane_width, partitions
+        self.flow, self.gutter, self.lane_width = flow, gutter, lane_width
         self.pending_labels = {span: iter(lines) for span, lines in partitions.items()}
-        self.model = flow.trace.model
+        self.model, self.width = flow.trace.model, gutter + lane_width * len(flow.lanes)
 
     def lines(self, folded: frozenset[int]) -> Iterator[str]:
         trace = self.flow.trace
@@ -84,19 +85,16 @@ class _TextDiagram:
             message = arrow.message
             ends = f"{short_node_name(self.model, message.source)} → {short_node_name(self.model, message.target)}"
             yield f"  {ends}: {format_content(self.model, message)} (sent in step {arrow.sent})"
-        yield from textwrap.wrap(trace.remark, self._width())
+        yield from textwrap.wrap(trace.remark, self.width)
 
     # A line under construction is a list with one string per column.
 
     def _x(self, lane: int) -> int:
         return self.gutter + lane * self.lane_width + self.lane_width // 2
 
-    def _width(self) -> int:
-        return self.gutter + self.lane_width * len(self.flow.lanes)
-
     def _blank_line(self, number: int) -> list[str]:
         """Return a line that shows only the lanes, in the state after step ``number``."""
-        line = [" "] * self._width()
+        line = [" "] * self.width
         for k in range(len(self.flow.lanes)):
             line[self._x(k)] = self._lane_char(k, number)
         return line + self._partition_margin(number)
@@ -126,7 +124,7 @@ class _TextDiagram:
 
     def _put_across(self, line: list[str], text: str) -> None:
         """Draw a rule across all lanes, with the text between the first two lanes if it fits."""
-        for x in range(self.gutter, self._width() - 1):
+        for x in range(self.gutter, self.width - 1):
             line[x] = "┄" if line[x] == " " else line[x]
         between = self._x(0) + self.lane_width // 2 if len(self.flow.lanes) > 1 else self._x(0)
         self._put(line, max(between - cell_len(text) // 2, self.gutter + 1), text)
@@ -136,9 +134,9 @@ class _TextDiagram:
 
         Surrounding spaces count toward the range but do not overwrite lanes.
         """
-        text = _truncate(text, self._width() - self.gutter)
+        text = _truncate(text, self.width - self.gutter)
         start = self._x(lane) - cell_len(text) // 2
-        start = max(min(start, self._width() - cell_len(text)), self.gutter - 1)
+        start = max(min(start, self.width - cell_len(text)), self.gutter - 1)
         self._put(line, start + len(text) - len(text.lstrip()), text.strip())
         return start, start + cell_len(text)
 
@@ -147,17 +145,17 @@ class _TextDiagram:
         return "".join(line).rstrip()
 
     def _header(self) -> Iterator[str]:
-        names = [_lane_name(self.flow, node) for node in self.flow.lanes]
+        names = self.flow.lane_names
         is_narrow = any(cell_len(name) >= self.lane_width for name in names)
         rows = list(zip_longest(*(name.split() if is_narrow else [name] for name in names), fillvalue=""))
         for row in rows:
-            line = [" "] * self._width()
+            line = [" "] * self.width
             for k, text in enumerate(row):
                 self._put_centered(line, k, text)
             yield self._join(line + ["cut off"] * (bool(self.pending_labels) and row is rows[-1]))
 
     def _footer(self) -> str:
-        line = [" "] * self._width()
+        line = [" "] * self.width
         for k, status in enumerate(final_statuses(self.flow)):
             text = status.text
             self._put_centered(line, k, text if cell_len(text) < self.lane_width else text.replace("follows", "→"))
@@ -180,7 +178,7 @@ class _TextDiagram:
         elif self.flow.is_global(step):
             self._put_across(line, self._step_label(step, ended))
         elif not ended:
-            self._put(line, self.gutter, _truncate(format_step(self.model, step), self._width() - self.gutter))
+            self._put(line, self.gutter, _truncate(format_step(self.model, step), self.width - self.gutter))
         overflow = [(a, self._put_arrow(line, a, step, a.outcome is MessageOutcome.LOST, box)) for a in ended]
         yield self._with_gutter(line, step, is_first=True)
         for arrow, text in overflow:
@@ -200,21 +198,15 @@ class _TextDiagram:
         """Yield a line for a label that did not fit on its arrow."""
         if text:
             line = self._blank_line(number)
-            text = _truncate(text, self._width() - self.gutter - 2)
+            text = _truncate(text, self.width - self.gutter - 2)
             left = min(self._x(self.flow.lane(arrow.message.source)), self._x(self.flow.lane(arrow.message.target)))
-            self._put(line, min(left + 1, self._width() - cell_len(text) - 2), f" {text} ")
+            self._put(line, min(left + 1, self.width - cell_len(text) - 2), f" {text} ")
             yield self._with_gutter(line, step, is_first=False)
 
     def _step_label(self, step: TraceStep, ended: list[Arrow]) -> str:
         """Return the step's label, or just an icon if the message label needs the space."""
-        lane, icon = self.flow.lane_of(step), ""
-        if step.fault is not None:
-            icon = "! "
-        elif any(span.lane == lane and span.first == step.number for span in self.flow.leading):
-            icon = "★ "
-        elif any(span.lane == lane and span.first == step.number for span in self.flow.down):
-            icon = "✗ "
-        text = f" {icon}{box_text(step, self._width())} "
+        icon = "! " if step.fault is not None else {"star": "★ ", "down": "✗ ", "": ""}[step_icon(self.flow, step)]
+        text = f" {icon}{box_text(step, self.width)} "
         is_crowded = any(self._label_space(arrow, text) < cell_len(self._message_label(arrow, step)) for arrow in ended)
         return f" {icon or '● '}" if is_crowded else text
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from os import PathLike, fspath
 from pathlib import Path
 from typing import Any
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.replace_file import replace_file
 from conclave.compiler.compile import compile_model
 from conclave.compiler.system import count_initial
@@ -17,22 +18,22 @@ from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.tables import has_tables
 from conclave.language.warnings import warnings_of
-from conclave.reports.live.live_page import client_script, live_page
 from conclave.reports.live.simulator import MAX_INITIAL_STATES, StepSimulator
-from conclave.reports.markup import element
-from conclave.reports.resources import resource
+from conclave.reports.markup import EMPTY, Markup, compressed_markup, element, resource
+from conclave.reports.page import client_script, live_page
 from conclave.reports.standalone.javascript import as_script, js_literal, packing_functions
 from conclave.reports.standalone.model_data import ModelData
-from conclave.runs.absolute_counters import normalized_step_names
 from conclave.runs.election_properties import unclaimed_properties
 from conclave.runs.property_selection import state_properties, step_and_reachability_properties, temporal_properties
-from conclave.runs.trace_text import printable
+from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run
 
 MAX_INSTANCES = 6000
 """A page with more rule instances would take a browser too long to load."""
 
 _SCRIPTS = ("values.js", "search.js", "flow.js", "places.js", "layout.js", "diagram.js", "answers.js")
+MAX_EMBEDDED_INSTANCES = 500
+"""Models with more rule instances are not embedded: generating the page would take longer than most checks."""
 
 
 @dataclass(frozen=True)
@@ -82,7 +83,9 @@ def standalone_page(
     names += [prop.name for prop in step_and_reachability_properties(model)]
     if count_initial(model) > MAX_INITIAL_STATES:
         names = [*(prop.name for prop in properties), *names]
-    data = ModelData(system, properties, title, _verdicts_json(system.model, check(names)) if names else ())
+    verdicts = check(names).verdicts if names else ()
+    shown = [v for v in verdicts if (v.property, v.outcome) != (NO_MODEL_ERROR.name, Outcome.HOLDS)]
+    data = ModelData(system, properties, title, shown)
     summary = " ".join((type(model).__doc__ or "").split("\n\n")[0].split())
     script = model_script(data)
     html = live_page(title, summary, script, warnings_of(model))
@@ -92,23 +95,53 @@ def standalone_page(
 def model_script(data: ModelData) -> str:
     """Return the script that handles the page's requests. It also runs as the page's web worker."""
     functions = as_script(data.printer, data.functions()) + packing_functions(data.system)
-    scripts = [resource(name, "conclave.reports.standalone") for name in ("machine.js", *_SCRIPTS)]
+    scripts = [resource(f"standalone/{name}") for name in ("machine.js", *_SCRIPTS)]
     return "\n".join([scripts[0], f"const about = {js_literal(data.data())};", functions, *scripts[1:]])
 
 
-def _verdicts_json(model: Model, run: Run) -> list[dict[str, Any]]:
-    simulator, entries = StepSimulator(model), []
-    for verdict in run.verdicts:
-        if (verdict.property, verdict.outcome) == (NO_MODEL_ERROR.name, Outcome.HOLDS):
-            continue
-        vacuous = f"vacuously: {verdict.vacuous}" if verdict.vacuous else ""
-        entry: dict[str, Any] = {
-            "property": printable(verdict.property),
-            "outcome": verdict.outcome.value,
-            "reason": printable(vacuous or verdict.reason or verdict.scope),
-        }
-        if verdict.trace is not None and verdict.trace.initial in simulator.initial:
-            entry["initial"] = simulator.initial_index(verdict.trace.initial)
-            entry["steps"] = normalized_step_names(model, verdict.trace)
-        entries.append(entry)
-    return entries
+@dataclass(frozen=True)
+class EmbeddedExplorer:
+    """A standalone page in the report of one result, with which a reader can branch off from any step of a trace.
+
+    element_id: the id of the element that holds the page.
+    page: None if the page is not embedded; the report then shows the ``conclave explore`` command.
+    """
+
+    run: Run
+    element_id: str
+    page: StandalonePage | None
+
+    @property
+    def markup(self) -> Markup:
+        """The hidden element with the compressed page."""
+        if self.page is None:
+            return EMPTY
+        return element("div", compressed_markup(Markup(self.page.html)), id=self.element_id, hidden=True)
+
+    @cached_property
+    def _simulator(self) -> StepSimulator:
+        return StepSimulator((self.page and self.page.model) or self.run.model)
+
+    def data(self, trace: Trace) -> dict[str, Any]:
+        """Return the command and the steps that reproduce the trace in the page, for the report's script."""
+        data: dict[str, Any] = {"command": f"conclave explore {self.run.title}"}
+        if self.page is not None and (run := self._simulator.trace_json(trace)):
+            data |= {"page": self.element_id, **run}
+        return data
+
+
+def embedded_explorer(run: Run, element_id: str = "explorer", embed_page: bool = True) -> EmbeddedExplorer | None:
+    """Return the explorer for a result, or None if it has no traces."""
+    if all(verdict.trace is None for verdict in run.verdicts):
+        return None
+    if has_tables(run.model) and not (run.figures and run.figures.complete):
+        embed_page = False  # The page cannot call Python for steps that the search never took.
+    try:
+        page = standalone_page(run.name, run.model, lambda names: run, MAX_EMBEDDED_INSTANCES) if embed_page else None
+    except ConclaveError:
+        page = None
+    return EmbeddedExplorer(run, element_id, page)
+
+
+def explorer_scripts(*explorers: EmbeddedExplorer | None) -> list[str]:
+    return [script for e in explorers if e is not None and e.page is not None for script in e.page.scripts]
