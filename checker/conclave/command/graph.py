@@ -59,7 +59,7 @@ def run(args: argparse.Namespace) -> int:
 
 
 def _writers() -> dict[str, Callable[[SmallGraph], str]]:
-    from conclave.reports.graphs.export import to_aldebaran, to_dot, to_graphml
+    from conclave.reports.graphs.small_graph import to_aldebaran, to_dot, to_graphml
     from conclave.reports.graphs.svg import small_graph_svg
 
     pictures = {".svg": small_graph_svg, ".png": small_graph_svg}

@@ -234,8 +234,7 @@ def _rule_table(result: Run) -> str:
 
 def _show_costs(costs: tuple[Cost, ...]) -> None:
     """Print the bounds on messages and steps, then each distinct run that attains a bound."""
-    from conclave.reports.quantity_text import attained_bounds, describe_cost, describe_maximum
-    from conclave.reports.text import trace_text
+    from conclave.reports.text import attained_bounds, describe_cost, describe_maximum, trace_text
 
     for until in dict.fromkeys(cost.until for cost in costs):
         print(f"\nuntil {until}, over all runs:")

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from conclave.command.terminal import terminal_width
-from conclave.reports.quantity_text import format_count, probability_rows
-from conclave.reports.text import trace_text
+from conclave.reports.text import format_count, probability_rows, trace_text
 from conclave.runs.probabilistic_results import DEFAULT_GOAL, Chances, Distribution, format_percent
 
 BAR_WIDTH = 20

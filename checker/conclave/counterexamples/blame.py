@@ -44,10 +44,9 @@ class FaultEvents:
     def query(self, state: State | None, view: str, *arguments: Plain) -> object:
         """Evaluate a method of the model in a state. Return None if the method is missing or raises."""
         try:
-            value: object = None if state is None else self.trace.view(state, view, *arguments)
+            return None if state is None else self.trace.view(state, view, *arguments)
         except Exception:
             return None  # A broken view only costs an explanation.
-        return value
 
     def name(self, party: Plain) -> str:
         return node_name(self.model, party)

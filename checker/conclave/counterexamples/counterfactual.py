@@ -8,6 +8,7 @@ If the test is inconclusive, the explanation is dropped.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from graphlib import CycleError, TopologicalSorter
 
@@ -236,43 +237,37 @@ class Counterfactual:
 
     def is_prevented_by(self, *interventions: Intervention) -> bool:
         """Return whether each of the interventions provably prevents the violation."""
-        try:
+        with suppress(ConclaveError):
             return bool(interventions) and all(self._satisfies(self.replay_with(i)) for i in interventions)
-        except ConclaveError:
-            return False
+        return False
 
     def can_recover_after(self, number: int) -> bool:
         """Return whether the formula can still be satisfied after step ``number``."""
         state = self.trace.states[number]
-        try:
+        with suppress(ConclaveError):
             assert isinstance(self.prop, Formula)
             return self._continuations.can_reach(self._normalize(state), _sufficient_goals(self.prop))
-        except ConclaveError:
-            return False
+        return False
 
     def holds_without(self, step: Step) -> bool:
         """Return whether the LTL formula holds on every fair run that avoids ``step`` from the start of the loop on."""
         assert self.trace.loop_start is not None and isinstance(self.prop, Formula)
-        try:
+        with suppress(ConclaveError):
             return self._continuations.always_satisfy(self._prefix(self.trace.loop_start), self.prop, excluded=step)
-        except ConclaveError:
-            return False
+        return False
 
     def may_hold(self, *interventions: Intervention) -> bool:
         """Return whether, after each of the interventions, some continuation provably satisfies the property."""
-        try:
+        with suppress(ConclaveError):
             return all(self._can_hold(self._normalized_run(self.replay_with(i))) for i in interventions)
-        except ConclaveError:
-            return False
+        return False
 
     def decisive_step(self) -> int | None:
         """Return the number of the step that makes the violation inevitable, if one is found."""
-        try:
+        with suppress(ConclaveError):
             for number in range(len(self.trace), 0, -1):
                 if self._can_hold(self._prefix(number - 1)):
                     return number if self._continuations.always_fail(self._prefix(number), self.prop) else None
-        except ConclaveError:
-            pass
         return None
 
     def _can_hold(self, run: list[RunPoint]) -> bool:
@@ -296,10 +291,9 @@ class Counterfactual:
         if not isinstance(self.prop, Property) or self.trace.loop_start is not None:
             return False
         kept = [step.step for step in self.trace if step.number not in omitted]
-        try:
+        with suppress(ConclaveError):
             return not holds_at_end(self.prop, replay(self.trace.model, self.trace.initial, kept))
-        except ConclaveError:
-            return False
+        return False
 
     def replay_with(self, intervention: Intervention) -> list[RunPoint] | None:
         """Replay the trace under an intervention. Return None on a model error."""

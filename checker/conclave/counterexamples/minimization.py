@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
-from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
 from conclave.language.properties import Property
-from conclave.liveness.graph.csr import BoolArray, GraphArrays, Int32Array, Int64Array
+from conclave.liveness.graph.csr import BoolArray, Graph, GraphArrays, Int32Array, Int64Array
 from conclave.liveness.graph.labels import Labels
 from conclave.liveness.graph.lasso import Path
+from conclave.liveness.graph.shortest_paths import breadth_first
 from conclave.native.kernels.structs import PER_CHECK
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
@@ -104,55 +103,34 @@ def _states_in_scope(graph: StateGraph, is_allowed: BoolArray) -> BoolArray:
     return np.asarray(total[graph.offsets[1:]] == total[graph.offsets[:-1]], np.bool_)
 
 
-def simplest_path(graph: GraphArrays, is_goal: BoolArray, is_fault: BoolArray, actor: Int64Array) -> Path | None:
+def simplest_path(arrays: GraphArrays, is_goal: BoolArray, is_fault: BoolArray, actor: Int64Array) -> Path | None:
     """Return a path to a goal that minimizes length, faults and context switches in this order, or None.
 
     Ties go to early faults, whose effects are easier to follow. In very large graphs the switches may not be minimal.
     ``is_goal`` is indexed by state; ``is_fault`` and ``actor`` (any id of the acting party) by label.
     """
-    levels = _levels(graph, is_goal)
-    if levels is None:
+    graph = Graph.wrap(arrays)
+    depth = breadth_first(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), graph.initial).depth
+    goal_depths = depth[is_goal & (depth >= 0)]
+    if not goal_depths.size:
         return None
-    depth = np.full(graph.offsets.size - 1, -1, np.int32)
-    for number, level in enumerate(levels):
-        depth[level] = number
+    levels = [np.flatnonzero(depth == number) for number in range(int(goal_depths.min()) + 1)]
     cost = _fewest_faults(graph, levels, depth, is_goal, is_fault)
     return _fewest_switches(graph, levels, depth, cost, is_fault, actor)
 
 
-def _edges(graph: GraphArrays, states: NDArray[Any]) -> tuple[Int64Array, Int64Array]:
-    """Return the source and index of each edge that leaves the given states."""
-    counts = graph.offsets[states + 1] - graph.offsets[states]
-    sources = np.repeat(states, counts)
-    ranks = np.arange(int(counts.sum()), dtype=np.int64) - np.repeat(np.cumsum(counts) - counts, counts)
-    return sources, np.repeat(graph.offsets[states], counts) + ranks
-
-
-def _levels(graph: GraphArrays, is_goal: BoolArray) -> list[Int64Array] | None:
-    """Return the BFS levels up to the first one that contains a goal."""
-    seen = np.zeros(graph.offsets.size - 1, np.bool_)
-    level = np.unique(np.asarray(graph.initial, np.int64))
-    levels = []
-    while level.size:
-        seen[level] = True
-        levels.append(level)
-        if is_goal[level].any():
-            return levels
-        _, edges = _edges(graph, level)
-        successors = np.unique(graph.targets[edges].astype(np.int64))
-        level = successors[~seen[successors]]
-    return None
-
-
 def _fewest_faults(
-    graph: GraphArrays, levels: list[Int64Array], depth: Int32Array, is_goal: BoolArray, is_fault: BoolArray
+    graph: Graph, levels: list[Int64Array], depth: Int32Array, is_goal: BoolArray, is_fault: BoolArray
 ) -> Int32Array:
     """Return, for each state, the fewest faults on a shortest path to a goal, or ``_INFINITY``."""
     cost = np.full(graph.offsets.size - 1, _INFINITY, np.int32)
     last = levels[-1]
     cost[last[is_goal[last]]] = 0
     for number in range(len(levels) - 2, -1, -1):
-        sources, edges = _edges(graph, levels[number])
+        starts = graph.offsets[levels[number]]
+        counts = graph.offsets[levels[number] + 1] - starts
+        sources = np.repeat(levels[number], counts)
+        edges = np.arange(sources.size) + np.repeat(starts - (np.cumsum(counts) - counts), counts)
         targets = graph.targets[edges].astype(np.int64)
         is_on_path = (depth[targets] == number + 1) & (cost[targets] < _INFINITY)
         sources, edges, targets = sources[is_on_path], edges[is_on_path], targets[is_on_path]
@@ -161,12 +139,7 @@ def _fewest_faults(
 
 
 def _fewest_switches(
-    graph: GraphArrays,
-    levels: list[Int64Array],
-    depth: Int32Array,
-    cost: Int32Array,
-    is_fault: BoolArray,
-    actor: Int64Array,
+    graph: Graph, levels: list[Int64Array], depth: Int32Array, cost: Int32Array, is_fault: BoolArray, actor: Int64Array
 ) -> Path:
     """Among the paths with the fewest faults, return one with the fewest switches.
 
@@ -181,7 +154,9 @@ def _fewest_switches(
         scores: dict[_Key, tuple[int, int, int]] = {}
         parents: dict[_Key, tuple[_Key, int]] = {}
         for (state, last), penalty in layer.items():
-            for label, target in _optimal_edges(graph, depth, cost, is_fault, state):
+            for label, target in graph.successors(state):
+                if depth[target] != number + 1 or int(cost[target]) + int(is_fault[label]) != int(cost[state]):
+                    continue  # not on a shortest path with the fewest faults
                 current = int(actor[label])
                 total = penalty + _SWITCH_COST * (current != last) + number * bool(is_fault[label])
                 key: _Key = (target, current)
@@ -200,15 +175,3 @@ def _fewest_switches(
         steps.append((label, cursor[0]))
         cursor = parent
     return Path(cursor[0], tuple(reversed(steps)))
-
-
-def _optimal_edges(
-    graph: GraphArrays, depth: Int32Array, cost: Int32Array, is_fault: BoolArray, state: int
-) -> Iterator[tuple[int, int]]:
-    """Yield the label and target of each edge that continues a shortest path with the fewest faults."""
-    for edge in range(int(graph.offsets[state]), int(graph.offsets[state + 1])):
-        label, target = int(graph.labels[edge]), int(graph.targets[edge])
-        if depth[target] != depth[state] + 1 or cost[target] == _INFINITY:
-            continue
-        if cost[target] + int(is_fault[label]) == cost[state]:
-            yield label, target

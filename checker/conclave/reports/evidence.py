@@ -7,11 +7,10 @@ from typing import NamedTuple
 from conclave.reports.flow import MessageFlow, idle_steps, message_flow, routine_steps
 from conclave.reports.markup import EMPTY, Markup, element, embedded_json, join
 from conclave.reports.page import paragraph
-from conclave.reports.quantity_text import format_count, probability_rows
 from conclave.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH
 from conclave.reports.sequence.svg import draw_sequence
 from conclave.reports.standalone.standalone_page import EmbeddedExplorer
-from conclave.reports.text import trace_text
+from conclave.reports.text import format_count, probability_rows, trace_text
 from conclave.reports.trace_data import trace_data
 from conclave.runs.probabilistic_results import Chances, Distribution, format_percent, format_rounded
 from conclave.runs.trace import Trace

@@ -182,7 +182,12 @@ def query_view(trace: Trace, state: State, view: str, *arguments: Plain) -> obje
         return None  # A broken view must not prevent the trace from being shown.
 
 
-def is_live_leader(trace: Trace, state: State, node: Plain) -> bool:
+def live_leaders(model: Model, state: State) -> list[Plain]:
+    view = Trace(model, state, ())
+    return [node for node in view.nodes if _is_live_leader(view, state, node)]
+
+
+def _is_live_leader(trace: Trace, state: State, node: Plain) -> bool:
     is_leader = query_view(trace, state, "is_leader", node) is True
     return is_leader and query_view(trace, state, "is_alive", node) is not False
 
@@ -191,7 +196,7 @@ def _leader_terms(trace: Trace, state: State, nodes: dict[int, Plain]) -> dict[i
     """Map the lane of each live leader to its term."""
     terms: dict[int, int | None] = {}
     for lane, node in nodes.items():
-        if is_live_leader(trace, state, node):
+        if _is_live_leader(trace, state, node):
             term = query_view(trace, state, "term_of", node)
             terms[lane] = term if isinstance(term, int) else None
     return terms

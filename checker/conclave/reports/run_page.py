@@ -20,9 +20,9 @@ from conclave.reports.evidence import (
 from conclave.reports.markup import EMPTY, Markup, compressed_markup, element, join, resource
 from conclave.reports.output import SuiteRow, group_by_model, property_names, suite_summary, suite_warnings
 from conclave.reports.page import html_page, paragraph, slug, warning_boxes
-from conclave.reports.quantity_text import attained_bounds, describe_cost
 from conclave.reports.sequence.svg import sequence_svg
 from conclave.reports.standalone.standalone_page import EmbeddedExplorer, embedded_explorer, explorer_scripts
+from conclave.reports.text import attained_bounds, describe_cost
 from conclave.runs.coverage import UnreachedLines
 from conclave.runs.scope_text import absent_faults
 from conclave.runs.trace import Trace

@@ -16,8 +16,16 @@ import pytest
 from conclave.base.errors import UsageError
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.reports.graphs.export import aldebaran_lines, to_aldebaran, to_dot, to_graphml, to_networkx
-from conclave.reports.graphs.small_graph import SmallGraph, fold_graph, reachable_graph
+from conclave.reports.graphs.small_graph import (
+    SmallGraph,
+    aldebaran_lines,
+    fold_graph,
+    reachable_graph,
+    to_aldebaran,
+    to_dot,
+    to_graphml,
+    to_networkx,
+)
 from conclave.reports.graphs.svg import small_graph_svg
 from conclave.runs.interpreter import Interpreter
 from tests.reports.browser import Browser

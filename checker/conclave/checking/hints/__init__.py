@@ -1,5 +1,5 @@
 """Heuristic diagnostics for the author of a model. They add notes and warnings, and never change a verdict.
 
 Start with ``lints.py``, which flags suspicious rules, invariants and declarations. ``common_mistakes.py`` suggests
-causes of violations and model errors. ``unfinished_search.py`` explains why a search ran out of time or memory.
+causes of violations and model errors.
 """

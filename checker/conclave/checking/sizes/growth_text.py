@@ -1,23 +1,49 @@
-"""Explains unbounded growth: what grows, through which steps, and which line would bound it."""
+"""Explains unbounded growth: what grows, through which steps, and which line would bound it.
+
+If a search did not finish and no such steps are known, a sample of its states shows what to try next.
+"""
 
 from __future__ import annotations
 
 import ast
+import math
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from itertools import accumulate
+from random import Random
+from typing import TYPE_CHECKING
 
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.checking.verdicts.unknown import SMALLER
 from conclave.frontend.source import source_of
-from conclave.language.model import Model, Rule, RuleAction
+from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import Order
+from conclave.language.parameter_text import instantiate
 from conclave.language.sizes import NEGATIVE_INT_SIZE
 from conclave.language.tables import has_tables
-from conclave.language.types import IntType, Type
-from conclave.runs.pumping import Increase, Pump
+from conclave.language.types import BagType, FifoType, IntType, Plain, Type
+from conclave.runs.forecast import Forecast
+from conclave.runs.progress import Progress
+from conclave.runs.pumping import Increase, Pump, parts_of
+
+if TYPE_CHECKING:
+    from conclave.search.exploration import Exploration
 
 ELEMENT_PREFIX = "an element of "
 _USE_COUNTER = (
     "Or, if the number is only compared, copied and increased, declare Term = Counter() and use it in place of int"
 )
+_MAX_SAMPLE, _MAX_SAMPLED_CELLS = 80, 4_000
+"""Limits on the sample of one level: in states, and in cells, which determine the time."""
+_MIN_GROWN = 6
+"""A smaller number or length may just be on its way to a bound that the algorithm keeps."""
+_HEADROOM = 4
+"""A declared bound ends the growth soon, unless it is this many times the largest value."""
+_FORECAST_MARGIN = 16
+"""Factor on the forecast number of states, which tends to be low."""
+_USUAL_N = 3
+"""The fewest nodes to suggest, unless the model has no more. Two nodes show few bugs."""
 
 
 def describe_growth(pump: Pump, model: Model) -> str:
@@ -118,3 +144,96 @@ def _is_unconditional(increase: Increase, rule: Rule) -> bool:
 def _format_steps(steps: Iterable[object]) -> str:
     names = list(map(str, steps))
     return ", ".join(names) if len(names) <= 8 else f"{len(names) - 6} steps and then {', '.join(names[-6:])}"
+
+
+def advice_on(exploration: Exploration, more: str = "") -> str:
+    """Return what makes the state space large, and the remedy. ``more`` says how to get more time or memory."""
+    model, layout, system = exploration.model, exploration.native.layout, exploration.system
+    more = more and f"{more}, or "
+    search = None if has_tables(model) else exploration.sample_search
+    if search is None or search.depth < 3:
+        return more + SMALLER
+    starts = [0, *accumulate(search.level_sizes)]
+    size = max(10, min(_MAX_SAMPLE, _MAX_SAMPLED_CELLS // len(system.cells)))
+
+    def sample(depth: int) -> list[State]:
+        level = range(*starts[depth : depth + 2])
+        numbers = Random(0).sample(level, min(size, len(level)))
+        return [system.decode(layout.unpack(search.state(number))) for number in numbers]
+
+    samples = {depth: sample(depth) for depth in (search.depth * third // 3 for third in (1, 2, 3))}
+    if growth := _describe_growth(model, samples):
+        return growth
+    states = [state for level in samples.values() for state in level]
+    counts = {name: len({state[k] for state in states}) for k, name in enumerate(model.variables)}
+    largest = [f"{name} ({counts[name]})" for name in sorted(counts, key=lambda name: -counts[name])[:3]]
+    remedy = more + _suggest_smaller(model, [*accumulate(exploration.search.level_sizes)])
+    return f"the most different values in {len(states)} sampled states are in {', '.join(largest)}; {remedy}"
+
+
+def _describe_growth(model: Model, samples: dict[int, list[State]]) -> str:
+    """Describe a part of the state whose maximum rises from each sampled depth to the next; "" if there is none."""
+    peaks: dict[str, list[int]] = {}
+    deepest: dict[str, tuple[str, Type, int]] = {}
+    for k, states in enumerate(samples.values()):
+        for state in states:
+            for (name, value_type), value in zip(model.variables.items(), state, strict=True):
+                for path, part_type, extent in _extents(value_type, value, name):
+                    part = re.sub(r"\[.*?]", "", path)  # the same for all nodes and links
+                    by_depth = peaks.setdefault(part, [0] * len(samples))
+                    if abs(extent) > by_depth[k]:
+                        by_depth[k], deepest[part] = abs(extent), (path, part_type, extent)
+    # A growing variable is more likely the cause than its copies in messages, or than a growing collection.
+    numbers = [part for part, (_, part_type, _) in deepest.items() if isinstance(part_type, IntType)]
+    for part in sorted(deepest, key=lambda part: (part not in numbers, part.startswith(ELEMENT_PREFIX))):
+        (first, middle, last), (path, part_type, extent) = peaks[part], deepest[part]
+        if first < middle < last and last >= max(_MIN_GROWN, 2 * first) and _may_reach(part_type, _HEADROOM * extent):
+            subject = part if part in numbers else f"the length of {'a link of ' * (part in model.networks)}{part}"
+            extremes = [-peak if extent < 0 else peak for peak in peaks[part]]
+            values = ", ".join(f"{peak} at depth {depth}" for peak, depth in zip(extremes, samples, strict=True))
+            trend = f"{subject} keeps {'falling' if extent < 0 else 'growing'} with the depth ({values})"
+            return f"{trend}, so a longer search is unlikely to end. {bound_for(model, path, part_type, extent < 0)}"
+    return ""
+
+
+def _extents(value_type: Type, value: Plain, path: str) -> Iterator[tuple[str, Type, int]]:
+    """Yield the path, type and value of each number in a value, and the length of each queue or bag."""
+    if isinstance(value_type, FifoType | BagType):
+        yield path, value_type, len(value)
+    elif isinstance(value_type, IntType):
+        yield path, value_type, value
+    for part in parts_of(value_type, value, path):
+        yield from _extents(*part)
+
+
+def _may_reach(value_type: Type, extent: int) -> bool:
+    if isinstance(value_type, IntType):
+        return not value_type.is_timer and (value_type.is_open or value_type.contains(extent))
+    assert isinstance(value_type, FifoType | BagType)
+    return value_type.bound is not None and value_type.bound.is_open
+
+
+def _suggest_smaller(model: Model, totals: Sequence[int]) -> str:
+    """Suggest the largest valid smaller ``n`` whose states would probably all have been explored.
+
+    The logarithm of the number of states is assumed to grow like ``n``, or with links like ``n ** 1.5``, which fits
+    most shipped models. The search is called likely to end only if the first assumption suggests about the same.
+
+    totals: the number of states up to each complete level.
+    """
+    n, forecast = model.parameters.get("n"), Forecast()
+    for level in range(2, len(totals)):
+        for eighths in range(1, 9):  # the forecast needs more samples than a shallow search has levels
+            low, middle, high = totals[level - 2 : level + 1]
+            expanded, found = (int(a * (b / a) ** (eighths / 8)) for a, b in ((low, middle), (middle, high)))
+            forecast.record(Progress("", found, 0, level, found - expanded, 0, 0, 0, 0))
+    if not isinstance(n, int) or not forecast.states:
+        return SMALLER
+    ratio = math.log(totals[-1]) / math.log(_FORECAST_MARGIN * forecast.states)
+    fitting = int(n * ratio ** (1 / 1.5 if model.networks else 1))
+    given = {name: model.parameters[name] for name in model.__given__}
+    for smaller in range(min(max(fitting, _USUAL_N), n - 1), 1, -1):
+        with suppress(UsageError, ModelMistake):
+            instantiate(type(model), {**given, "n": smaller})
+            return f"try n={smaller}{', which is likely to end' * (smaller <= min(fitting, round(n * ratio)))}"
+    return SMALLER

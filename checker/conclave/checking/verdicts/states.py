@@ -8,7 +8,7 @@ from conclave.base.deadline import Cause
 from conclave.base.numerals import format_count, plural
 from conclave.checking.engine import EXPLORER
 from conclave.checking.hints.lints import lint_model, reading_notes
-from conclave.checking.hints.unfinished_search import advice_on
+from conclave.checking.sizes.growth_text import advice_on
 from conclave.checking.verdicts.unknown import SEARCH_ON, SMALLER, STOPPED_AT_ERROR, WILL_NOT_FIT, remedy_for
 from conclave.compiler.system import TransitionSystem
 from conclave.language.parameter_text import shown_parameters

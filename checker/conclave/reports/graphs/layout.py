@@ -13,6 +13,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
 
+import networkx
+
 from conclave.reports.graphs.small_graph import SmallGraph
 
 Point = tuple[float, float]
@@ -97,8 +99,6 @@ def layered_layout(graph: SmallGraph, sizes: BoxSizes) -> GraphLayout:
 
 def _assign_layers(graph: SmallGraph) -> list[int]:
     """Return the layer of each vertex: below all its predecessors, except along cycles."""
-    import networkx  # Slow to import, and not needed with Graphviz.
-
     digraph: networkx.DiGraph[int] = networkx.DiGraph()
     digraph.add_nodes_from(range(len(graph.vertices)))
     digraph.add_edges_from((edge.source, edge.target) for edge in graph.edges)

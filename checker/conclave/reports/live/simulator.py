@@ -12,7 +12,7 @@ from typing import Any
 from conclave.base.errors import ModelFault, UsageError
 from conclave.language.model import InitialKind, Model, State
 from conclave.language.properties import Property, is_checked_if_enabled
-from conclave.reports.flow import is_live_leader
+from conclave.reports.flow import live_leaders
 from conclave.runs.absolute_counters import normalized_step_names
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import replay, trace_step
@@ -160,13 +160,8 @@ def _path_to(parents: dict[State, tuple[State, str] | None], state: State) -> li
 
 def new_leader_goal(simulator: StepSimulator, start: State) -> Callable[[State], bool]:
     """Return a predicate for states with a live leader that is not a leader in ``start``."""
-    before = live_leaders(simulator, start)
-    return lambda state: bool(live_leaders(simulator, state) - before)
-
-
-def live_leaders(simulator: StepSimulator, state: State) -> frozenset[object]:
-    view = Trace(simulator.model, state, ())
-    return frozenset(node for node in view.nodes if is_live_leader(view, state, node))
+    before = live_leaders(simulator.model, start)
+    return lambda state: any(node not in before for node in live_leaders(simulator.model, state))
 
 
 def is_in_scope(simulator: StepSimulator, prop: Property, state: State) -> bool:

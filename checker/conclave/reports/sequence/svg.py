@@ -27,9 +27,9 @@ from conclave.runs.trace_text import format_step, node_name
 
 _HEADER_HEIGHT = 34.0
 _CORNER_RADIUS = 9.0
-STAR = "M0,-6 L1.8,-1.9 6,-1.9 2.6,0.9 3.8,5.2 0,2.6 -3.8,5.2 -2.6,0.9 -6,-1.9 -1.8,-1.9 Z"
+_STAR = "M0,-6 L1.8,-1.9 6,-1.9 2.6,0.9 3.8,5.2 0,2.6 -3.8,5.2 -2.6,0.9 -6,-1.9 -1.8,-1.9 Z"
 """The SVG path of the leader icon."""
-CAPTION_LINE_HEIGHT = 18.0
+_CAPTION_LINE_HEIGHT = 18.0
 
 
 @dataclass(frozen=True)
@@ -56,20 +56,24 @@ def draw_sequence(
     max_width: the width to fit, as long as the lanes stay legible.
     """
     layout = layout_sequence(flow, folded, max_width)
-    height = layout.height + CAPTION_LINE_HEIGHT * len(caption_lines(layout, caption)) + 4
-    shade, *bracket = draw_loop(layout) or [EMPTY]
+    height = layout.height + _CAPTION_LINE_HEIGHT * len(_caption_lines(layout, caption)) + 4
+    rows = (
+        element("g", element("rect", x=0.0, y=top, width=layout.width, height=end - top), class_="row", data_step=k)
+        for k, (top, end) in enumerate(pairwise(layout.tops))
+    )
+    shade, *bracket = _draw_loop(layout) or [EMPTY]
     head = element("svg", _lane_names(layout), **_svg_attributes(layout.width, _HEADER_HEIGHT, "names"))
     body = element(
         "svg",
-        join([*_row_backgrounds(layout), *draw_lanes(layout), *draw_bands(layout), shade]),
+        join([*rows, *_draw_lanes(layout), *_draw_bands(layout), shade]),
         join(_draw_arrow(layout, line) for line in layout.lines),
         join(_draw_box(layout, box) for box in layout.boxes.values()),
         join(_draw_arrow_label(layout, line) for line in layout.lines),
         join(_draw_folded_steps(layout)),
         join(_draw_duplications(layout)),
-        join(draw_global_steps(layout)),
-        join(draw_partitions(layout)),
-        draw_footer(layout, caption, is_violation),
+        join(_draw_global_steps(layout)),
+        join(_draw_partitions(layout)),
+        _draw_footer(layout, caption, is_violation),
         _gutter(layout, bracket),
         role="img",
         aria_label=f"Sequence diagram of {len(flow.trace)} steps",
@@ -101,14 +105,6 @@ def _lane_names(layout: SequenceLayout) -> Markup:
     return join(names)
 
 
-def _row_backgrounds(layout: SequenceLayout) -> list[Markup]:
-    rows = []
-    for number, (top, bottom) in enumerate(pairwise(layout.tops)):
-        background = element("rect", x=0.0, y=top, width=layout.width, height=bottom - top)
-        rows.append(element("g", background, class_="row", data_step=number))
-    return rows
-
-
 def _gutter(layout: SequenceLayout, bracket: list[Markup]) -> Markup:
     """Draw the step numbers and the loop bracket, which stay in view during horizontal scrolling."""
     background = element("rect", class_="ground", x=0.0, y=0.0, width=GUTTER - 6, height=layout.rows_end)
@@ -138,7 +134,7 @@ def _draw_arrow(layout: SequenceLayout, line: ArrowLine) -> Markup:
 def _draw_arrow_label(layout: SequenceLayout, line: ArrowLine) -> Markup:
     if line.label is None:
         return EMPTY
-    return element("g", draw_label(line.label, "message"), **_arrow_attributes(layout, line.arrows[0]))
+    return element("g", _draw_label(line.label, "message"), **_arrow_attributes(layout, line.arrows[0]))
 
 
 def _arrow_attributes(layout: SequenceLayout, arrow: Arrow) -> dict[str, object]:
@@ -188,7 +184,7 @@ def _draw_box(layout: SequenceLayout, box: StepBox) -> Markup:
         parts.append(element("text", line, x=x + (7.0 if icon else 0.0), y=baseline))
     if icon:
         icon_x = x - max(map(len, lines)) * BOX_CHAR_WIDTH / 2 - 2 if lines else x
-        parts.append(element("path", class_=icon, d=STAR if icon == "star" else "M-4,-4 L4,4 M4,-4 L-4,4",
+        parts.append(element("path", class_=icon, d=_STAR if icon == "star" else "M-4,-4 L4,4 M4,-4 L-4,4",
                              transform=f"translate({icon_x:.1f} {y:g})"))  # fmt: skip
     kind = "error" if step.fault is not None else step.rule.kind.value
     aside = "aside" if step.number in flow.trace.aside else ""
@@ -211,11 +207,11 @@ def _draw_duplications(layout: SequenceLayout) -> list[Markup]:
     for number, (point, label) in layout.duplications.items():
         marks.append(element("circle", class_="doubled", cx=point.x, cy=point.y, r=4.0, data_step=number))
         if label is not None:
-            marks.append(element("g", draw_label(label, "doubled")))
+            marks.append(element("g", _draw_label(label, "doubled")))
     return marks
 
 
-def draw_lanes(layout: SequenceLayout) -> list[Markup]:
+def _draw_lanes(layout: SequenceLayout) -> list[Markup]:
     flow, shapes = layout.flow, []
     for k in range(len(flow.lanes)):
         x = layout.lane_x(k)
@@ -228,7 +224,7 @@ def draw_lanes(layout: SequenceLayout) -> list[Markup]:
     return shapes
 
 
-def draw_bands(layout: SequenceLayout) -> list[Markup]:
+def _draw_bands(layout: SequenceLayout) -> list[Markup]:
     """Draw the leadership bands, highlighting two leaders in one term, and then the pauses on top."""
     flow, shapes = layout.flow, []
     for span in flow.leading:
@@ -252,7 +248,7 @@ def draw_bands(layout: SequenceLayout) -> list[Markup]:
     return shapes
 
 
-def draw_loop(layout: SequenceLayout) -> list[Markup]:
+def _draw_loop(layout: SequenceLayout) -> list[Markup]:
     trace = layout.flow.trace
     if trace.loop_start is None or trace.loop_start == len(trace):
         return []
@@ -266,7 +262,7 @@ def draw_loop(layout: SequenceLayout) -> list[Markup]:
     return [shade, bracket, tip, text]
 
 
-def draw_label(label: Label, css_class: str) -> Markup:
+def _draw_label(label: Label, css_class: str) -> Markup:
     at, area, anchor = label.at, label.area, None if label.anchor == "start" else label.anchor
     width, height = area.right - area.left, area.bottom - area.top
     plate = element("rect", class_="plate", x=area.left, y=area.top, width=width, height=height)
@@ -277,7 +273,7 @@ def draw_label(label: Label, css_class: str) -> Markup:
     return join([plate if label.is_opaque else "", *lines])
 
 
-def draw_global_steps(layout: SequenceLayout) -> list[Markup]:
+def _draw_global_steps(layout: SequenceLayout) -> list[Markup]:
     """Draw a labeled line across all lanes for each step that concerns no party."""
     lines = []
     right = layout.lane_x(len(layout.flow.lanes) - 1) + layout.spacing / 2
@@ -285,42 +281,42 @@ def draw_global_steps(layout: SequenceLayout) -> list[Markup]:
         if layout.flow.is_global(step):
             y = layout.row_y(step.number)
             line = element("line", x1=GUTTER, x2=right, y1=y, y2=y)
-            text = draw_label(layout.global_labels[step.number], "message")
+            text = _draw_label(layout.global_labels[step.number], "message")
             title = element("title", format_step(layout.flow.trace.model, step))
             css_class = f"across {step.rule.kind.value}"
             lines.append(element("g", title, line, text, class_=css_class, data_step=step.number))
     return lines
 
 
-def draw_partitions(layout: SequenceLayout) -> list[Markup]:
+def _draw_partitions(layout: SequenceLayout) -> list[Markup]:
     shapes = []
     for span, lines in layout.partitions.items():
         top, bottom = layout.extent(span.first, span.last)
         x = layout.partition_x + 3
         line = element("line", class_="cut", x1=x, x2=x, y1=top + 3, y2=bottom - 3)
-        label = draw_label(Label("\n".join(lines), Point(x + 8, top + 14), "start"), "cut-words")
+        label = _draw_label(Label("\n".join(lines), Point(x + 8, top + 14), "start"), "cut-words")
         shapes.append(element("g", element("title", f"cut off: {span.label}"), line, label))
     return shapes
 
 
-def draw_footer(layout: SequenceLayout, caption: str, is_violation: bool) -> Markup:
+def _draw_footer(layout: SequenceLayout, caption: str, is_violation: bool) -> Markup:
     y = layout.bottom
     parts = [element("line", class_="end bad" if is_violation else "end", x1=0.0, x2=layout.width, y1=y, y2=y)]
     for k, status in enumerate(final_statuses(layout.flow)):
         x = layout.lane_x(k)
         if status.leads:
             parts.append(element("rect", class_="foot leads", x=x - 36, y=y + 7, width=72, height=21, rx=10))
-            parts.append(element("path", class_="star", d=STAR, transform=f"translate({x - 22:g} {y + 18:g})"))
+            parts.append(element("path", class_="star", d=_STAR, transform=f"translate({x - 22:g} {y + 18:g})"))
             parts.append(element("text", "leads", class_="foot-words", x=x + 7, y=y + 22))
         elif status.text:
             text = truncate(status.text, int((layout.spacing - 6) / CHAR_WIDTH))
             style = "foot-words wrong" if status.is_wrong else "foot-words"
             parts.append(element("text", text, class_=style, x=x, y=y + 22))
-    for k, text in enumerate(caption_lines(layout, caption)):
-        style, baseline = "ending bad" if is_violation else "ending", y + FOOTER_HEIGHT + 12 + k * CAPTION_LINE_HEIGHT
+    for k, text in enumerate(_caption_lines(layout, caption)):
+        style, baseline = "ending bad" if is_violation else "ending", y + FOOTER_HEIGHT + 12 + k * _CAPTION_LINE_HEIGHT
         parts.append(element("text", text, class_=style, x=layout.visible_width / 2, y=baseline))
     return element("g", *parts, class_="end-of-run")
 
 
-def caption_lines(layout: SequenceLayout, caption: str) -> list[str]:
+def _caption_lines(layout: SequenceLayout, caption: str) -> list[str]:
     return textwrap.wrap(caption, int(layout.visible_width / 8.2))

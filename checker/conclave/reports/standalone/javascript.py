@@ -19,15 +19,19 @@ from conclave.language.types import FifoLeaf
 from conclave.native.step import cheap_first, split_guard
 
 _INT32_LIMIT, _SAFE_INT_LIMIT = 1 << 31, 1 << 53
-_OPERATORS = {
-    Op.LT: "<",
-    Op.LE: "<=",
-    Op.ADD: "+",
-    Op.SUB: "-",
-    Op.MUL: "*",
-    Op.BITAND: "&",
-    Op.BITOR: "|",
-    Op.BITXOR: "^",
+_TEMPLATES = {
+    Op.NOT: "!{}",
+    Op.LT: "({}<{})",
+    Op.LE: "({}<={})",
+    Op.ADD: "({}+{})",
+    Op.SUB: "({}-{})",
+    Op.MUL: "({}*{})",
+    Op.BITAND: "({}&{})",
+    Op.BITOR: "({}|{})",
+    Op.BITXOR: "({}^{})",
+    Op.ITE: "({}?{}:{})",
+    Op.NARROW: "{}",
+    Op.POPCOUNT: "ones({})",
 }
 _WIDE_HELPERS = {Op.BITAND: "wideAnd", Op.BITOR: "wideOr", Op.BITXOR: "wideXor"}
 
@@ -51,11 +55,11 @@ class JavaScriptPrinter:
         body = _FunctionBody(self)
         common, error, guard = split_guard(instance)
         for group in cheap_first(common):
-            body.return_unless(group, 0)
+            body.require(group)
         if error:
             body.emit(f"if({body.translate(error)[0]})return 2")
         for group in cheap_first(guard):
-            body.return_unless(group, 0)
+            body.require(group)
         values = body.translate(list(instance.updates.values()))
         body.emit("o.set(s)")
         for number, value in zip(instance.updates, values, strict=True):
@@ -119,15 +123,14 @@ class _FunctionBody:
     def emit(self, line: str) -> None:
         self.lines.append(line)
 
-    def return_unless(self, conditions: Sequence[Expr], result: int) -> None:
-        self.emit(f"if(!({'&&'.join(self.translate(conditions))}))return {result}")
+    def require(self, conditions: Sequence[Expr]) -> None:
+        self.emit(f"if(!({'&&'.join(self.translate(conditions))}))return 0")
 
     def translate(self, roots: Sequence[Expr]) -> list[str]:
         """Emit the bindings that the expressions need, and return their JavaScript."""
         order = list(postorder(roots, self.named))
         uses = Counter(arg for expr in order for arg in expr.args) + Counter(roots)
         inlined: dict[Expr, tuple[str, int]] = {}
-        self.text_of.update(self.named)
         for expr in order:
             args = [(self.named[arg], 0) if arg in self.named else inlined[arg] for arg in expr.args]
             text = self._translate_node(expr, [text for text, _ in args])
@@ -149,12 +152,8 @@ class _FunctionBody:
         fits_int32 = all(max(-term.low, term.high) < _INT32_LIMIT for term in integers)
         if op is Op.CONST:
             return str(data) if data >= 0 else f"({data})"
-        if op is Op.CELL:
-            return f"s[{self.printer.slots[data]}]"
-        if op is Op.FIFO_CELL:
-            return f"s[{self.printer.slots[data[0]]}]"
-        if op is Op.NOT:
-            return f"!{args[0]}"
+        if op is Op.CELL or op is Op.FIFO_CELL:
+            return f"s[{self.printer.slots[data if op is Op.CELL else data[0]]}]"
         if op is Op.AND or op is Op.OR:
             return f"({('&&' if op is Op.AND else '||').join(args)})"
         if op in (Op.EQ, Op.LT, Op.LE) and (comparison := self._length_comparison(expr)):
@@ -163,8 +162,8 @@ class _FunctionBody:
             return f"({args[0]}=={args[1]})" if expr.args[0].kind is Sort.INT else f"(!{args[0]}==!{args[1]})"
         if op in _WIDE_HELPERS and not fits_int32:
             return f"{_WIDE_HELPERS[op]}({','.join(args)})"
-        if op in _OPERATORS:
-            return f"({args[0]}{_OPERATORS[op]}{args[1]})"
+        if op in _TEMPLATES:
+            return _TEMPLATES[op].format(*args)
         if op is Op.FLOORDIV:
             if fits_int32 and expr.args[0].low >= 0 and expr.args[1].low >= 0:
                 return f"({args[0]}/{args[1]}|0)"
@@ -173,18 +172,12 @@ class _FunctionBody:
             if expr.args[0].low >= 0 and expr.args[1].low >= 0:
                 return f"({args[0]}%{args[1]})"
             return f"modulo({args[0]},{args[1]})"
-        if op is Op.ITE:
-            return f"({args[0]}?{args[1]}:{args[2]})"
         if op is Op.PICK:
             return self._pick(expr, args)
         if op is Op.ENTRY:
             return f"({self.printer.column(data)}.get({args[0]})||0)"
-        if op is Op.NARROW:
-            return args[0]
         if op is Op.BIT:
             return f"(1<<{args[0]})" if fits_int32 else f"2**{args[0]}"
-        if op is Op.POPCOUNT:
-            return f"ones({args[0]})"
         if op is Op.EXTRACT:
             shift, width = data
             if not fits_int32:

@@ -79,7 +79,7 @@ def grow(search: MemorySearch, rows: int) -> bool:
     """Make space for ``rows`` more rows and for the queued states. Return False if memory or state IDs run out."""
     if not search.tree.grow(rows, (search.limit - search.memory) // 2, growth_factor(search)):
         return False
-    incoming = _incoming(search)
+    incoming = [sum(shard.fields.lengths[k] for shard in search.shards) for k in range(len(search.shards))]
     needed = [shard.states + incoming[k] for k, shard in enumerate(search.shards)]
     search.is_out_of_numbers = max(needed) > MAX_SHARD_STATES
     if search.is_out_of_numbers:
@@ -111,11 +111,6 @@ def row_headroom(search: MemorySearch) -> int:
 def _bytes_per_new_state(search: MemorySearch) -> float:
     """Return the size of an unexpanded state, excluding buckets and dictionaries."""
     return search.tree.shape.root_nibbles / 2 + search.skip_bytes
-
-
-def _incoming(search: MemorySearch) -> list[int]:
-    """Return the number of successors queued for each shard."""
-    return [sum(shard.fields.lengths[k] for shard in search.shards) for k in range(len(search.shards))]
 
 
 def _grow_buckets(search: MemorySearch, needed: int) -> bool:

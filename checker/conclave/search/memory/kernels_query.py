@@ -8,7 +8,7 @@ in the lowest bits. The ID is filled in at the end of the round, from the queue 
 from __future__ import annotations
 
 from conclave.native.kernels.kernel_language import Halves, Longs, Word, Words, export, inline, kernel, outline
-from conclave.native.kernels.kernel_machine import call_check, call_step, load, prefetch, store, store_byte, store_half
+from conclave.native.kernels.kernel_machine import call_check, call_step, load, prefetch, store, store_byte
 from conclave.native.kernels.structs import (
     BATCH,
     MAX_SHARDS,
@@ -119,17 +119,8 @@ def weigh_states(
         if first + count != offsets[state - begin + 1]:
             return state
         for i in range(count):
-            value = values[i]
-            target = weights + size * (first + i)
-            if size == 1:
-                store_byte(target, value)
-            elif size == 2:
-                store_byte(target, value)
-                store_byte(target + 1, value >> 8)
-            else:
-                store_half(target, value)
-                if size == 8:
-                    store_half(target + 4, 0)
+            for k in range(size):
+                store_byte(weights + size * (first + i) + k, values[i] >> 8 * k)
     return -1
 
 

@@ -19,11 +19,11 @@ from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space, free_ad
 from conclave.search.memory.allocation import release, reserve
 from conclave.search.memory.checks import PropertyChecks
 from conclave.search.memory.growth import Maintenance, ensure_capacity, rehash, reshape, run_to_end
-from conclave.search.memory.numbering import Numbering
 from conclave.search.memory.shard import (
     MAX_SHARD_STATES,
     Buckets,
     EdgeLog,
+    Numbering,
     ScratchBuffers,
     Shard,
     scratch_bytes,

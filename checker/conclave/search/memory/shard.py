@@ -1,4 +1,4 @@
-"""Shards: the hash partitions of the visited set, with their buffers, transition logs and buckets.
+"""Shards: the hash partitions of the visited set, with their buffers, transition logs, buckets and state numbers.
 
 The words of a state select its shard, and its root identifies it there. The order of discovery thus depends neither on
 the threads nor on the shape of the tree.
@@ -6,6 +6,7 @@ the threads nor on the shape of the tree.
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections.abc import Sequence
 
 import numpy as np
@@ -225,3 +226,38 @@ def max_capacity(memory: float, states: int, per_state: float, shards: int) -> i
         fitting = (memory + states * per_state) / (in_buckets + per_state)
         capacities.append(min(int(fitting) // shards, 1 << bits))
     return max(capacities)
+
+
+class Numbering:
+    """Converts between global numbers and per-shard IDs. States are ordered by level, shard and discovery.
+
+    starts: shape (levels + 1, shards); the first ID of each level in each shard, and finally the totals.
+    """
+
+    def __init__(self, starts: NDArray[np.int64]) -> None:
+        self.starts = starts
+        self._level_starts = starts.sum(axis=1)
+        sizes = np.diff(starts, axis=0)
+        before = np.cumsum(sizes, axis=1) - sizes
+        self.shifts: NDArray[np.int64] = self._level_starts[:-1, None] + before - starts[:-1]
+        """By level and shard, the offset from an ID to the global number."""
+
+    @property
+    def states(self) -> int:
+        return int(self._level_starts[-1])
+
+    def number(self, shard: int, state: int) -> int:
+        level = bisect_right(self.starts[:-1, shard], state) - 1
+        return state + int(self.shifts[level, shard])
+
+    def level(self, number: int) -> int:
+        """Return the level of a state. Raises ``IndexError`` if there is no such state."""
+        if not 0 <= number < self.states:
+            raise IndexError(f"there is no state {number} among {self.states}")
+        return bisect_right(self._level_starts[:-1], number) - 1
+
+    def locate(self, number: int) -> tuple[int, int]:
+        """Return the shard of a state and its ID there."""
+        level = self.level(number)
+        shard = bisect_right(self.starts[level] + self.shifts[level], number) - 1
+        return shard, number - int(self.shifts[level, shard])

@@ -93,16 +93,9 @@ def default_shape(words: int) -> TreeShape:
     while words > leaves * LEAF_WORDS and leaves < MAX_LEAVES:
         leaves *= 2
     ends = [k * words // leaves for k in range(leaves + 1)]
-    pairs: list[tuple[int, int]] = []
-    level = list(range(leaves))
-    while len(level) > 2:
-        parents = []
-        for left, right in zip(level[::2], level[1::2], strict=True):
-            parents.append(leaves + len(pairs))
-            pairs.append((left, right))
-        level = parents
     leaf_words = tuple(tuple(range(ends[k], ends[k + 1])) for k in range(leaves))
-    return TreeShape(leaf_words, tuple(pairs), tuple((node, MAX_ID_BITS) for node in level))
+    *pairs, tops = ((2 * k, 2 * k + 1) for k in range(leaves - 1))  # nodes are numbered level by level
+    return TreeShape(leaf_words, tuple(pairs), tuple((node, MAX_ID_BITS) for node in tops))
 
 
 class TreeSample:

@@ -8,11 +8,13 @@ from __future__ import annotations
 
 import builtins
 from collections.abc import Callable, Mapping, Sequence
+from operator import attrgetter
 from typing import Any
 
 from conclave.compiler.expr import Expr, Op, Sort, Terms
 from conclave.compiler.substitution import substitute
 
+_number = attrgetter("number")
 _COMMUTATIVE = frozenset({Op.AND, Op.OR, Op.MUL, Op.EQ})
 
 
@@ -196,10 +198,6 @@ class NormalTerms(Terms):
             parts.append((self.ite(condition, self.extract(a, offset, width), self.extract(b, offset, width)), width))
             offset += width
         return self.concat(parts)
-
-
-def _number(expr: Expr) -> int:
-    return expr.number
 
 
 def _split_constant(expr: Expr) -> tuple[Expr, int]:

@@ -83,14 +83,11 @@ class StepMatcher:
             return self._agree(lhs[0], rhs[0], terms.true, renamed)
         same_message = [[terms.eq(a.message, b.message) for b in rhs] for a in lhs]  # type: ignore[arg-type]
         lhs_enabled, rhs_enabled = ([terms.or_(*step.observables[:2]) for step in steps] for steps in (lhs, rhs))
-        for k, enabled in enumerate(lhs_enabled):
-            partners = terms.or_(*(terms.and_(rhs_enabled[j], same_message[k][j]) for j in range(len(rhs_enabled))))
-            if not self.are_equal([(partners, terms.true)], enabled):
-                return False
-        for j, enabled in enumerate(rhs_enabled):
-            partners = terms.or_(*(terms.and_(lhs_enabled[k], same_message[k][j]) for k in range(len(lhs_enabled))))
-            if not self.are_equal([(partners, terms.true)], enabled):
-                return False
+        sides = (lhs_enabled, rhs_enabled, same_message), (rhs_enabled, lhs_enabled, [*zip(*same_message, strict=True)])
+        for own_enabled, other_enabled, rows in sides:
+            for enabled, row in zip(own_enabled, rows, strict=True):
+                if not self.are_equal([(terms.or_(*map(terms.and_, other_enabled, row)), terms.true)], enabled):
+                    return False
         return all(
             self._agree(a, b, terms.and_(lhs_enabled[k], rhs_enabled[j], same_message[k][j]), renamed)
             for k, a in enumerate(lhs)

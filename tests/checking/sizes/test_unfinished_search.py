@@ -9,9 +9,9 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.checking.hints import unfinished_search
-from conclave.checking.hints.unfinished_search import advice_on
 from conclave.checking.loading.find_model import find_model
+from conclave.checking.sizes import growth_text
+from conclave.checking.sizes.growth_text import advice_on
 from conclave.language.sizes import resized
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
@@ -97,4 +97,4 @@ def test_the_suggested_size_is_the_largest_with_as_few_states(name: str, n: int,
     """Bully has 862 and 7 484 974 states, Lamport's 5 125 and 1 381 262, Chang and Roberts' 29 410 and 541 992."""
     exploration = explore(Request(find_model(name)(n=n), max_states=200_000))
     totals = [total for total in accumulate(exploration.search.level_sizes) if total < 200_000]
-    assert unfinished_search._suggest_smaller(exploration.model, totals).startswith(f"try n={largest}")
+    assert growth_text._suggest_smaller(exploration.model, totals).startswith(f"try n={largest}")
