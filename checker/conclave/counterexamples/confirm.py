@@ -95,14 +95,15 @@ class Observer:
 
     def observe(self, state: State, step: Step | None, formula: Formula) -> Position:
         """Return the atoms and fairness groups at one position. ``step`` is None if the run stutters forever."""
-        groups = {self.fairness_group(enabled) for enabled in self.enabled(state)} - {-1}
-        return Position(
-            state,
-            frozenset(name for name, atom in atoms_of(formula).items() if self.holds(atom, state)),
-            frozenset() if step is None else frozenset(name for name in steps_of(formula) if self.is_named(step, name)),
-            frozenset(groups),
-            frozenset() if step is None else frozenset({self.fairness_group(step)} - {-1}),
-        )
+        enabled = frozenset(map(self.fairness_group, self.enabled(state))) - {-1}
+        taken = frozenset(() if step is None else [self.fairness_group(step)]) - {-1}
+        return replace(self.observe_atoms(state, step, formula), enabled=enabled, taken=taken)
+
+    def observe_atoms(self, state: State, step: Step | None, formula: Formula) -> Position:
+        """Like ``observe``, without fairness."""
+        atoms = frozenset(name for name, atom in atoms_of(formula).items() if self.holds(atom, state))
+        steps = frozenset(name for name in steps_of(formula) if step is not None and self.is_named(step, name))
+        return Position(state, atoms, steps, frozenset(), frozenset())
 
     def is_named(self, step: Step, text: str) -> bool:
         """Return whether a step name in a formula matches this step."""
@@ -161,13 +162,8 @@ def shrink_to_bad_prefix(trace: Trace, formula: Formula) -> Trace:
 
 def observe_atoms(trace: Trace, formula: Formula) -> list[Position]:
     """Evaluate the formula's state and step atoms at each position of the trace."""
-    observer, no_groups = Observer(trace.model), frozenset[int]()
-    positions = []
-    for state, step in zip(trace.states, (*trace, None), strict=True):
-        atoms = frozenset(name for name, atom in atoms_of(formula).items() if observer.holds(atom, state))
-        taken = frozenset(name for name in steps_of(formula) if step is not None and observer.is_named(step.step, name))
-        positions.append(Position(state, atoms, taken, no_groups, no_groups))
-    return positions
+    observer, steps = Observer(trace.model), [*(step.step for step in trace), None]
+    return [observer.observe_atoms(state, step, formula) for state, step in zip(trace.states, steps, strict=True)]
 
 
 def exit_after(positions: list[Position], length: int) -> ObservedRun:

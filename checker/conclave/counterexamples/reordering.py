@@ -8,8 +8,9 @@ must reach the same final state. The result is replayed like any other trace.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from itertools import pairwise
+from typing import NamedTuple
 
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
@@ -53,15 +54,17 @@ def count_switches(steps: Sequence[TraceStep]) -> int:
     return sum(a.actor != b.actor for a, b in pairwise(steps))
 
 
-@dataclass(frozen=True)
-class _Schedule:
-    """A partial schedule: steps done per actor, resulting state, last actor, number of switches, and step indices."""
+class _Schedule(NamedTuple):
+    """A partial schedule: number of switches, step indices, steps done per actor, resulting state, and last actor.
 
+    The least is the cheapest, and among those the one closest to the original.
+    """
+
+    cost: int
+    order: tuple[int, ...]
     done: tuple[int, ...]
     state: State
     last: int
-    cost: int
-    order: tuple[int, ...]
 
 
 def _beam_search(model: Model, steps: Sequence[TraceStep]) -> Sequence[TraceStep]:
@@ -70,7 +73,7 @@ def _beam_search(model: Model, steps: Sequence[TraceStep]) -> Sequence[TraceStep
         return steps
     actors = list(dict.fromkeys(step.actor for step in steps))
     queues = [[k for k, step in enumerate(steps) if step.actor == actor] for actor in actors]
-    beam = [_Schedule((0,) * len(actors), steps[0].before, -1, -1, ())]
+    beam = [_Schedule(-1, (), (0,) * len(actors), steps[0].before, -1)]
     beam_width = max(_STEP_BUDGET // (len(steps) * len(actors)), 10)
     interpreter = Interpreter(model)
     successors: dict[tuple[State, Step], State | None] = {}
@@ -87,28 +90,15 @@ def _beam_search(model: Model, steps: Sequence[TraceStep]) -> Sequence[TraceStep
                     successors[key] = None if outcome is None else outcome.state
                 successor = successors[key]
                 if successor is not None:
-                    _keep_best(candidates, _extend(schedule, actor, k, successor))
+                    done = tuple(count + (i == actor) for i, count in enumerate(schedule.done))
+                    cost = schedule.cost + (actor != schedule.last)
+                    longer = _Schedule(cost, (*schedule.order, k), done, successor, actor)
+                    rival = candidates.get((done, successor, actor), longer)  # it has the same continuations
+                    candidates[done, successor, actor] = min(rival, longer)
         totals = [len(queue) for queue in queues]
         beam = sorted(candidates.values(), key=lambda b: (_cost_bound(b, totals), b.order))[:beam_width]
     complete = [schedule for schedule in beam if schedule.state == steps[-1].state]
-    if not complete:
-        return steps
-    best = min(complete, key=lambda b: (b.cost, b.order))
-    return [steps[k] for k in best.order]
-
-
-def _extend(schedule: _Schedule, actor: int, k: int, state: State) -> _Schedule:
-    done = tuple(count + (i == actor) for i, count in enumerate(schedule.done))
-    cost = schedule.cost + (actor != schedule.last)
-    return _Schedule(done, state, actor, cost, (*schedule.order, k))
-
-
-def _keep_best(candidates: dict[tuple[tuple[int, ...], State, int], _Schedule], schedule: _Schedule) -> None:
-    """Among schedules with the same continuations, keep the cheapest. Ties go to the one closest to the original."""
-    key = (schedule.done, schedule.state, schedule.last)
-    incumbent = candidates.get(key)
-    if incumbent is None or (schedule.cost, schedule.order) < (incumbent.cost, incumbent.order):
-        candidates[key] = schedule
+    return [steps[k] for k in min(complete).order] if complete else steps
 
 
 def _cost_bound(schedule: _Schedule, totals: Sequence[int]) -> int:

@@ -168,12 +168,11 @@ def _legend(flow: MessageFlow) -> Markup:
         entries.append(_legend_entry("down", element("line", class_="lane-down", x1=14, x2=14, y1=0, y2=16)))
     if flow.paused:
         entries.append(_legend_entry("paused", element("line", class_="lane-paused", x1=14, x2=14, y1=0, y2=16)))
+    shaft = element("path", class_="shaft", d="M0,8 H20")
     if fates & {"lost", "dropped", "vanished"}:
-        shaft = element("path", class_="shaft", d="M0,8 H20")
         cross = element("path", class_="cross", d="M16,4 l8,8 m0,-8 l-8,8")
         entries.append(_legend_entry("message lost", element("g", shaft, cross, class_="lost")))
     if "underway" in fates:
-        shaft = element("path", class_="shaft", d="M0,8 H20")
         entries.append(_legend_entry("still on its way", element("g", shaft, class_="underway")))
     keys = element("span", element("kbd", "←"), " ", element("kbd", "→"), " or a click: step by step", class_="keys")
     return element("div", *entries, keys, class_="legend")

@@ -109,14 +109,11 @@ def message_flow(trace: Trace) -> MessageFlow:
     owners = {k: party for k, party in enumerate(lanes) if party is not None}
     nodes = {k: party for k, party in owners.items() if domain is None or is_party_of(domain, party)}
     leading = [_leader_terms(trace, state, nodes) for state in trace.states]
-    down = [_lanes_where(trace, state, owners, "is_up", False) for state in trace.states]
-    paused = [_lanes_where(trace, state, owners, "is_paused", True) for state in trace.states]
-    return MessageFlow(trace, lanes, arrows_of(trace), _spans(leading), _spans(down), _spans(paused))
-
-
-def _lanes_where(trace: Trace, state: State, owners: dict[int, Plain], view: str, value: bool) -> dict[int, int | None]:
-    """Return the lanes for whose party the model's ``view`` returns ``value``."""
-    return {lane: None for lane, party in owners.items() if query_view(trace, state, view, party) is value}
+    down, paused = (
+        _spans([{k: None for k in owners if query_view(trace, s, view, owners[k]) is value} for s in trace.states])
+        for view, value in (("is_up", False), ("is_paused", True))
+    )
+    return MessageFlow(trace, lanes, arrows_of(trace), _spans(leading), down, paused)
 
 
 def _lanes(trace: Trace) -> tuple[Plain | None, ...]:

@@ -137,7 +137,7 @@ def test_internal_error_is_reported_to_the_page(server: LiveServer, capfd: pytes
     def fails(model: Hasty) -> bool:
         raise SystemError("out of order")
 
-    server.session._handlers["run"] = fails  # type: ignore[assignment]
+    server.session.endpoints["run"] = fails  # type: ignore[assignment]
     assert said(server, "run", b"{}").endswith("500 SystemError: out of order\n")
     assert capfd.readouterr().err == ""
 

@@ -7,6 +7,7 @@ import linecache
 import re
 from collections.abc import Iterator
 from itertools import pairwise
+from traceback import walk_tb
 from types import FrameType, TracebackType
 from typing import Any, NamedTuple
 
@@ -162,14 +163,11 @@ def _bounds_as_guards(model: Model, state: State) -> Iterator[str]:
 
 
 def _user_frame(traceback: TracebackType | None) -> tuple[FrameType | None, int]:
-    innermost: tuple[FrameType | None, int] = None, 0
-    while traceback is not None:
-        file = traceback.tb_frame.f_code.co_filename
-        if not is_checker_file(file):
-            is_user_code = not is_environment_file(file) and not file.startswith(SHIPPED_DIRS)
-            innermost = (traceback.tb_frame if is_user_code else None), traceback.tb_lineno
-        traceback = traceback.tb_next
-    return innermost
+    """Return the innermost frame outside the checker and its line, if that is the user's code."""
+    for frame, line in reversed([*walk_tb(traceback)]):
+        if not is_checker_file(file := frame.f_code.co_filename):
+            return None if is_environment_file(file) or file.startswith(SHIPPED_DIRS) else frame, line
+    return None, 0
 
 
 def _only_false_bound(model: Model, frame: FrameType, line: int) -> str:

@@ -99,13 +99,9 @@ class SequenceLayout:
         return (0.0 if first == 0 else self.row_y(first), self.bottom if is_last else self.row_y(last + 1))
 
     @property
-    def rows_end(self) -> float:
-        return self.tops[-1]
-
-    @property
     def bottom(self) -> float:
         """The y coordinate at which the lanes end."""
-        return self.rows_end + TAIL_HEIGHT
+        return self.tops[-1] + TAIL_HEIGHT
 
 
 def row_height(number: int, folded: frozenset[int]) -> float:

@@ -107,7 +107,7 @@ def _lane_names(layout: SequenceLayout) -> Markup:
 
 def _gutter(layout: SequenceLayout, bracket: list[Markup]) -> Markup:
     """Draw the step numbers and the loop bracket, which stay in view during horizontal scrolling."""
-    background = element("rect", class_="ground", x=0.0, y=0.0, width=GUTTER - 6, height=layout.rows_end)
+    background = element("rect", class_="ground", x=0.0, y=0.0, width=GUTTER - 6, height=layout.tops[-1])
     numbers = [
         element("text", number or "start", class_="number", x=GUTTER - 12, y=layout.row_y(number) + 4, data_step=number)
         for number in range(len(layout.flow.trace) + 1)
@@ -252,7 +252,7 @@ def _draw_loop(layout: SequenceLayout) -> list[Markup]:
     trace = layout.flow.trace
     if trace.loop_start is None or trace.loop_start == len(trace):
         return []
-    top, bottom = layout.tops[trace.loop_start + 1] + 4, layout.rows_end - 4
+    top, bottom = layout.tops[trace.loop_start + 1] + 4, layout.tops[-1] - 4
     shade = element("rect", class_="loop-shade", x=2.0, y=top, width=layout.width - 4, height=bottom - top, rx=6)
     bracket = element("path", class_="loop", d=f"M24,{bottom:g} H12 V{top:g} H22")
     tip = element("path", class_="loop-tip", d=f"M28,{top:g} l-9,-4.5 v9 Z")

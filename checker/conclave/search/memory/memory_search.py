@@ -212,15 +212,15 @@ class MemorySearch(Search):
 
     @property
     def taken(self) -> NDArray[np.int64]:
-        return self._by_rule([shard.taken for shard in self.shards])
+        return np.array(np.sum([shard.taken for shard in self.shards], axis=0)[:-1], np.int64)
 
     @property
     def enabled(self) -> NDArray[np.int64]:
-        return self._by_rule([shard.enabled for shard in self.shards])
+        return np.array(np.sum([shard.enabled for shard in self.shards], axis=0)[:-1], np.int64)
 
     @property
     def fresh(self) -> NDArray[np.int64]:
-        return self._by_rule([shard.fresh for shard in self.shards])
+        return np.array(np.sum([shard.fresh for shard in self.shards], axis=0)[:-1], np.int64)
 
     @property
     def memory(self) -> int:
@@ -299,10 +299,6 @@ class MemorySearch(Search):
         return np.stack(states[::-1]), np.array(labels[::-1], np.uint32)
 
     # Internals
-
-    def _by_rule(self, counts: list[NDArray[np.int64]]) -> NDArray[np.int64]:
-        total: NDArray[np.int64] = np.sum(counts, axis=0)[:-1]
-        return total
 
     def _read(self, shard: int, state: int) -> NDArray[np.uint64]:
         words = np.empty(self.words, np.uint64)
@@ -440,7 +436,9 @@ class MemorySearch(Search):
             self._rate = (self.transitions - before + 1) / max(time.perf_counter() - start, 1e-6)
         if self.log is not None and (not self.log.is_complete or self.memory > self.limit // 2):
             self.drop_log()
-        self._release_sleep_sets()
+        for shard in self.shards:  # expanded states need no sleep sets
+            release(shard.skips, self.skip_bytes * shard.released, self.skip_bytes * shard.fields.expanded)
+            shard.released = shard.fields.expanded
         self._handle_return(reason)
 
     def _continue_maintenance(self, task: Maintenance, end: float) -> None:
@@ -476,13 +474,6 @@ class MemorySearch(Search):
         self._kinds.learn(footprints)  # all existing sleep sets are empty, so their size may change
         self.control.skip_bytes = self._kinds.skip_bytes
         self._footprints = None
-
-    def _release_sleep_sets(self) -> None:
-        """Free the sleep sets of expanded states."""
-        for shard in self.shards:
-            expanded = shard.fields.expanded
-            release(shard.skips, self.skip_bytes * shard.released, self.skip_bytes * expanded)
-            shard.released = expanded
 
     def _handle_return(self, reason: int) -> None:
         if reason == structs.NEEDS_CAPACITY:

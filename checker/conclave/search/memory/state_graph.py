@@ -205,25 +205,17 @@ def _map_ranges(
 
 
 def _batches(search: MemorySearch, levels: int | None) -> Iterator[Sequence[_StateRange]]:
-    """Group consecutive ranges into batches that are worth a task."""
-    batch: list[_StateRange] = []
-    states = 0
-    for chunk in _ranges(search, levels):
-        size = chunk.end - chunk.begin
-        if batch and states + size > _CHUNK:
-            yield batch
-            batch, states = [], 0
-        batch.append(chunk)
-        states += size
-    if batch:
-        yield batch
-
-
-def _ranges(search: MemorySearch, levels: int | None) -> Iterator[_StateRange]:
-    """Yield the states in the order of their numbers, in ranges of at most ``_CHUNK``."""
+    """Yield the states in the order of their numbers, in batches of ranges with at most ``_CHUNK`` states in all."""
     numbering = search.numbering()
+    batch: list[_StateRange] = []
     for level, starts in enumerate(numbering.starts[:-1].tolist()[:levels]):
         for shard, start in enumerate(starts):
-            end, shift = int(numbering.starts[level + 1, shard]), int(numbering.shifts[level, shard])
-            for begin in range(start, end, _CHUNK):
-                yield _StateRange(level, shard, begin, min(begin + _CHUNK, end), begin + shift)
+            stop, shift = int(numbering.starts[level + 1, shard]), int(numbering.shifts[level, shard])
+            for begin in range(start, stop, _CHUNK):
+                end = min(begin + _CHUNK, stop)
+                if batch and end + shift - batch[0].first > _CHUNK:
+                    yield batch
+                    batch = []
+                batch.append(_StateRange(level, shard, begin, end, begin + shift))
+    if batch:
+        yield batch

@@ -82,13 +82,11 @@ class NativeSymmetry:
         self.step = self._code.address("canonical_step")
         self.names_step = self._code.address("names_step")
         self._renamings = {permutation: self._code.address(name) for permutation, name in names.items()}
-        self._init_struct(group, self._renamings)
 
-    def _init_struct(self, group: SymmetryGroup, renamings: dict[Permutation, int]) -> None:
         nodes = group.nodes
         exchanges = np.zeros(nodes * nodes, np.int64)
         for (i, j), permutation in group.transpositions.items():
-            exchanges[i * nodes + j] = renamings[permutation]
+            exchanges[i * nodes + j] = self._renamings[permutation]
         rounds = [plain_changes(count) for count in range(max(map(len, group.classes)) + 1)]
         self._arrays = {
             "orbits": group.size // np.maximum(np.arange(group.size + 1), 1),
@@ -96,7 +94,7 @@ class NativeSymmetry:
             "exchanges": exchanges,
             "rounds": np.cumsum([0, *map(len, rounds)]),
             "moves": np.array([*(move for cycle in rounds for move in cycle), 0], np.int64),
-            "steps": np.array([*(renamings[permutation] for permutation in group.walk), 0], np.int64),
+            "steps": np.array([*(self._renamings[permutation] for permutation in group.walk), 0], np.int64),
             "reached": np.array([*(pack_names(names) for names in names_along(group.walk, nodes)), 0], np.uint64),
         }
         self.fields.set(keys=self._code.address("keys") if group.transpositions else 0, **self._arrays)

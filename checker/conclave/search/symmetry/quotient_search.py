@@ -117,7 +117,7 @@ class QuotientSearch(Search):
 
     @property
     def frontier(self) -> int:
-        return self.states - self._total(0)
+        return self.states - int(self._statistics[:, 0].sum())
 
     @property
     def transitions(self) -> int:
@@ -129,11 +129,11 @@ class QuotientSearch(Search):
 
     @property
     def quiescent_states(self) -> int:
-        return self._total(1)
+        return int(self._statistics[:, 1].sum())
 
     @property
     def terminal_states(self) -> int:
-        return self._total(2)
+        return int(self._statistics[:, 2].sum())
 
     @property
     def taken(self) -> NDArray[np.int64]:
@@ -147,12 +147,8 @@ class QuotientSearch(Search):
     def fresh(self) -> NDArray[np.int64]:
         return self.quotient.fresh
 
-    def _total(self, column: int) -> int:
-        return int(self._statistics[:, column].sum())
-
     def _by_rule(self, table: int) -> NDArray[np.int64]:
-        totals = self._statistics.sum(axis=0)[3:]
-        counts: NDArray[np.int64] = totals[table * self._rules : (table + 1) * self._rules]
+        counts: NDArray[np.int64] = self._statistics[:, 3 + table * self._rules :].sum(axis=0)[: self._rules]
         return counts
 
     # Paths. A state is identified by the number of its representative.

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any
 
 import z3
@@ -48,7 +49,6 @@ class StepMatcher:
 
     def __init__(self, system: TransitionSystem, terms: NormalTerms) -> None:
         self._system, self._terms = system, terms
-        self._equality: EquivalenceChecker | None = None
 
     def images(self, lhs: Sequence[StepSummary], rhs: Sequence[StepSummary], renamed: Cells) -> list[int] | None:
         """Return a bijection that maps each step in ``lhs`` to an equivalent one in ``rhs``, or None.
@@ -113,9 +113,23 @@ class StepMatcher:
         if not pairs or self._terms.false in conditions:
             return True
         with session():
-            if self._equality is None:
-                self._equality = EquivalenceChecker(self._system)
-            return self._equality.holds(pairs, conditions)
+            solver, translator = self._z3
+            check_deadlines()
+            same = z3.And([_equal(translator, a, b) for a, b in pairs])
+            solver.push()
+            try:
+                solver.add(*(translator.truth(condition) for condition in conditions), z3.Not(same))
+                return bool(check(solver) == z3.unsat)
+            finally:
+                solver.pop()
+
+    @cached_property
+    def _z3(self) -> tuple[Any, Translator]:
+        """A solver that ranges over all well-typed states, and the translator to its terms."""
+        state, solver = state_vector(self._system), Limits().solver()
+        solver.add(well_typed(state))
+        solver.set("rlimit", RESOURCE_LIMIT)
+        return solver, Translator(state.values)
 
 
 def _by_link(steps: Sequence[StepSummary], indices: Sequence[int]) -> list[list[int]]:
@@ -126,32 +140,11 @@ def _by_link(steps: Sequence[StepSummary], indices: Sequence[int]) -> list[list[
     return list(groups.values())
 
 
-class EquivalenceChecker:
-    """Decides with Z3 whether expressions are equal in all well-typed states."""
-
-    def __init__(self, system: TransitionSystem) -> None:
-        state = state_vector(system)
-        self._translator = Translator(state.values)
-        self._solver = Limits().solver()
-        self._solver.add(well_typed(state))
-        self._solver.set("rlimit", RESOURCE_LIMIT)
-
-    def holds(self, pairs: Sequence[tuple[Expr, Expr]], conditions: Sequence[Expr]) -> bool:
-        """Return whether each pair is provably equal under ``conditions``."""
-        check_deadlines()
-        same = z3.And([self._equal(a, b) for a, b in pairs])
-        self._solver.push()
-        try:
-            self._solver.add(*(self._translator.truth(condition) for condition in conditions), z3.Not(same))
-            return bool(check(self._solver) == z3.unsat)
-        finally:
-            self._solver.pop()
-
-    def _equal(self, a: Expr, b: Expr) -> Term:
-        lhs, rhs = self._translator.value(a), self._translator.value(b)
-        if a.kind is Sort.INT:
-            return numbers.equal(lhs, rhs)
-        if a.kind is Sort.FIFO:
-            pairs = zip((*lhs.used, *lhs.items), (*rhs.used, *rhs.items), strict=True)
-            return z3.And([x == y for x, y in pairs])
-        return lhs == rhs
+def _equal(translator: Translator, a: Expr, b: Expr) -> Term:
+    lhs, rhs = translator.value(a), translator.value(b)
+    if a.kind is Sort.INT:
+        return numbers.equal(lhs, rhs)
+    if a.kind is Sort.FIFO:
+        pairs = zip((*lhs.used, *lhs.items), (*rhs.used, *rhs.items), strict=True)
+        return z3.And([x == y for x, y in pairs])
+    return lhs == rhs
