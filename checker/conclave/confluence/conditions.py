@@ -158,7 +158,7 @@ class ConfluenceProver:
         for other in self._steps:
             interferes = other.writes & (key | step.reads | step.writes) or step.writes & (other.reads | other.frozen)
             if other is not step and interferes and condition.satisfiable():
-                variables.check_effort()
+                variables.check_effort(condition, condition)
                 states = self._invariant.about(key | step.reads | other.reads) & condition & step.succeeds
                 conflict, diamond = self._compare(step, other, states)
                 condition &= ~conflict.exists(hidden)

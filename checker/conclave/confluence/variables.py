@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import reduce
+from math import prod
 from operator import and_
 
 from oxidd.bcdd import BCDDFunction as Bdd
@@ -28,6 +29,8 @@ NEXT, SECOND = 1, 2
 
 NODES_PER_TASK = 3_000_000
 """BDD nodes that may be made for the invariant, and for the condition of each step: a few seconds of work."""
+MAX_PRODUCT = 200_000_000
+"""Limit on the product of the sizes of two operands. An operation cannot be stopped, and may take that many steps."""
 
 _FLAGS_PER_LINK = 8
 """Variables that are set aside beside each link, for what steps ask about its messages."""
@@ -102,10 +105,13 @@ class Variables:
             self.manager.gc()
         self._node_limit = self.manager.approx_num_inner_nodes() + NODES_PER_TASK
 
-    def check_effort(self) -> None:
-        """Check the deadline, and raise ``MemoryError`` if the current task has used up its nodes."""
+    def check_effort(self, *operands: Bdd) -> None:
+        """Check the deadline. Raise ``MemoryError`` if the task has used up its nodes, or an operation might."""
         check_deadlines()
-        if self.manager.approx_num_inner_nodes() > self._node_limit:
+        if (
+            self.manager.approx_num_inner_nodes() > self._node_limit
+            or prod(map(Bdd.node_count, operands)) > MAX_PRODUCT
+        ):
             raise MemoryError("the decision diagrams grow too large")
 
     def fresh(self, count: int, link: int | None = None) -> list[Bdd]:
@@ -147,7 +153,7 @@ class Variables:
         while True:
             previous = states
             for is_possible, effect in moves:
-                self.check_effort()
+                self.check_effort(states, is_possible)
                 states &= ~is_possible.apply_exists(AND, states & ~states.substitute(effect), hidden)
             if states == previous:
                 return states

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count
+from conclave.base.waiting import await_result, start_in_thread
 from conclave.bdd.encoding import links_of
 from conclave.bdd.queues import COUNTING_UNSUPPORTED
 from conclave.bdd.subject import OpenLinkTerms, subject_of
@@ -117,7 +119,9 @@ class ReducedCheck:
         visible, observed = self._questions(proved)
         if isinstance(proved.terms, OpenLinkTerms) and proved.terms.is_indexed:
             raise Unsupported(COUNTING_UNSUPPORTED)
-        reduction = find_reduction(proved, visible, observed, open_links, self._request.memory)
+        prove = partial(find_reduction, proved, visible, observed, open_links, self._request.memory)
+        # An operation on BDDs cannot be interrupted; the handlers of actors must run in this thread.
+        reduction = prove() if has_tables(system.model) else await_result(start_in_thread(prove))
         # The search may have fewer steps and more constants than the proof.
         indices = {(instance.rule, instance.arguments): k for k, instance in enumerate(system.instances)}
 
