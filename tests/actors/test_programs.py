@@ -242,3 +242,25 @@ def test_an_invariant_cannot_name_a_class_that_each_process_has_for_itself(tmp_p
 @pytest.mark.parametrize("name", ["check_bully", "raftos_node"])
 def test_examples_are_short(name):
     assert len((EXAMPLES / f"{name}.py").read_text().splitlines()) <= 20
+
+
+def ring_with_logging(directory):
+    path = directory / "ring.py"
+    path.write_text(f"""
+from conclave import Param, Program
+class Node(Program):
+    script = {str(PROGRAMS / "ring_tcp.py")!r}
+    bug = Param(False)
+    def arguments(self): return [self.me, self.n, *["bug"] * self.bug]
+    leader = property(lambda self: self.globals.get("leader"))
+""")
+    return path
+
+
+def test_finalizers_of_a_crashed_process_leave_no_trace_in_the_libraries(tmp_path):
+    assert check(ring_with_logging(tmp_path), properties="uniqueness", n=3, crashes=1, restarts=1).holds
+
+
+def test_explaining_a_counterexample_may_run_a_program_where_it_needs_a_finer_tick(tmp_path):
+    run = check(ring_with_logging(tmp_path), properties="uniqueness", n=3, bug=True)
+    assert "uniqueness" in run.violated and run.model._tables.behavior.world.tick == 1000

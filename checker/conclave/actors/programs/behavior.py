@@ -92,7 +92,7 @@ class ProgramBehavior(Behavior):
             self._drop_spares()
             gc.collect()
         if self._collections != (collections := gc.get_stats()):  # it has changed what the spare processes hold
-            self._collections = collections
+            self._collections, self._modules.was_observed = collections, True
             self._drop_spares()
         self._schedules, self._cuts = set(), {}
         step = super()._execute(local, event, output)

@@ -296,6 +296,7 @@ class ProgramProcess(VirtualProcess):
             self.machine.discard()
         if self.modules.owner is self:
             self.modules.switch(None, is_looking=True)
+        self.modules.was_observed = True  # the finalizers of its objects will run in the libraries, as that of logging
 
     # Called by the machine
 

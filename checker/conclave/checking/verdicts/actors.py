@@ -7,6 +7,7 @@ import threading
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from copy import deepcopy
 from dataclasses import replace
 from functools import partial
 from types import FrameType
@@ -65,6 +66,18 @@ def check_actors(request: Request, engine: str) -> Run:
                 return _check(replace(request, threads=1), engine)  # a process stays with the thread that began it
         except Retuned:
             request = replace(request, model=rebind(request.model))
+
+
+@contextmanager
+def without_retuning(model: Model) -> Iterator[None]:
+    """Give up a block that runs programs in unreachable states, if they need a finer tick or the like there."""
+    assert isinstance(model, ActorSystem)
+    world = model._tables.behavior.config.world
+    tuning = deepcopy(vars(world)) if world is not None else {}
+    try:
+        yield
+    except Retuned:
+        vars(world).update(tuning)
 
 
 def _check(request: Request, engine: str) -> Run:

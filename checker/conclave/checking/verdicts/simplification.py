@@ -6,7 +6,7 @@ Each reordered counterexample is confirmed again.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from dataclasses import replace
 from functools import partial
 
@@ -19,6 +19,7 @@ from conclave.counterexamples.why_violated import explain_violation
 from conclave.language.formula import Formula, is_ctl
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, TemporalProperty
+from conclave.language.tables import has_tables
 from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.interpreter import StepOutcome
@@ -60,9 +61,14 @@ def simplify_traces(result: Run, explain: Collection[str] | None = None, deadlin
     limit = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
 
     def in_time(change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
-        if deadline is None:
-            return change(verdict)
-        with suppress(GaveUp), interruptible(limit):
+        with ExitStack() as stack:
+            if has_tables(result.model):
+                from conclave.checking.verdicts.actors import without_retuning
+
+                stack.enter_context(without_retuning(result.model))
+            if deadline is not None:
+                stack.enter_context(suppress(GaveUp))
+                stack.enter_context(interruptible(limit))
             return change(verdict)
         return verdict
 
