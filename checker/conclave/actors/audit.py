@@ -4,8 +4,6 @@ The tables know each state by one history. The audit tries other paths into it f
 of all actors, and long runs of one actor that repeat loops in which hidden state changes. It is not a proof.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Hashable, Sequence
 from contextlib import ExitStack, closing

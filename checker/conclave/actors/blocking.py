@@ -1,7 +1,5 @@
 """Runs a library's blocking loop inside ``run``, using ``greenlet`` instead of a thread."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from typing import Any, TypeVar
 

@@ -1,7 +1,5 @@
 """One configuration of actors: the class of each node and party, and the parameter values."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Formats messages and attributes identically in every process: without addresses, and with sorted sets."""
 
-from __future__ import annotations
-
 import dataclasses
 import linecache
 import os

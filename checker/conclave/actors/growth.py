@@ -1,7 +1,5 @@
 """Names the number or collection that keeps growing in an actor, and writes the ``is_within`` that bounds it."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict, deque
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ The host upholds the checker's assumptions: steps are atomic, disk writes are du
 links are FIFO. Nothing is encrypted or authenticated.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import os

@@ -4,8 +4,6 @@ Each real process would draw its own value, but the checker imports a module onc
 when a check begins, so this module follows the data flow in the source, across helper functions and modules.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import inspect

@@ -4,8 +4,6 @@ A step is traced when it is first executed. Random walks may execute unreachable
 once the search looks it up. A fully covered function is no longer traced.
 """
 
-from __future__ import annotations
-
 import inspect
 import sys
 from collections.abc import Callable, Iterable

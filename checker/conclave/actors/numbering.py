@@ -1,7 +1,5 @@
 """Numbers the states, messages and timers of actors, and computes the sizes that a model needs for them."""
 
-from __future__ import annotations
-
 import math
 import operator
 from collections.abc import Hashable, Iterable

@@ -1,7 +1,5 @@
 """Rejects predicates of actors that are true by accident, such as one that returns a generator or ``[False]``."""
 
-from __future__ import annotations
-
 import ast
 import dis
 import inspect

@@ -1,7 +1,5 @@
 """``serve``: runs one actor on a real network."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from os import PathLike
 from pathlib import Path

@@ -3,8 +3,6 @@
 Everything that a function names is snapshotted before it first runs. If a snapshot changes, the code is refused.
 """
 
-from __future__ import annotations
-
 import dis
 import gc
 import inspect

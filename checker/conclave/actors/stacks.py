@@ -1,7 +1,5 @@
 """Reads a waiting frame: where it stands, and which of its variables can still matter."""
 
-from __future__ import annotations
-
 import dis
 import inspect
 from functools import lru_cache

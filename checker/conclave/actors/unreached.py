@@ -1,7 +1,5 @@
 """Finds the lines of an actor class that no reachable step executed, except those that the configuration disables."""
 
-from __future__ import annotations
-
 import ast
 import linecache
 from collections.abc import Iterable, Iterator, Sequence

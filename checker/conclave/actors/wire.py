@@ -4,8 +4,6 @@ Other types are objects with one key that begins with ``$``: ``{"$tuple": [1, 2]
 A mutable object that occurs twice is written once; ``{"$<again>": k}`` is the k-th compound value that was completed.
 """
 
-from __future__ import annotations
-
 import base64
 import dataclasses
 import json

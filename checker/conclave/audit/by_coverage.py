@@ -1,7 +1,5 @@
 """Audits a complete search on one state for each covered branch, and then on random states."""
 
-from __future__ import annotations
-
 import ctypes
 from collections.abc import Callable, Iterator, Sequence
 from math import gcd

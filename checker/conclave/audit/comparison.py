@@ -1,7 +1,5 @@
 """Compares the compiled model with the interpreter in one state."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable, Mapping
 

@@ -4,8 +4,6 @@ Each run draws its own weights for the rules (swarm testing). Uniform choices wo
 would be delivered as fast as they are sent.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial

@@ -5,8 +5,6 @@ only switched-off code sends. This is a heuristic based on the names in conditio
 verdict.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Conclave's cache directory. Entries are written atomically and verified by a checksum."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import os

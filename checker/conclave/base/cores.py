@@ -1,7 +1,5 @@
 """Counts the cores that this process may use, taking cgroup quotas into account."""
 
-from __future__ import annotations
-
 import math
 import os
 from collections.abc import Iterator

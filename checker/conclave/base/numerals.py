@@ -1,7 +1,5 @@
 """Formats numbers for messages."""
 
-from __future__ import annotations
-
 
 def format_count(number: int) -> str:
     """Separate thousands by spaces: ``1 204 331``."""

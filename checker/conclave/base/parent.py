@@ -1,7 +1,5 @@
 """A watchdog that ends a subprocess with its parent, even if the parent is killed."""
 
-from __future__ import annotations
-
 import os
 import resource
 import sys

@@ -1,7 +1,5 @@
 """Runs work on the machines of a Ray cluster. Ray is imported only when a cluster is requested."""
 
-from __future__ import annotations
-
 import hashlib
 import logging
 import math

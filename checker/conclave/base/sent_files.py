@@ -1,7 +1,5 @@
 """Ships files to another machine, so that a task there can read the source of its model."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager

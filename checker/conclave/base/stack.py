@@ -1,7 +1,5 @@
 """Raises Python's recursion limit for deeply nested models that are within Conclave's documented limits."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Bit-blasting: integers as vectors of BDDs, and the operators of expressions on them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import reduce

@@ -1,7 +1,5 @@
 """Confirms a proof with Z3 on a freshly built encoding, and writes and checks its SMT-LIB certificate."""
 
-from __future__ import annotations
-
 import json
 from typing import Any, NamedTuple
 

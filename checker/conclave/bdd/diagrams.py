@@ -5,8 +5,6 @@ read them. The nodes follow one by one. The orders differ in where they put the 
 that one node keeps about another.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The set abstraction records only which messages are on a link. Any of them may a
 is never full. This over-approximates the runs of the model, so proofs carry over but counterexamples do not.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field

@@ -5,8 +5,6 @@ formula. The invariant holds initially, is inductive and excludes the bad states
 infinitely often decreases some rank and increases no earlier one.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any

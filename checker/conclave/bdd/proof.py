@@ -1,7 +1,5 @@
 """Proofs as plain data: an invariant and ranking functions. The BDD search builds them, and Z3 confirms them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum

@@ -4,8 +4,6 @@ Any part of the negation that does not fit a pattern is dropped. This makes more
 may not be found.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Mapping
 from dataclasses import dataclass

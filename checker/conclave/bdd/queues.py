@@ -1,7 +1,5 @@
 """Flattens expressions to scalars: a queue becomes its slots or, if abstracted, the set of its messages."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any

@@ -5,8 +5,6 @@ Cheap ranks are tried first: a threshold on a variable, the guard of a rule, a m
 pruned by forward closures, as in the fair-cycle fixpoint of Emerson and Lei (LICS 1986).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from functools import reduce

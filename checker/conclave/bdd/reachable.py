@@ -4,8 +4,6 @@ The alphabets of abstracted links are discovered along the way. Whenever the BDD
 into each candidate variable order, and the search continues in the best one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """The subject of a proof: a compiled system and its negated properties, for one kind of encoding."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The scalar variables of an encoding, and their meaning in a state of the model."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import Enum
 

@@ -4,8 +4,6 @@ Each module in ``engines/`` defines subclasses of ``Engine``. The command line, 
 them through ``engines()``.
 """
 
-from __future__ import annotations
-
 import math
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """The entry point to all engines: validates the options, enforces the deadline and resolves open sizes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, GaveUp, time_limit

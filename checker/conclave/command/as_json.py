@@ -1,7 +1,5 @@
 """Converts results to the plain dictionaries that ``--json`` prints."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from conclave.base.errors import Position

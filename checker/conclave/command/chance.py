@@ -1,7 +1,5 @@
 """``conclave chance MODEL [name=value ...]``: the probability and expected cost of agreeing on a leader."""
 
-from __future__ import annotations
-
 import argparse
 import json
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Exit statuses and arguments shared by the subcommands."""
 
-from __future__ import annotations
-
 from typing import Any
 
 EXIT_OK, EXIT_FAILED, EXIT_USAGE, EXIT_BUG = 0, 1, 2, 3

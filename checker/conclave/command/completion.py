@@ -3,8 +3,6 @@
 To complete a word, the shell runs ``conclave`` with ``_ARGCOMPLETE`` set, which leads to ``complete``.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Iterable, Mapping
 from contextlib import suppress

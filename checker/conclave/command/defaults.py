@@ -9,8 +9,6 @@
 The file is looked up in the working directory and its parents. The command line takes precedence.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 from pathlib import Path

@@ -1,7 +1,5 @@
 """``conclave help [TOPIC]``: show the documentation that is packaged with Conclave."""
 
-from __future__ import annotations
-
 import argparse
 import difflib
 import re

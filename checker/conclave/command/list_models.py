@@ -1,7 +1,5 @@
 """``conclave list``: describe the shipped models and their parameters."""
 
-from __future__ import annotations
-
 import argparse
 import inspect
 import json

@@ -1,7 +1,5 @@
 """The entry point of ``conclave``: dispatches to a subcommand, and turns errors into messages and exit statuses."""
 
-from __future__ import annotations
-
 import argparse
 import atexit
 import contextlib

@@ -1,7 +1,5 @@
 """``conclave new NAME``: create a starter model with a suite and a test."""
 
-from __future__ import annotations
-
 import argparse
 import re
 from importlib.util import find_spec

@@ -1,7 +1,5 @@
 """``conclave run MODEL [name=value ...]``: check one configuration of one model."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import shlex

@@ -1,7 +1,5 @@
 """``conclave serve ACTOR --node K [name=value ...]``: run one actor on a real network."""
 
-from __future__ import annotations
-
 import argparse
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Formats a result for the terminal: the verdicts and the first counterexample, or all details."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Any

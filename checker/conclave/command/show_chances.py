@@ -1,7 +1,5 @@
 """Prints probabilities and expected costs."""
 
-from __future__ import annotations
-
 from conclave.command.terminal import terminal_width
 from conclave.reports.text import format_count, probability_rows, trace_text
 from conclave.runs.probabilistic_results import DEFAULT_GOAL, Chances, Distribution, format_percent

@@ -1,7 +1,5 @@
 """Prints the results of cross-checking: each engine's verdict, depth and time for each property."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace

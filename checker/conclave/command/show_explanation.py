@@ -1,7 +1,5 @@
 """Output of ``conclave explain``, as text or JSON: who led when, and whether the logs are a run of the model."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from typing import Any

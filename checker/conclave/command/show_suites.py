@@ -1,7 +1,5 @@
 """The output of ``conclave check``: one line per configuration and per comparison, with any differences."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 from dataclasses import asdict

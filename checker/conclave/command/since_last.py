@@ -1,7 +1,5 @@
 """Reports, for ``--watch``, which verdicts and state counts have changed since the previous check."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

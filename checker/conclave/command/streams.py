@@ -3,8 +3,6 @@
 Output problems do not stop a check: if the reader goes away, output is discarded and the exit status is still valid.
 """
 
-from __future__ import annotations
-
 import codecs
 import errno
 import io

@@ -1,7 +1,5 @@
 """Terminal size, line wrapping and colors."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """``conclave verify-certificate FILE``: check the proof in a certificate against its model."""
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 from typing import Any

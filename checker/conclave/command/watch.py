@@ -3,8 +3,6 @@
 Each rerun is a new process, which loads the current files and can be killed at any time.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import signal

@@ -5,8 +5,6 @@ If a function mutates an object through a local variable, the variable refers to
 misses.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Attribute lookup and assignment on the model, values, classes and modules."""
 
-from __future__ import annotations
-
 import inspect
 from dataclasses import dataclass, replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Call dispatch: inlines the model's functions, and routes other callees to their implementations."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from types import FunctionType
 from typing import Any

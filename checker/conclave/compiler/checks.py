@@ -1,7 +1,5 @@
 """Static checks when a model is loaded. They cover every function reachable from its rules and properties."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path

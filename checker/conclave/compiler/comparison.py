@@ -1,7 +1,5 @@
 """Symbolic comparisons: identity, order, equality and membership."""
 
-from __future__ import annotations
-
 import math
 import operator
 from collections import Counter, OrderedDict

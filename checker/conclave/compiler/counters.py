@@ -1,7 +1,5 @@
 """The operations allowed on unbounded counters (see ``Counter``): comparison, difference and increment."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from conclave.compiler.evaluator import Evaluator

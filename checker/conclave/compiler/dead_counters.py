@@ -4,8 +4,6 @@ If nothing depends on them, states omit them, and they do not hold back normaliz
 a property does, they count like all other counters.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Calls the model's environment hooks: whether a process is up or paused, and whether a message reaches it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from conclave.base.errors import ModelMistake

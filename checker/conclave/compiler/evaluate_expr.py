@@ -1,7 +1,5 @@
 """Concrete evaluation of expressions. It is slow, and meant for tests and single states."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Checks that set elements and dict keys are hashable in Python. Parts of the state are values, and always pass."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import Enum
 from typing import Any

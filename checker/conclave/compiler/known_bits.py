@@ -1,7 +1,5 @@
 """Known-bits analysis of the masks that represent sets."""
 
-from __future__ import annotations
-
 from itertools import accumulate
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The methods of lists and tuples. Queues share them: a queue is read as a list, and the result is stored back."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Local variables: scoping, and merging their values where paths join."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Limits the unrolling of loops: the total iterations of nested ones, and the point at which a ``while`` has ended."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from itertools import product

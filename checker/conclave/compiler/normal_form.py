@@ -4,8 +4,6 @@ For example, the terms (3, 5, 4) become (0, 2, 1). This is the symbolic counterp
 ``conclave.language.counters``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Unary and binary operators on symbolic values."""
 
-from __future__ import annotations
-
 import operator
 from collections import Counter, defaultdict
 from collections.abc import Callable

@@ -4,8 +4,6 @@ The instances of a group agree on their first leaves. The rule is executed once 
 it is then disabled in every state, so is each instance of the group.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Operations on queues and bags. Queues inherit their other list methods from ``lists.py``."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Records, dataclasses, named tuples and enums: construction, copying, ``type`` and ``isinstance``."""
 
-from __future__ import annotations
-
 import inspect
 from collections import defaultdict, deque
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Indexing and slicing of symbolic tuples and lists, in which each item has a presence condition."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import accumulate
 from typing import Any

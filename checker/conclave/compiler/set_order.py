@@ -4,8 +4,6 @@ They commute if no iteration accesses what another one writes, except by commuti
 Any other local variable that the loop assigns cannot be read in a later iteration or after the loop.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Rejects early a model that would take too long to compile, and suggests the largest size that would work."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable, Iterator

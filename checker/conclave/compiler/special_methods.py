@@ -4,8 +4,6 @@ The rest of the compiler implements the operations of Python's built-in classes.
 ``dispatch``, which uses a custom method, or ``as_builtin``, which rejects a class that has one.
 """
 
-from __future__ import annotations
-
 import inspect
 import operator
 from collections.abc import Callable, Collection, Sequence

@@ -1,7 +1,5 @@
 """Boolean combinations of a model's predicates, compiled to expressions."""
 
-from __future__ import annotations
-
 from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.system import Predicate, TransitionSystem
 from conclave.language.formula import Atom

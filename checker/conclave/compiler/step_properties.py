@@ -3,8 +3,6 @@
 The property's method is executed once per rule instance, with the instance's updates as the next state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any

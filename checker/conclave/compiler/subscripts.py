@@ -1,7 +1,5 @@
 """Reading, assigning and deleting subscripts and slices."""
 
-from __future__ import annotations
-
 import operator
 from collections import Counter
 from functools import partial

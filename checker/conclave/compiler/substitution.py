@@ -1,7 +1,5 @@
 """Substitution of expressions for cells, with simplification of the result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from conclave.compiler.expr import Expr, Op, Sort, Terms, cell_of, postorder

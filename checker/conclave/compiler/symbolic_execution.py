@@ -1,7 +1,5 @@
 """The concrete evaluator. It memoizes pure calls: most functions only read, and are called with the same values."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from operator import is_not

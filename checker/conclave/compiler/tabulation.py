@@ -3,8 +3,6 @@
 Floats and strings exist only as such tables, so their semantics are exactly Python's, including rounding.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterable, Sequence
 from itertools import product

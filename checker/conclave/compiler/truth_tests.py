@@ -1,7 +1,5 @@
 """Rejects truth tests that Python accepts but that ignore the conditions inside, as in ``if [x > 0 for x in xs]``."""
 
-from __future__ import annotations
-
 from types import FunctionType
 from typing import Any
 

@@ -3,8 +3,6 @@
 This serves properties that depend on how the run continues. Only causes that a counterfactual confirms are reported.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 from itertools import combinations, islice

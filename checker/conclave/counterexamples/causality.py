@@ -4,8 +4,6 @@ Dependencies are found by experiment, without analyzing rules: a step depends on
 executes it differently once that write is undone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property

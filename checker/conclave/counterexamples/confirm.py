@@ -6,8 +6,6 @@ it continues, even beyond the horizon. A *dead end* refutes a CTL formula: it is
 unreachable.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Collection, Hashable
 from contextlib import suppress

@@ -5,8 +5,6 @@ invariant must then hold in every state of the new run. Any other property must 
 If the test is inconclusive, the explanation is dropped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Replaces the counterexample of a state property with the simplest one of the same minimal length."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import numpy as np

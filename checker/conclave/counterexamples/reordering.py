@@ -5,8 +5,6 @@ keeps each node's own order. It needs no independence relation: the reference in
 must reach the same final state. The result is replayed like any other trace.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Explains in one sentence why a lasso, a bad prefix or a dead end violates a temporal property."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from conclave.counterexamples.confirm import Observer, exit_after, observe_atoms, reachability_goal

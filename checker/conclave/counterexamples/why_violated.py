@@ -1,7 +1,5 @@
 """Explains a violation in one sentence: the decisive steps, their causes, and what a node did not yet know."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 

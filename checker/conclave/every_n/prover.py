@@ -1,7 +1,5 @@
 """Proves the state properties of one model for every number of nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from typing import Any

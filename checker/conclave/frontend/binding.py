@@ -1,7 +1,5 @@
 """Binds call arguments to the parameters of a function, by Python's rules."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

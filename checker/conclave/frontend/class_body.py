@@ -1,7 +1,5 @@
 """Lints the body of a model class for names defined twice and methods that are never called."""
 
-from __future__ import annotations
-
 import ast
 import linecache
 import re

@@ -3,8 +3,6 @@
 It finds mistakes before execution, and so also in branches that the current parameters disable.
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Iterator
 from enum import Enum

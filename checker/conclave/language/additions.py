@@ -11,8 +11,6 @@ marks one with ``@override``. Its definitions are then ordinary overrides.
 The lemmas and measures of a shipped model count as additions without being listed, since only proofs use them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from types import FunctionType

@@ -1,7 +1,5 @@
 """Binding gives a model's parameters their values, and resolves its declarations to types, rules and initial values."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Rules with resolved parameter types, built from the decorated methods of a bound model."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Bytecode analysis of a model's methods, which needs neither source text nor parameter values."""
 
-from __future__ import annotations
-
 import dis
 import re
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Suggests declarations to replace a constructor: an ``__init__``, ``init`` or ``setup`` that sets variables."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import textwrap

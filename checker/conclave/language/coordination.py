@@ -1,7 +1,5 @@
 """``Coordination``: a coordination service in the style of ZooKeeper, etcd, Consul and the Kubernetes API."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar, NoReturn
 

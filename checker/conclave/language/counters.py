@@ -4,8 +4,6 @@ Counters are only compared with each other, copied and increased. Two states tha
 counters therefore behave the same, and share one *normal form*, in which the smallest counter is 0.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar

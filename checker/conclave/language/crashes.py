@@ -1,7 +1,5 @@
 """``Crashes``: a mix-in that adds crashes and restarts to any model whose steps are taken by nodes."""
 
-from __future__ import annotations
-
 from conclave.language.domains import Bool, Map, Range, Var
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED, Param

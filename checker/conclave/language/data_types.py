@@ -1,7 +1,5 @@
 """Concrete types for Python's own data declarations: ``Literal`` strings, record classes, and unions of records."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import inspect

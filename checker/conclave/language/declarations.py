@@ -1,7 +1,5 @@
 """Collects the declarations in a model class: parameters, types, variables, parties, rules and properties."""
 
-from __future__ import annotations
-
 from functools import cache, partial
 from types import FunctionType
 from typing import Any, ClassVar

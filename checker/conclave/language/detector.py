@@ -3,8 +3,6 @@
 The detector classes follow Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems", 1996.
 """
 
-from __future__ import annotations
-
 from conclave.language.crashes import Crashes
 from conclave.language.domains import Bool, Map, Range, Var
 from conclave.language.params import UNLIMITED, Param

@@ -1,7 +1,5 @@
 """``Election``: the environment that all election models share, and the interface that their properties read."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import ClassVar
 

@@ -3,8 +3,6 @@
 Deliveries are optional, so they are ignored in deciding whether a state is quiescent or terminal.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Fault budgets: a parameter ``slips`` limits the fault ``slip`` in a run, unless the model counts it itself."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any

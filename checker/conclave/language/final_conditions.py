@@ -1,7 +1,5 @@
 """State conditions that imply an LTL formula on terminating runs, which stutter forever in their last state."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from conclave.language.formula import OR, Atom, StepAtom

@@ -1,7 +1,5 @@
 """``UnreliableLinks``: a mix-in with parameters for message loss, duplication and reordering."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from conclave.base.errors import UsageError

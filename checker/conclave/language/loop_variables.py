@@ -1,7 +1,5 @@
 """Early binding of loop variables in predicates. Python's closures bind late, and would see only the last value."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import linecache

@@ -1,7 +1,5 @@
 """Marks that decorators put on a model's methods, and how subclasses inherit them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import takewhile
 from types import FunctionType

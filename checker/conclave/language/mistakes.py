@@ -1,7 +1,5 @@
 """Gathers the mistakes of an invalid model, so that one message lists them all, and suggests correct spellings."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Callable, Iterable
 from typing import Any, TypeVar

@@ -10,8 +10,6 @@ Each of its bases has one job:
 This module adds the methods that an author calls or overrides.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Detects models that override a step or hook of the environment, and warns if it looks like a name clash."""
 
-from __future__ import annotations
-
 import linecache
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Parsing and formatting of parameters: ``n=4``, ``crashes=1``, ``identities=1,4,7``, or a table in a suite."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Mapping, Sequence
 from contextlib import redirect_stdout

@@ -1,7 +1,5 @@
 """Parameters of a model: ``n = Param(3)``, or with a value for each node, ``Param(4, per=Node)``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """``Partitions``: a mix-in on top of ``Crashes`` for network partitions, link failures and partial topologies."""
 
-from __future__ import annotations
-
 from enum import Enum
 from itertools import product
 from typing import Any

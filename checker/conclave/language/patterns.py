@@ -4,8 +4,6 @@ The patterns over-approximate. Every run that satisfies the formula matches one 
 beyond them is dropped. So if no fair run matches a pattern of a property's negation, the property holds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from itertools import islice, product

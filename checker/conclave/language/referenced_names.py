@@ -1,7 +1,5 @@
 """Over-approximates the attributes that a model's methods read by the names in their bytecode."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from types import CodeType, FunctionType
 

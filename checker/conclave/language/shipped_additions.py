@@ -8,8 +8,6 @@ functions that use it are replaced by guarded versions, which mean the same in a
     self.was_wished[i] = ...  ->  if self.__has_was_wished__: self.was_wished[i] = ...
 """
 
-from __future__ import annotations
-
 import ast
 import linecache
 import sys

@@ -4,8 +4,6 @@ A bound model has only finite types, so it gives each open size a value. A step 
 ``checking/sizes/sizing.py`` repeats the search with a larger value. Nothing else may depend on an open size.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass

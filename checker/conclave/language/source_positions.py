@@ -1,7 +1,5 @@
 """Source positions in a model's files, and the conversion of its exceptions to errors with a position."""
 
-from __future__ import annotations
-
 import inspect
 import linecache
 import os

@@ -4,8 +4,6 @@ To the engines, ``look_up`` is a pure function. Only machine code can call back 
 solvers and other processes do not support models with tables.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field

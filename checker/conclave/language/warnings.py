@@ -4,8 +4,6 @@ Any layer that has the bound model can call ``warn``. Engines pass the warnings 
 shows them with the verdicts. Warnings never change a verdict.
 """
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Iterable
 from dataclasses import dataclass

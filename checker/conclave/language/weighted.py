@@ -1,7 +1,5 @@
 """``Weighted``: a random rule parameter with an explicit discrete distribution."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum
 from fractions import Fraction

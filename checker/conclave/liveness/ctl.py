@@ -4,8 +4,6 @@ Path quantifiers ignore fairness: ``AF(p)`` and ``EG(p)`` range over all runs, u
 its own only successor.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Resolves the atoms of a formula, given as names or methods, to functions of the model."""
 
-from __future__ import annotations
-
 import difflib
 import inspect
 from collections.abc import Callable

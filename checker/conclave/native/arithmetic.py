@@ -1,7 +1,5 @@
 """Emits the integer operations that need several LLVM instructions. None of them traps on any operand."""
 
-from __future__ import annotations
-
 from conclave.compiler.expr import Expr, Sort
 from conclave.native.assembly import FunctionBuilder, const_i64
 from conclave.native.queues import WORD

@@ -1,7 +1,5 @@
 """Emits the code that writes updated cells into the words of a packed state."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from conclave.compiler.expr import Expr, Sort

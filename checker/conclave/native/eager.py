@@ -4,8 +4,6 @@ The conditions are decision diagrams in a constant table, which one small loop w
 longer to compile than the search takes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from conclave.compiler.expr import Terms

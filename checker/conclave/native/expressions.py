@@ -4,8 +4,6 @@ Evaluation is eager, so every instruction must be safe for any operand: division
 word size. After a failed check an expression may leave its bounds, but its value is then unused.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 
 from conclave.compiler.expr import Expr, Op, Sort, Terms

@@ -1,7 +1,5 @@
 """Enumerates the initial states of a system as packed words, vectorized with NumPy."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from typing import Any

@@ -4,8 +4,6 @@ A test for a message in transit compiles to one disjunct per index k: *element k
 (or differs from) a value*. Together these disjuncts need only a few word operations.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from conclave.compiler.expr import Expr, Op, Sort, Terms

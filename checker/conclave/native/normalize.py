@@ -3,8 +3,6 @@
 Links usually hold few messages, so the code loops over them; unrolling to their capacity would be many times longer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial, reduce
 

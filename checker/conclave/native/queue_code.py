@@ -3,8 +3,6 @@
 Pushing to a full queue or reading an unused slot gives an arbitrary result but never traps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from conclave.native.assembly import FunctionBuilder, const_i64

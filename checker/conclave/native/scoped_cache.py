@@ -1,7 +1,5 @@
 """A scoped cache of LLVM values, for common subexpression elimination during code generation."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Emits short-circuit evaluation for large conjunctions and disjunctions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from conclave.compiler.expr import Expr, Op, subterms

@@ -7,8 +7,6 @@ With unbounded counters, all successors share one normalization function. It may
 detects at once that the state is already in normal form.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby, pairwise
 from typing import NamedTuple

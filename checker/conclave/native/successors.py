@@ -1,7 +1,5 @@
 """Calls the native successor function on a single state, for Python code that steps through a model."""
 
-from __future__ import annotations
-
 import ctypes
 
 import numpy as np

@@ -4,8 +4,6 @@ Slots are written once. Python writes keys and the address of a resized array th
 pairs with the readers' acquire loads, so the table is correct under weak memory models.
 """
 
-from __future__ import annotations
-
 import ctypes
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Converts a state graph to a Markov decision process: a scheduler picks a step, and chance picks its outcome."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass, field, replace
 from functools import cached_property

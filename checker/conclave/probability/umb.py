@@ -4,8 +4,6 @@ The format is the *unified Markov binary format* (https://pmc-tools.github.io/um
 arrays.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import re

@@ -1,7 +1,5 @@
 """Failure messages for tests: the violated properties and sequence diagrams of their counterexamples."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Formats the differences between two versions of a model, for a terminal or a pull request."""
 
-from __future__ import annotations
-
 import html
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The HTML sections with evidence: the reason for a verdict, a step-by-step player for a trace, and probabilities."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from conclave.reports.flow import MessageFlow, idle_steps, message_flow, routine_steps

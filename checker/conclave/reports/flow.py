@@ -1,7 +1,5 @@
 """The content of a sequence diagram, before layout: lanes, arrows, spans, partitions, and the steps to fold."""
 
-from __future__ import annotations
-
 import textwrap
 from collections import defaultdict
 from collections.abc import Iterator

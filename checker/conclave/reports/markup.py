@@ -1,7 +1,5 @@
 """Builds HTML and SVG safely: any string that is not ``Markup`` is escaped, and absolute paths are removed."""
 
-from __future__ import annotations
-
 import base64
 import html
 import json

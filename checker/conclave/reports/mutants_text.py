@@ -1,7 +1,5 @@
 """The text report of mutation testing."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

@@ -4,8 +4,6 @@ A notebook's theme may differ from the browser's, and notebooks strip styles fro
 therefore embedded as images and always use the light theme.
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Sequence
 

@@ -5,8 +5,6 @@ Each format adds an option to ``conclave run``, ``conclave check`` or both. A fo
 imports.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache

@@ -1,7 +1,5 @@
 """The HTML skeleton of all pages, each a single file with a strict content security policy, and the explorer's page."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 from collections.abc import Sequence

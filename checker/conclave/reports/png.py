@@ -1,7 +1,5 @@
 """Converts SVG to PNG with a headless Chromium-based browser, which supports all the SVG features we use."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The HTML reports, of a single check and of suites: the verdicts, each linked to its evidence."""
 
-from __future__ import annotations
-
 import linecache
 from collections.abc import Sequence
 from itertools import groupby

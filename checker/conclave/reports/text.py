@@ -1,7 +1,5 @@
 """Formats results as text: a trace as numbered steps, and message counts, probabilities and expected values."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterator
 from decimal import ROUND_CEILING

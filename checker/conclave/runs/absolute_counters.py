@@ -1,7 +1,5 @@
 """Converts runs over normalized states to runs with the absolute counter values that the nodes really hold."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from conclave.language.counters import (

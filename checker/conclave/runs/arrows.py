@@ -4,8 +4,6 @@ A trace records what each step sent and received. The rest follows from the orde
 message that disappears without being received was dropped, as by a crash of its target.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from enum import Enum
 

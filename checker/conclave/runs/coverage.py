@@ -1,7 +1,5 @@
 """Coverage: the lines of a model's rules that no reachable step executes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The standard election properties, and which of them a model claims."""
 
-from __future__ import annotations
-
 import inspect
 import re
 from typing import Any

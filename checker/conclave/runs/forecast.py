@@ -7,8 +7,6 @@ estimate tends to be low.
 The forecast sets the budget of all speculative work: other engines, detecting symmetry and optimizing the code.
 """
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass, replace
 

@@ -5,8 +5,6 @@ and are counted like those of any rule. If only faults are cut off, the state re
 ``HORIZON_BY_FAULT``. Reported runs never contain these steps.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -3,8 +3,6 @@
 It favors simplicity over speed. Every other back end is tested against it, and every trace is replayed through it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import product

@@ -1,7 +1,5 @@
 """The memory limit of a search: given by the user, or a share of the free memory."""
 
-from __future__ import annotations
-
 import os
 import re
 import resource

@@ -3,8 +3,6 @@
 A party is identified by its value: 2 in one ``Range`` is the same party as 2 in any other.
 """
 
-from __future__ import annotations
-
 import re
 from enum import Enum, EnumMeta
 from typing import Any

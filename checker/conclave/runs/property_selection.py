@@ -1,7 +1,5 @@
 """Selects the properties to check, among the standard election properties and the model's own."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

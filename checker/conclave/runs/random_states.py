@@ -1,7 +1,5 @@
 """Samples initial states at random without enumerating them."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from itertools import islice
 from random import Random

@@ -1,7 +1,5 @@
 """Confirms a counterexample to a state property with the interpreter, and turns it into a verdict."""
 
-from __future__ import annotations
-
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.language.model import State

@@ -1,7 +1,5 @@
 """Replays each run that an engine reports in the reference interpreter, before it is shown."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

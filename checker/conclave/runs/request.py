@@ -1,7 +1,5 @@
 """The input of an engine: a model, the properties to check, and resource limits."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property

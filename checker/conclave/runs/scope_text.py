@@ -1,7 +1,5 @@
 """Describes the scope of a verdict: the number of nodes, and which faults can occur how often."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import Enum
 

@@ -3,8 +3,6 @@
 Any engine that checks invariants can thus check them. A counterexample is a run to such a state plus one step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace

@@ -4,8 +4,6 @@ Each step records its rule and arguments, the messages that it received and sent
 in a model error. A *lasso* is an infinite run: a prefix, then a loop that repeats forever.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, overload

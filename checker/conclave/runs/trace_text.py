@@ -1,7 +1,5 @@
 """Formats nodes, messages, steps and values, in the same way for all reports."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from enum import Enum
 from itertools import islice

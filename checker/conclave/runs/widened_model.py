@@ -1,7 +1,5 @@
 """A copy of a model with wider bounds, in which the interpreter can continue from states on the horizon."""
 
-from __future__ import annotations
-
 import dis
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from random import Random

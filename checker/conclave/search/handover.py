@@ -1,7 +1,5 @@
 """Exports the levels of an in-memory search, and restores them into a new one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 import numpy as np

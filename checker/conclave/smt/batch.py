@@ -4,8 +4,6 @@ A batch is a matrix with one row per state. A scalar cell takes one column. A qu
 slot, head first, with 0 in unused slots. Constant cells have no columns.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any

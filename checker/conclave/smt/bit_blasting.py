@@ -1,7 +1,5 @@
 """Bit-blasts Z3 terms, and so a whole transition system, into an and-inverter graph over the bits of one state."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property, partial, reduce

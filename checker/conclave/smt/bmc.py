@@ -7,8 +7,6 @@ Refuting all runs can be hard for a SAT solver even if they reach few states. On
 states are therefore enumerated (``enumeration.py``), and the solver resumes only if that does not decide.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -12,8 +12,6 @@ The obligations are formulas that must be unsatisfiable:
 The invariant always includes type correctness and the goal itself, besides the lemmas.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

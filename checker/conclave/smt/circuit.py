@@ -4,8 +4,6 @@ A literal is twice the number of a gate, plus one if negated. Gate 0 is false. C
 built, which keeps circuits small.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Options and resource limits of the symbolic engines. This module does not import Z3."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 BOUNDED, INDUCTION, REACHABILITY = "bmc", "induction", "pdr"

@@ -4,8 +4,6 @@ All terms range over one state vector, ``now``. Next-state values are functions 
 or equates them with a second vector.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property

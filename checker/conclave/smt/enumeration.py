@@ -4,8 +4,6 @@ States are packed into machine words and looked up by hash. A hash collision abo
 missed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import numpy as np

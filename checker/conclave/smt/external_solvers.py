@@ -1,7 +1,5 @@
 """Minimal wrappers of CaDiCaL and cvc5. Neither can be interrupted, so they are light enough for a child process."""
 
-from __future__ import annotations
-
 import weakref
 from collections.abc import Iterable, Sequence
 

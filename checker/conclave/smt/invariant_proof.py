@@ -5,8 +5,6 @@ list (R. Bryant, *Graph-Based Algorithms for Boolean Function Manipulation*, IEE
 enumeration is not trusted: the proof obligations show that it is complete.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

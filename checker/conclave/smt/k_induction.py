@@ -6,8 +6,6 @@ the largest inductive subset of the model's lemmas (C. Flanagan, K. R. M. Leino,
 ESC/Java*, FME 2001).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import combinations
 

@@ -1,7 +1,5 @@
 """Time and memory limits for Z3 queries, and the exceptions raised when Z3 returns ``unknown``."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

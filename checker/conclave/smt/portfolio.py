@@ -5,8 +5,6 @@ properties that have no short proof, and bounded model checking finds deep bugs.
 rather than time, so results do not depend on the machine.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property

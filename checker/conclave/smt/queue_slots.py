@@ -1,7 +1,5 @@
 """Encodes a bounded queue as slots, each with a flag and an element. Slot 0 is the head; unused slots hold 0."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -16,8 +16,6 @@ Two steps are independent if they commute whenever both are enabled.
 Disjoint read and write sets suffice. For other pairs, such as a send and a receive on one link, Z3 tries to prove it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property

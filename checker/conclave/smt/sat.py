@@ -3,8 +3,6 @@
 Clauses are lists of non-zero integers, as in DIMACS: ``3`` is a variable, and ``-3`` its negation.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Sequence
 from importlib.util import find_spec

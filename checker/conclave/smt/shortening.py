@@ -4,8 +4,6 @@ First, steps are deleted greedily, as in delta debugging. Then the solver search
 unrolling with enough rounds to contain every shorter run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from conclave.base.deadline import GaveUp, Interrupted, check_deadlines

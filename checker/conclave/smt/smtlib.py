@@ -1,7 +1,5 @@
 """A minimal SMT-LIB 2 lexer that splits scripts into commands, and helpers that format symbols and terms."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -7,8 +7,6 @@ a worker thread while the caller watches deadlines and Ctrl-C. Z3's own Ctrl-C h
 signal that arrives between two queries.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor

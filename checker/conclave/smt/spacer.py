@@ -4,8 +4,6 @@ See A. Komuravelli, A. Gurfinkel, S. Chaki, *SMT-Based Model Checking for Recurs
 invariant is not trusted: fresh solvers check its obligations.
 """
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Translates the compiler's expressions to Z3 terms."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Unrolls the transition relation step by step, with a state vector per frame and one-hot instance selectors."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

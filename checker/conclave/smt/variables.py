@@ -1,7 +1,5 @@
 """State vectors: the Z3 constants that represent one state, named after their cells."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property

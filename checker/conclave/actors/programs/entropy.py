@@ -1,7 +1,5 @@
 """The random numbers of a program: a choice where there are few, and otherwise a value that no other draw has."""
 
-from __future__ import annotations
-
 import _random
 import hashlib
 import sys

@@ -4,8 +4,6 @@ The journal knows every mutable collection that the imports have left behind: gl
 the objects in them. It finds what a process has changed, takes that back when another one runs, and puts it in again.
 """
 
-from __future__ import annotations
-
 import _random
 import gc
 from collections import OrderedDict, deque

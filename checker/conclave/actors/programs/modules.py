@@ -4,8 +4,6 @@ The user's modules are executed anew by each process. A library is imported once
 journal keeps the changes of processes apart; but one that uses the machine at import is treated like the user's.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import hashlib

@@ -1,7 +1,5 @@
 """The checker's runtimes of programs and servers: they turn events into steps, and collect the packets that leave."""
 
-from __future__ import annotations
-
 import inspect
 import os
 import sys

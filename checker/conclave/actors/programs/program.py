@@ -1,7 +1,5 @@
 """The public base class ``Program``."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from types import MappingProxyType
 from typing import Any, ClassVar

@@ -1,7 +1,5 @@
 """``Server``: an actor with handlers that programs reach over the virtual TCP."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """What all processes of a check agree on and Conclave finds out as they run: the tick, the ports, the kind of clock."""
 
-from __future__ import annotations
-
 import math
 import os
 from collections import defaultdict

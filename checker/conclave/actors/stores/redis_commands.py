@@ -1,7 +1,5 @@
 """A Redis command as a pure function on plain data. It runs in a new ``fakeredis`` server, whose clock stands still."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Hashable

@@ -1,7 +1,5 @@
 """``RedisServer``: a party that speaks the Redis protocol over virtual TCP, and expires keys in virtual time."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from importlib import import_module

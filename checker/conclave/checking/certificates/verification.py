@@ -1,7 +1,5 @@
 """Verifies a certificate file against the model that it names."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from conclave.base.errors import UsageError

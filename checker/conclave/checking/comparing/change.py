@@ -1,7 +1,5 @@
 """The effect of a change to a model in one configuration: on its verdicts, its behavior and its costs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """Finds the models whose behavior may have changed since a Git revision, and pairs each with its old version."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack

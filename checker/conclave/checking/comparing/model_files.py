@@ -1,7 +1,5 @@
 """Static analysis that finds the Python files which may define a model, without running them."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterable

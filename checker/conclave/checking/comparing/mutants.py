@@ -3,8 +3,6 @@
 Only rules are mutated. Mutating a property would not show whether the properties catch mistakes.
 """
 
-from __future__ import annotations
-
 import ast
 import linecache
 import sys

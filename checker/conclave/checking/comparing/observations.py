@@ -3,8 +3,6 @@
 Versions of a model are compared by observations alone, so their variables, rules and layout may differ.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

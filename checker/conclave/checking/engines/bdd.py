@@ -1,7 +1,5 @@
 """The engine ``bdd``: symbolic model checking, for configurations with too many states to enumerate."""
 
-from __future__ import annotations
-
 from importlib.util import find_spec
 
 from conclave.base.errors import UsageError

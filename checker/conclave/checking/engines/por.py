@@ -1,7 +1,5 @@
 """The engine ``por``: the explorer with partial-order reduction. It stores few states if many messages commute."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from conclave.base.deadline import Cause

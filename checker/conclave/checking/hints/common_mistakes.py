@@ -1,7 +1,5 @@
 """Diagnoses common mistakes in first drafts of a model from the results of a search."""
 
-from __future__ import annotations
-
 import ast
 import linecache
 import re

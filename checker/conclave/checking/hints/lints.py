@@ -4,8 +4,6 @@ These are suspicious rules, invariants that hold only because their premise is n
 Conclave may interpret differently than their author expects.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator, Mapping, Sequence
 

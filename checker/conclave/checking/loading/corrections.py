@@ -4,8 +4,6 @@ Shipped models are a public interface, so more faithful behavior is added behind
 wrong verdict is changed in place, and that change is listed here.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from conclave.language.model import Model

@@ -7,8 +7,6 @@ Source text does not reveal outside inputs such as environment variables, data f
 model are therefore incomplete if it imports a library outside ``_PURE_MODULES`` or uses one of ``_IMPURE_BUILTINS``.
 """
 
-from __future__ import annotations
-
 import ast
 import hashlib
 import math

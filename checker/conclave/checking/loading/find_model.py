@@ -1,7 +1,5 @@
 """Loads a model by its shipped name (``chang-roberts``) or by its path (``./my_election.py:MyElection``)."""
 
-from __future__ import annotations
-
 import difflib
 import hashlib
 import importlib

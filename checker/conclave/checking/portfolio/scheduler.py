@@ -5,8 +5,6 @@ The explorer decides everything if it gets to the end, so all other work is spec
 that reports a proof as likely. If the states will not fit into memory, the others are the only hope and have no budget.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 

@@ -4,8 +4,6 @@ A message counts when it is sent, even to a crashed node. A duplicate made by th
 environment, such as crashes, count as steps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

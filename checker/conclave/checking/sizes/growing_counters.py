@@ -5,8 +5,6 @@ steps interfere. Runs of bounded length can keep absolute values up to a limit i
 carries over to the original model.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any

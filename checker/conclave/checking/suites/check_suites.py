@@ -1,7 +1,5 @@
 """Checks the configurations of suites in parallel, in one process per core or on a cluster."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import signal

@@ -1,7 +1,5 @@
 """Compares the result of a configuration with the expectations in its suite."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 

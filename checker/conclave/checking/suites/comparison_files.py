@@ -14,8 +14,6 @@ A file in ``specs/comparisons`` holds TOML tables such as::
 The bounds come from the current check, or from the suite's record if a configuration was not checked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Cross-checking: runs other engines on a configuration and looks for contradictory verdicts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 

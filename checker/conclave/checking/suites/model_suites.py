@@ -1,7 +1,5 @@
 """Finds the suites of a model, among the shipped ones and those next to its file."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from pathlib import Path

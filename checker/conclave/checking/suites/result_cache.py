@@ -5,8 +5,6 @@ search. The key is a digest of everything that a result depends on (``checking/l
 is never stale. Results cut short by Ctrl-C, time or memory are not stored.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import math

@@ -4,8 +4,6 @@ The data refers to none of the user's classes, which the reader may be unable to
 leaves of their types. The reader binds the model again and replays the traces.
 """
 
-from __future__ import annotations
-
 import io
 import pickle
 from collections.abc import Callable

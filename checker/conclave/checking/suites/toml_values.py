@@ -1,7 +1,5 @@
 """Typed access to TOML values. A value of the wrong type raises ``UsageError`` with its location."""
 
-from __future__ import annotations
-
 import tomllib
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Verdicts of the BDD engine. Z3 confirms each proof, and the interpreter replays each counterexample."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial

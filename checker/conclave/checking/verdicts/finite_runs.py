@@ -4,8 +4,6 @@ A run may end, and stutter forever, in a state in which no fair step is enabled.
 such as "eventually always p".
 """
 
-from __future__ import annotations
-
 from functools import cached_property
 
 from conclave.compiler.state_formulas import StateFormulas

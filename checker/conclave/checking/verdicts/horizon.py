@@ -5,8 +5,6 @@ Random walks continue beyond the horizon with wider bounds (``runs/widened_model
 clears the candidate and its ancestors. If no walk does, the property is neither proved nor refuted: it is unknown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property

@@ -5,8 +5,6 @@ LTL formula such as "eventually always p". For ``AG (p -> EF q)``, every state r
 true.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Tests a proof for every number of nodes against explicit-state searches of the smallest instances."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from conclave.base.deadline import Deadline, GaveUp

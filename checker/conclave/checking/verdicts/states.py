@@ -1,7 +1,5 @@
 """Turns a finished exploration into verdicts on state properties, with statistics for the search and each rule."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Sequence
 
 from conclave.base.deadline import Cause

@@ -1,7 +1,5 @@
 """Verdicts on temporal properties (LTL and CTL), decided on the state graph of a complete exploration."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The reasons for *unknown*, each with what to do about it, and results in which every property is unknown."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ A solver either finds such a proof quickly or diverges, so many short attempts, 
 one long attempt. A small instance suggests which lemmas to try.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property
 from itertools import product

@@ -1,7 +1,5 @@
 """Formats lemmas and states as English text."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from enum import Enum
 from types import NoneType

@@ -1,7 +1,5 @@
 """Lemmas, and candidates for them: the shortest clauses that hold in all sampled states and exclude a CTI."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence, Set
 from dataclasses import dataclass
 from functools import cached_property

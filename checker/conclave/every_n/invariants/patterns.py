@@ -1,7 +1,5 @@
 """Makes formulas easier for solvers: patterns (triggers) for E-matching, and rewrites that preserve equivalence."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 import z3

@@ -1,7 +1,5 @@
 """The atoms of inferred lemmas: predicates over a few nodes, derived from the types and the rules' comparisons."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import chain, combinations, count, permutations, product

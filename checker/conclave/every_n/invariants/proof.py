@@ -4,8 +4,6 @@ Each CTI of a small instance is blocked by a candidate lemma. As in Houdini (Fla
 that cannot be preserved are dropped. The result is then proved for every n.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import islice

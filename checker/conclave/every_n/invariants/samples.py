@@ -3,8 +3,6 @@
 Inferred lemmas are proved afterwards, so soundness does not depend on the sample.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from itertools import islice

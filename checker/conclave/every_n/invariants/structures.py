@@ -1,7 +1,5 @@
 """Evaluates formulas in finite structures, many states at once: sampled states, and counterexamples to induction."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache, reduce

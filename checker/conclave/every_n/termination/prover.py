@@ -1,7 +1,5 @@
 """Proves for every number of nodes that the runs of a model end, and in which states."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property, partial

@@ -3,8 +3,6 @@
 The test is independent of the translation. It also compares each measure with its translated formula.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from itertools import groupby, product

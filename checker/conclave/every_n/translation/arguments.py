@@ -3,8 +3,6 @@
 The formulas over-approximate them, which is sound for all steps but not for a proof that some step is enabled.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

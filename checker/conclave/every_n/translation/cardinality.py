@@ -3,8 +3,6 @@
 Numbers of messages in transit are exact if the translation counts copies (``COPIES``).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import product

@@ -1,7 +1,5 @@
 """Translates the declarations and initial values of a model's state variables."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

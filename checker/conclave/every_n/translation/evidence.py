@@ -3,8 +3,6 @@
 Proofs do not use them. A wrong witness can make validation fail, but never succeed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """Traverses and tests Z3 formulas."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 

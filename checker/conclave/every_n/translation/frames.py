@@ -1,7 +1,5 @@
 """Call frames of the symbolic execution: local names, and the paths that have returned or left a loop."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any

@@ -3,8 +3,6 @@
 Every step updates them from the variables that they track, so they add no assumption.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

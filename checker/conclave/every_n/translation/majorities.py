@@ -3,8 +3,6 @@
 A majority is identified by an integer. Number 0 is the set of all nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations
 

@@ -1,7 +1,5 @@
 """Python's operators on symbolic values. Each raises ``Untranslatable`` for operands that it does not support."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Sequence
 from dataclasses import replace

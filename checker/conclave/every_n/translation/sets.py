@@ -1,7 +1,5 @@
 """Sets as first-class values, which Python compares, combines and copies as a whole."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Sequence
 from dataclasses import replace

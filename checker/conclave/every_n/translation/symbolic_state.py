@@ -1,7 +1,5 @@
 """The state of a symbolic execution: writes, guard, path condition and enclosing loops."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace

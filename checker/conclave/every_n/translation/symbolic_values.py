@@ -1,7 +1,5 @@
 """Values of expressions other than terms: places in the state, collections and callables."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """The vocabulary of a model: its state variables and types, with n symbolic."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Iterator
 from dataclasses import dataclass, field

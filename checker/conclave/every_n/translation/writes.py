@@ -1,7 +1,5 @@
 """Symbolic writes, and the value of a state variable after a sequence of them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The abstraction function: it interprets the functions of the formulas in a state of a compiled instance."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property
 from itertools import product

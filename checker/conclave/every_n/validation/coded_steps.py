@@ -1,7 +1,5 @@
 """Checks concrete steps of an instance against the formulas of their transitions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

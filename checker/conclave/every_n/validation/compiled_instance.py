@@ -1,7 +1,5 @@
 """A model compiled for one number of nodes, with Z3 queries over all of its well-typed states."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The ways in which translation validation fails."""
 
-from __future__ import annotations
-
 from conclave.base.errors import Position
 
 

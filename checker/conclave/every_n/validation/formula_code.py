@@ -4,8 +4,6 @@ A state is a table per function: the set of keys at which it is true, or a value
 ``None`` is ``NONE``, and an Enum member is its index.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence

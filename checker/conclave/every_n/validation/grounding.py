@@ -1,7 +1,5 @@
 """Grounding: expands a formula over every n to a quantifier-free expression over a compiled instance's cells."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import reduce
 from itertools import combinations, product

@@ -4,8 +4,6 @@ In small instances, both must agree on initial states, steps and properties, in 
 ones. Havoc values may be chosen to match the model.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress

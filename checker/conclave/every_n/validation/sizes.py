@@ -1,7 +1,5 @@
 """Chooses the instance sizes for validation: small ones, those next to constants, and those that enter a branch."""
 
-from __future__ import annotations
-
 import dis
 import re
 from collections import defaultdict

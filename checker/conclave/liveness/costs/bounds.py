@@ -4,8 +4,6 @@ The cost of a run is the sum of its transition weights up to the first goal stat
 positive weight, dynamic programming over the SCCs in reverse topological order gives both bounds. Otherwise such a
 cycle shows that the maximum is unbounded, and the minimum is a shortest path (E. W. Dijkstra, Numer. Math. 1, 1959)."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Maps the transition labels of a state graph to rules, fairness groups and step names."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Finite paths and lassos. A lasso is an infinite run made of a prefix and a loop that repeats forever."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from random import Random
 

@@ -1,7 +1,5 @@
 """Strongly connected components (SCCs) of a subgraph."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import numpy as np

@@ -6,8 +6,6 @@ it leads to a terminal copy of the state, which makes the choice final. For CTL 
 reachability.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import numpy as np

@@ -1,7 +1,5 @@
 """The truth values of atoms on a state graph, and of non-temporal formulas in its states and steps."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ A step beyond a bound leads to a sink state in which every atom takes the value 
 therefore refute the formula only before the horizon, or by staying within the bounds forever.
 """
 
-from __future__ import annotations
-
 from conclave.language.formula import Atom, Eventually, Formula, Implies, LeadsTo, Not, StepAtom, Until
 from conclave.runs.horizon import HORIZON, at_horizon
 

@@ -13,8 +13,6 @@ s3 is no candidate, since the very next attempt might succeed. s2 is a candidate
 two. The caller continues beyond the horizon to find out whether the algorithm merely needs wider bounds.
 """
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Extracts the progress obligations of a temporal formula: goals that a run must reach to satisfy it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from conclave.language.formula import (

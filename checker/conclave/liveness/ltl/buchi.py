@@ -9,8 +9,6 @@ are from R. Gerth, D. Peled, M. Vardi, P. Wolper, *Simple on-the-fly automatic v
 PSTV 1995.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import reduce

@@ -1,7 +1,5 @@
 """Recognizes common LTL formulas that need no automaton: a violation is a path to a trigger, then a fair SCC."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Turns fair SCCs into a short lasso, by heuristic choice of the SCC, the entry vertex and the prefix."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from itertools import pairwise

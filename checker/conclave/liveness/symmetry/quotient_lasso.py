@@ -4,8 +4,6 @@ The SCC is unfolded into pairs of a representative and a permutation. A fair loo
 permutation, so it is a loop of the model itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

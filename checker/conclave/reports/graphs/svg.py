@@ -1,7 +1,5 @@
 """Draws a small state graph as SVG, from top to bottom."""
 
-from __future__ import annotations
-
 from conclave.reports.graphs.layout import BoxSizes, EdgeRoute, layout_graph
 from conclave.reports.graphs.small_graph import MAX_DRAWN_STATES, GraphEdge, GraphVertex, SmallGraph, fold_graph
 from conclave.reports.markup import Markup, element, join, svg_image

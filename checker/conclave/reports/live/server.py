@@ -4,8 +4,6 @@ Any page open in the browser can send requests to local ports, so requests witho
 with a foreign ``Host`` or ``Origin``, which defeats DNS rebinding. No CORS header lets other pages read a response.
 """
 
-from __future__ import annotations
-
 import hmac
 import json
 import secrets

@@ -1,7 +1,5 @@
 """The request handlers of the interactive explorer: traces, enabled steps, searches and verdicts."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Mapping, Sequence
 from operator import methodcaller

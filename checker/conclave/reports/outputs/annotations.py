@@ -1,7 +1,5 @@
 """GitHub Actions annotations for a failing suite, each pointing to a line of the model."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest

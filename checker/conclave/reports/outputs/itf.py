@@ -8,8 +8,6 @@ itf-py parses any object with exactly the keys ``tag`` and ``value`` as a varian
 the value is a number. A third key makes it parse a record instead.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

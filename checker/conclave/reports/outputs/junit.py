@@ -3,8 +3,6 @@
 Each configuration has one test case per property and one for its sizes and rules. An expected violation passes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from xml.etree import ElementTree
 

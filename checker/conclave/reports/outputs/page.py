@@ -1,7 +1,5 @@
 """``--report FILE``: a self-contained HTML page with verdicts and diagrams."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

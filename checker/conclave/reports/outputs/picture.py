@@ -1,7 +1,5 @@
 """``--picture FILE``: the sequence diagram of the first counterexample, as an image."""
 
-from __future__ import annotations
-
 from conclave.reports.output import OutputFormat
 from conclave.runs.verdict import Run
 

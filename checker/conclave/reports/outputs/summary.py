@@ -1,7 +1,5 @@
 """``--summary FILE``: suite results in Markdown, for display next to a failed CI check."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -4,8 +4,6 @@ A row holds at most one box and one receive. If a message label needs the space 
 a dot. All sizes are in pixels.
 """
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field

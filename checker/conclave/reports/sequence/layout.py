@@ -1,7 +1,5 @@
 """Lays out a sequence diagram: lanes shrink to the available width, and rows grow until all labels fit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import accumulate, product

@@ -1,7 +1,5 @@
 """Renders the sequence diagram of a trace as SVG."""
 
-from __future__ import annotations
-
 import textwrap
 from dataclasses import dataclass
 from itertools import pairwise

@@ -4,8 +4,6 @@ Arrows cannot slant, so a message is drawn on the line where it arrives. It is p
 step, unless that is the previous step.
 """
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterator
 from itertools import zip_longest

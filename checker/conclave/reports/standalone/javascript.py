@@ -4,8 +4,6 @@ A queue is one number: its packed elements below a leading 1 bit or, if that exc
 interned queues (``Q`` in ``machine.js``). Values of more than 53 bits are rejected.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Sequence

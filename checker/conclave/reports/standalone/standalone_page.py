@@ -1,7 +1,5 @@
 """Assembles the standalone page from the live page's client and a script that answers its requests locally."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property

@@ -4,8 +4,6 @@ The search is level-synchronous: a level ends when every partition has expanded 
 received. Depths and counts therefore do not depend on the number of partitions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Protocol
 

@@ -4,8 +4,6 @@ If a worker is lost, the search restarts from the saved levels on the machines t
 levels as an ordinary checkpoint, which a single machine can also resume.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from contextlib import ExitStack, suppress

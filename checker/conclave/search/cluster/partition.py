@@ -1,7 +1,5 @@
 """One partition of a distributed search: the states of one worker, expanded between exchanges."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Runs the partitions of a search as Ray actors, one per processor, which exchange states directly."""
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

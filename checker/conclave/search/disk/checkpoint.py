@@ -5,8 +5,6 @@ synced, so the last complete checkpoint always exists. State files that no manif
 Unrelated files are never touched, and a directory that contains any cannot become a checkpoint.
 """
 
-from __future__ import annotations
-
 import fcntl
 import hashlib
 import json

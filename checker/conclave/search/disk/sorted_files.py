@@ -1,7 +1,5 @@
 """Sorted rows: the hash table that collects and sorts successors, a k-way merge of files, and duplicate detection."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack

@@ -1,7 +1,5 @@
 """Large arrays in lazily committed virtual memory, on huge pages if the system has them."""
 
-from __future__ import annotations
-
 import contextlib
 import ctypes
 import mmap

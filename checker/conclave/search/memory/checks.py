@@ -1,7 +1,5 @@
 """Python views of the structs with which kernels check any number of properties and record violations."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import numpy as np

@@ -4,8 +4,6 @@ The words of a state select its shard, and its root identifies it there. The ord
 the threads nor on the shape of the tree.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """A fork-join thread pool for kernels, which run without the GIL."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 

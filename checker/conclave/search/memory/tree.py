@@ -1,7 +1,5 @@
 """Allocates and grows the dictionaries of a compression tree. See ``kernels_tree.py`` for the method."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import replace
 

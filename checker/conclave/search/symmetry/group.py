@@ -1,7 +1,5 @@
 """Finds the symmetry group of a model's nodes, from generators that are proved to be symmetries."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

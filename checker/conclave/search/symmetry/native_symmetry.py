@@ -1,7 +1,5 @@
 """Compiles a symmetry group to native code that permutes and canonicalizes states."""
 
-from __future__ import annotations
-
 import ctypes
 from collections.abc import Sequence
 from hashlib import blake2b

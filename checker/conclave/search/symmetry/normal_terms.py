@@ -4,8 +4,6 @@ Masks are split into bits, renamed nodes become table lookups, nested tables are
 sorted. The normal form is incomplete: distinct terms may still be equivalent.
 """
 
-from __future__ import annotations
-
 import builtins
 from collections.abc import Callable, Mapping, Sequence
 from operator import attrgetter

@@ -4,8 +4,6 @@ Declarations determine which values are nodes: those declared with the very same
 guess and need not be right, since ``proof.py`` decides whether the result is a symmetry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import lru_cache, partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Checks that a permutation commutes with the steps, by matching step-then-permute with permute-then-step."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field

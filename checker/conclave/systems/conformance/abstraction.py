@@ -1,7 +1,5 @@
 """Maps values of an implementation to values of the model: enums by name, records by field."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import fields, is_dataclass
 from enum import Enum

@@ -1,7 +1,5 @@
 """Calls the methods of the system under test, and awaits coroutines under a time limit."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """The message of a failed conformance test: the difference, the run to it, and a test that reproduces it."""
 
-from __future__ import annotations
-
 import json
 import textwrap
 

@@ -1,7 +1,5 @@
 """Runs given in a test: the names of the steps, and the values that select an initial state."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import islice
 from typing import Any

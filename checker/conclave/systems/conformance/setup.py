@@ -1,7 +1,5 @@
 """A model, with its state graph expanded on demand, paired with the factory of the system that should conform to it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """Excuses unexplained lines if the logs do not cover the same period."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Any

@@ -1,7 +1,5 @@
 """Lists failed elections: the candidate, its attempts and votes, and who refused. One log is enough."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

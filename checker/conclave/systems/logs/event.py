@@ -1,7 +1,5 @@
 """Events: the atomic steps of a node as its log records them, independent of the log format."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import Enum

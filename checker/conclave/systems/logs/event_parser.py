@@ -1,7 +1,5 @@
 """Base classes of the parsers that turn one member's log entries into events."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, TypeVar
 

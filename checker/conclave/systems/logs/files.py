@@ -1,7 +1,5 @@
 """Reads log files: detects their format, their direction, and the election group that they concern."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import pairwise, product

@@ -3,8 +3,6 @@
 They change no variable of the algorithm. A node whose log has ended may also have crashed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial

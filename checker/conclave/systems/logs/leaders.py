@@ -1,7 +1,5 @@
 """The table of leaders: who led when, how long there was no leader, and why each election began."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise

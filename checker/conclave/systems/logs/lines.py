@@ -3,8 +3,6 @@
 Most lines do not concern elections, so files are read in blocks, and only lines with a keyword are decoded.
 """
 
-from __future__ import annotations
-
 import gzip
 import re
 from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE, getincrementaldecoder

@@ -1,7 +1,5 @@
 """Finds the members of a cluster: who wrote each entry, and which members the lines only name or imply."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ A breach quotes the lines that prove it. That a member did *not* act is conclude
 Only the rule about locks compares the clocks of different members.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import Counter
 from collections.abc import Iterator, Sequence

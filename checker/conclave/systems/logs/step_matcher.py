@@ -1,7 +1,5 @@
 """Finds the steps of a model that match a logged event in a given state, or the reason why none does."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from itertools import chain

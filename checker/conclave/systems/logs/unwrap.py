@@ -4,8 +4,6 @@ journald, syslog, Docker, Kubernetes and others add a prefix to each line or wra
 that of the innermost JSON object that has one, or else the whole text. Formats thus never deal with wrappers.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Matches logged values against values of a model. Logs refer to nodes and enum members by name."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import Enum

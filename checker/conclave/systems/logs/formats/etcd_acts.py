@@ -1,7 +1,5 @@
 """Extracts acts from the logs of etcd."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence

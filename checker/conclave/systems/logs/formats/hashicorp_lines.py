@@ -1,7 +1,5 @@
 """Parses the text and JSON lines of ``hashicorp/raft``, the library that Consul and Nomad use."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any

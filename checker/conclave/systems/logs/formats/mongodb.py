@@ -5,8 +5,6 @@ even if they hear from a primary. All members exchange heartbeats, which are log
 new primary.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Any

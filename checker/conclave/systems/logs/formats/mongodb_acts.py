@@ -3,8 +3,6 @@
 A member logs its vote late, and stores its term only with a vote or a write.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence

@@ -1,7 +1,5 @@
 """Parses MongoDB's JSON lines by their ``id``, and resolves member numbers to addresses."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

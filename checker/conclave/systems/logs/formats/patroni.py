@@ -4,8 +4,6 @@ A member logs a line in every loop. Neither the expiry of the lock nor its relea
 falls silent, or next follows another member, its agent is assumed to have stopped after its last line.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections.abc import Iterator, Mapping, Sequence

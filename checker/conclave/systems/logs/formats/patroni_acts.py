@@ -1,7 +1,5 @@
 """Extracts acts from the logs of Patroni, which has a lock instead of votes and terms."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence

@@ -3,8 +3,6 @@
 A candidate requests votes in the latest epoch that it knows, which may be later than that of its candidacy.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence

@@ -1,7 +1,5 @@
 """The generic log format: one JSON object per step, with ``node`` and whatever else is known about the step."""
 
-from __future__ import annotations
-
 import re
 from datetime import datetime
 from typing import Any

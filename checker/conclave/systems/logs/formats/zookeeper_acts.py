@@ -4,8 +4,6 @@ Rounds restart with a server, and two servers may be LEADING in one round. The t
 leader starts once a quorum follows it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
