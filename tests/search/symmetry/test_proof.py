@@ -102,6 +102,7 @@ def test_all_observables_of_an_instance_are_compared() -> None:
         "later_predicates",
         "executions",
         "terms",
+        "reduction",  # its image under a symmetry is a sound reduction, too: see confluence/conditions.py
         "_variable_cells",
     }
     asked = {"cells", "constants", "instances", "predicates", "start"}
