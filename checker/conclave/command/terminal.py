@@ -16,6 +16,7 @@ _REWORDINGS = {
     r"every step keeps the set of all (.+?) reachable states, in a diagram of [\d\s]+ nodes": (
         r"inductive invariant: the \1 reachable states"
     ),
+    r"half of a node hangs in a run while its other half goes on": "one thread of a node hangs in a run",
 }
 """Texts that ``--json`` keeps as released, since programs may match them, and their wording for people."""
 

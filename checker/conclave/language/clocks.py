@@ -66,7 +66,7 @@ class Clocks(Crashes):
     __has_hangs__ = added("hangs", "hung", "hangs_left", "is_hung", "hang", "stop_hanging", keyword="may_hang")
     __has_drifted__ = added("drifted")
 
-    hangs = Param(0, "times one thread of a node hangs in a run", least=0, unlimited=True)
+    hangs = Param(0, "times half of a node hangs in a run while its other half goes on", least=0, unlimited=True)
     pauses = Param(0, "times a node is paused in a run while time passes", least=0, unlimited=True)
     drift = Param(0, "ticks that the clocks of all nodes together gain or lose in a run", least=0, unlimited=True)
 
