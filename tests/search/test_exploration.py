@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import gc
 import time
 from pathlib import Path
 
 import pytest
 
+from conclave.actors.sandbox import without_collector
 from conclave.base.errors import UsageError
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
@@ -112,8 +114,9 @@ def test_an_interrupt_is_unknown_and_reports_progress() -> None:
     identities = tuple(3 * i % 14 + 1 for i in range(14))
 
     def interrupt(progress: Progress) -> None:
-        assert progress.states > 0
-        raise KeyboardInterrupt
+        if not progress.activity:  # on a busy machine, the compiler reports too
+            assert progress.states > 0
+            raise KeyboardInterrupt
 
     model = ChangRoberts(n=14, identities=identities)
     run = exploration_result(
@@ -149,3 +152,15 @@ def test_the_cost_of_many_properties(tmp_path: Path) -> None:
     assert time.process_time() - begun < 30
     assert exploration.is_complete
     assert sum(number >= 0 for number in exploration.search.first_violation) == 750
+
+
+def test_searches_that_are_garbage_do_not_use_up_the_address_space() -> None:
+    request, capacities = Request(ChangRoberts(n=2), memory=64 << 30, threads=1), set()
+    with without_collector():
+        for _ in range(50):  # each reserves several terabytes
+            cycle: list = [explore(request).search]
+            cycle.append(cycle)
+            capacities.add(cycle[0].max_rounds)
+    del cycle
+    gc.collect()
+    assert len(capacities) == 1

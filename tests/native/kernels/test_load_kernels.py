@@ -116,7 +116,7 @@ def test_a_search_does_not_need_numba() -> None:
     code = (
         "import sys, numpy as np\n"
         "from conclave.search.memory.memory_search import MemorySearch\n"
-        "from conclave.search.memory.checks import SearchProblem\n"
+        "from conclave.search.memory.search_problem import SearchProblem\n"
         "from conclave.compiler.compile import compile_model\n"
         "from conclave.native.compiled import compile_native\n"
         "from models.chang_roberts import ChangRoberts\n"

@@ -2,6 +2,7 @@
 
 import contextlib
 import ctypes
+import gc
 import mmap
 import sys
 from collections.abc import Sequence
@@ -37,7 +38,11 @@ def reserve(length: int, dtype: DTypeLike, huge: bool = True, dense: bool = Fals
     mapped = size if size < HUGE_PAGE else -(-size // HUGE_PAGE) * HUGE_PAGE  # whole huge pages are aligned
     flags = mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS | _NORESERVE
     try:
-        memory = mmap.mmap(-1, mapped, flags=flags)
+        try:
+            memory = mmap.mmap(-1, mapped, flags=flags)
+        except OSError:
+            gc.collect()  # a finished search that a traceback holds in a cycle keeps terabytes of address space
+            memory = mmap.mmap(-1, mapped, flags=flags)
     except (OSError, ValueError, OverflowError) as error:
         raise MemoryError(f"no address space for {size} bytes") from error
     huge_until = size // HUGE_PAGE * HUGE_PAGE
