@@ -82,7 +82,7 @@ def compare_actors(seed: int) -> bool:
     return reduced.figures.states < truth.figures.states
 
 
-@pytest.mark.filterwarnings("ignore::conclave.ConclaveWarning")
+@pytest.mark.filterwarnings("ignore:no node leads", "ignore:the model has only one state")
 @pytest.mark.parametrize("first", [0, *map(large, range(5, 100, 5))])
 def test_random_actors(first: int) -> None:
     are_reduced = [compare_actors(seed) for seed in range(first, first + 5)]

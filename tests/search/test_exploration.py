@@ -157,7 +157,7 @@ def test_the_cost_of_many_properties(tmp_path: Path) -> None:
 def test_searches_that_are_garbage_do_not_use_up_the_address_space() -> None:
     request, capacities = Request(ChangRoberts(n=2), memory=64 << 30, threads=1), set()
     with without_collector():
-        for _ in range(50):  # each reserves several terabytes
+        for _ in range(120):  # each reserves more than a terabyte
             cycle: list = [explore(request).search]
             cycle.append(cycle)
             capacities.add(cycle[0].max_rounds)
