@@ -169,6 +169,10 @@ def _tlc_jar() -> str:
 PEERS: tuple[Checker, ...] = (Spin(reduces=False), Spin(reduces=True), Rumur(), Tlc())
 
 
+_REDUCED = ["--engine", "por", "--reduced-only", "--property", "no model error"]
+"""Asking for model errors keeps the search going after a violation. Whether a link gets full stays unknown."""
+
+
 class Conclave:
     """The Conclave of a Python interpreter, run as a subprocess. If it ``reduces``, the engine is ``por``."""
 
@@ -193,12 +197,13 @@ class Conclave:
 
     def check(self, benchmark: Benchmark, directory: Path) -> Measurement:
         """Measure Conclave. No peer uses symmetry reduction, so the counts differ if it removes states."""
-        choice = ["--engine", "por"] if self.reduces else ["--exhaustive"]
+        choice = _REDUCED if self.reduces else ["--exhaustive"]
         report, process = self.invoke([*benchmark.conclave, *choice], directory)
         wrong = (
             ("violated", "unknown") if benchmark.is_temporal else ("unknown",)
         )  # Ring with a restart has two leaders
-        if any(verdict["verdict"] in wrong for verdict in report["properties"].values()):
+        verdicts = [v for name, v in report["properties"].items() if not (self.reduces and name == "no model error")]
+        if not report["complete"] or any(verdict["verdict"] in wrong for verdict in verdicts):
             raise Failed(f"{self.name} does not find that all holds:\n{process.text[:2000]}")
         if self.reduces:
             return _total_cost(report["states"], [process])

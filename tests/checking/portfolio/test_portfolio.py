@@ -15,6 +15,7 @@ from conclave.base.deadline import Cause, Deadline
 from conclave.checking.engines import auto
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.portfolio import scheduler, worker
+from conclave.checking.portfolio.worker import PortfolioWorker
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts import graph_analysis
 from conclave.command.as_json import run_as_dict
@@ -205,3 +206,14 @@ def test_an_unfinished_search_keeps_its_counts_if_the_alarm_follows(engine, monk
     run = run_engine(replace(request([]), deadline=deadline, on_progress=end_the_time), engine)
     assert run.figures.states > 0 and "in the frontier" in run.verdict("in range").reason
     assert run.verdict("ends").cause is Cause.TIME
+
+
+def test_a_model_in_a_package_that_is_not_on_the_path_reaches_a_worker(tmp_path) -> None:
+    package = tmp_path / "protocols_elsewhere"
+    package.mkdir()
+    (package / "__init__.py").touch()
+    (package / "ring.py").write_text("from conclave.models.ring import Ring\nclass Mine(Ring): ...\n")
+    received, request = [], Request(find_model(str(package / "ring.py"))(n=3), properties=["uniqueness"])
+    worker = PortfolioWorker(request, "por", 4 << 30, received.append)
+    worker._thread.join()
+    assert [(verdict.property, verdict.outcome) for verdict in received] == [("uniqueness", Outcome.HOLDS)]

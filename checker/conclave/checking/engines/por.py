@@ -26,7 +26,7 @@ class PartialOrderEngine(Engine):
     options = (NO_SYMMETRY, REDUCED_ONLY)
     role = (
         PortfolioRole(
-            trial_seconds=6,
+            trial_seconds=18,
             memory_share=0.25,
             start_seconds=1.5,
             max_idle_seconds=60,

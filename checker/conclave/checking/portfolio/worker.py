@@ -12,6 +12,8 @@ import threading
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from importlib import import_module
+from operator import attrgetter
 from pathlib import Path
 from typing import cast
 
@@ -94,7 +96,7 @@ def decode(message: WorkerVerdict, model: Model) -> Verdict | None:
 class WorkerJob:
     """The part of a request that is sent to the worker process.
 
-    model: the pickled class, parameters and options. Unpickling needs ``sys_path`` and the loaded ``sources``.
+    model: the class's name, parameters and options, pickled. That needs ``sys_path`` and the loaded ``sources``.
     sources: the model's files; see ``loaded_from``.
     """
 
@@ -111,14 +113,20 @@ class WorkerJob:
 def make_job(request: Request, engine: str, memory: int) -> WorkerJob | None:
     """Return the job for a request, or None if another process could not load the model."""
     model_class = type(request.model)
-    if model_class.__module__ == "__main__":
-        return None
+    name = model_class.__module__, model_class.__qualname__
     try:
-        model = pickle.dumps((model_class, request.model.parameters, dict(request.options)))
-    except (pickle.PicklingError, AttributeError):  # a local class, or one that has been redefined
+        if name[0] == "__main__" or _class_named(*name) is not model_class:  # it has been redefined
+            return None
+        model = pickle.dumps((name, request.model.parameters, dict(request.options)))
+    except (pickle.PicklingError, AttributeError, ImportError):  # a local class
         return None
     properties, seconds = tuple(request.properties), request.deadline.remaining
     return WorkerJob(model, sys.path, loaded_from(model_class), engine, request.name, properties, memory, seconds)
+
+
+def _class_named(module: str, qualified_name: str) -> type[Model]:
+    """Find a class. Pickle would import its package, which fails for a file that was loaded by its path."""
+    return cast("type[Model]", attrgetter(qualified_name)(sys.modules.get(module) or import_module(module)))
 
 
 class WorkerProcess:
@@ -133,7 +141,8 @@ class WorkerProcess:
         sys.path[:] = job.sys_path  # the model's module may be in the working directory
         if job.sources:
             models_in_file(next(iter(job.sources)))
-        model_class, parameters, options = pickle.loads(job.model)
+        name, parameters, options = pickle.loads(job.model)
+        model_class = _class_named(*name)
         if loaded_from(model_class) != job.sources:  # the source was edited in the meantime
             return
         has_same_source = bool(job.sources) or model_class.__module__.startswith("conclave.")
