@@ -36,9 +36,8 @@ TABLES = {
         for configuration in (
             "franklin n=6",
             "lamport n=4",
-            "benchmarks/drafts/kraft.py n=3 crashes=1",
-            "benchmarks/drafts/vr.py n=4 crashes=1 wrong_suspicions=1",
             "benchmarks/drafts/echo.py n=5",
+            "benchmarks/drafts/vr.py n=4 crashes=1 wrong_suspicions=1",
             "bully n=4",
         )
         for engine in ("explorer", "por")

@@ -63,6 +63,14 @@ def measure(arguments: Sequence[str], others: Sequence[Sequence[str]] = OTHERS) 
     return Row(arguments, best if best == math.inf else seconds_to_decide(arguments, 3 * MAX_SECONDS), plain, best)
 
 
+def guarded_row(arguments: Sequence[str]) -> Row:
+    """Measure up to three times: a slow default is slow each time, and a busy machine is not."""
+    row = measure(arguments, others=())
+    for _ in range(2):
+        row = measure(arguments, others=()) if row.excess > GUARD_SLACK else row
+    return row
+
+
 def rows_of(model: str) -> Iterator[Row]:
     for faults in ((), ("crashes=1",)):
         for n in range(3, 10):
@@ -79,7 +87,7 @@ def main() -> int:
     parser.add_argument("--guard", action="store_true", help="two fixed rows; fail if the default is too slow")
     args = parser.parse_args()
     if args.guard:
-        rows = [measure(arguments, others=()) for arguments in GUARDED]
+        rows = list(map(guarded_row, GUARDED))
     else:
         rows = [row for model in args.models or [*shipped_models(), *map(str, DRAFTS)] for row in rows_of(model)]
     print(f"{page.machine()}\n\n{page.head('`conclave run`', 'default', 'plain explorer', 'best', 'of the target')}")
