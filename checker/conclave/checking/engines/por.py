@@ -45,7 +45,8 @@ class PartialOrderEngine(Engine):
         require_bdd_library()
         from conclave.checking.verdicts.reduced import ReducedCheck
 
-        reduced = ReducedCheck(request, not request.option(NO_SYMMETRY), request.option(REDUCED_ONLY)).check()
+        reduced_check = ReducedCheck(request, not request.option(NO_SYMMETRY), request.option(REDUCED_ONLY))
+        reduced = reduced_check.check()
         left = [verdict for verdict in reduced.verdicts if verdict.cause is Cause.UNSUPPORTED]
         has_error = any(verdict.outcome is Outcome.MODEL_ERROR for verdict in reduced.verdicts)
         if not left or has_error or reduced.interrupted or request.option(REDUCED_ONLY):
@@ -54,7 +55,7 @@ class PartialOrderEngine(Engine):
         request, explorer = replace(request, options=options), engines()[EXPLORER]
         if reduced.figures is None:
             result = explorer.check(request)
-            return replace(result, notes=(*result.notes, f"all states were searched: {left[0].reason.split(';')[0]}"))
+            return replace(result, notes=(*result.notes, f"all states were searched: {reduced_check.obstacle}"))
         names = [verdict.property for verdict in left]
         is_optional = names == [NO_MODEL_ERROR.name] and not request.properties
         limit = _CAPACITY_STATES if is_optional else None

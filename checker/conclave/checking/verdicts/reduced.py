@@ -60,6 +60,8 @@ class ReducedCheck:
         self._states = [prop for prop in request.selection.states if prop.is_plain or not self._has_open_links]
         self._hides_full_link = False
         self._reported: set[str] = set()
+        self.obstacle: str | None = None
+        """Why there is no reduction, if ``check`` has found none."""
 
     def check(self) -> Run:
         request, chosen = self._request, self._request.selection
@@ -73,10 +75,10 @@ class ReducedCheck:
                 for_graph=bool(chosen.temporal),
                 transform=self._with_reduction,
             )
-        except Unsupported as problem:
-            return all_unknown(request, POR, left_to_explorer(f"there is no reduction, since {problem}"))
-        except MemoryError:
-            return all_unknown(request, POR, left_to_explorer("there is no reduction, since its proof grows too large"))
+        except (Unsupported, MemoryError) as problem:
+            why = "its proof grows too large" if isinstance(problem, MemoryError) else problem
+            self.obstacle = f"there is no reduction, since {why}"
+            return all_unknown(request, POR, left_to_explorer(self.obstacle))
         except GaveUp as problem:
             return compilation_stopped(request, POR, problem)
         exploration.request = replace(request, on_progress=None) if self._is_alone else request
