@@ -194,10 +194,9 @@ def conformance(
     __tracebackhide__ = True
     from conclave.base.errors import ConclaveError
     from conclave.checking.sizes.sizing import fit_sizes_with_caveat
-    from conclave.systems.conformance.conform import conform
+    from conclave.systems.conformance.conform import conform, run_script
     from conclave.systems.conformance.failure_text import failure_text
     from conclave.systems.conformance.lockstep import Difference
-    from conclave.systems.conformance.scripted_runs import run_script
     from conclave.systems.conformance.setup import ConformanceSetup
 
     try:

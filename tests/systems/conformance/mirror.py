@@ -9,7 +9,7 @@ from conclave.language.steps import Step
 from conclave.language.types import MapType
 from conclave.language.values import to_view
 from conclave.runs.interpreter import Interpreter
-from conclave.systems.conformance.scripted_runs import plain_python
+from conclave.systems.conformance.abstraction import plain_python
 
 
 class Mirror:

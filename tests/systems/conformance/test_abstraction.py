@@ -23,8 +23,7 @@ from conclave.language.types import (
     SetType,
     Type,
 )
-from conclave.systems.conformance.abstraction import TypeMismatch, to_model_value
-from conclave.systems.conformance.scripted_runs import plain_python
+from conclave.systems.conformance.abstraction import TypeMismatch, plain_python, to_model_value
 from tests.random_cases import cases
 
 

@@ -1,4 +1,4 @@
-"""Maps values of an implementation to values of the model: enums by name, records by field."""
+"""Maps values of an implementation to values of the model, and back: enums by name, records by field."""
 
 from collections.abc import Mapping
 from dataclasses import fields, is_dataclass
@@ -25,12 +25,18 @@ def to_model_value(value_type: Type, value: Any, default: Plain = UNKNOWN) -> Pl
     Record fields and map keys that ``value`` omits are taken from ``default``, the model's own value.
     """
     if isinstance(value, View):
-        return _from_view(value_type, value)
+        try:
+            return to_plain(value_type, value)
+        except ModelFault as error:
+            raise TypeMismatch(str(error)) from None
     if isinstance(value_type, types.OptionalType):
         default = UNKNOWN if default is None else default
         return None if value is None else to_model_value(value_type.element_type, value, default)
     if isinstance(value_type, types.EnumType):
-        return _enum_member(value_type, value)
+        name = value.name if isinstance(value, Enum) else value
+        if not isinstance(name, str) or name not in value_type.element_type.__members__:
+            raise _mismatch(value_type, value)
+        return value_type.element_type[name]
     if isinstance(value_type, UnionType):
         return _variant(value_type, value, default)
     if isinstance(value_type, types.RecordType):
@@ -49,18 +55,12 @@ def to_model_value(value_type: Type, value: Any, default: Plain = UNKNOWN) -> Pl
     return value_type.canonical(elements) if isinstance(value_type, types.BagType) else tuple(elements)
 
 
-def _from_view(value_type: Type, value: View) -> Plain:
+def denotes(value_type: Type, value: Any, expected: Plain) -> bool:
+    """Return whether an implementation's ``value`` is ``expected``, as far as it has its parts."""
     try:
-        return to_plain(value_type, value)
-    except ModelFault as error:
-        raise TypeMismatch(str(error)) from None
-
-
-def _enum_member(value_type: types.EnumType, value: Any) -> Plain:
-    name = value.name if isinstance(value, Enum) else value
-    if not isinstance(name, str) or name not in value_type.element_type.__members__:
-        raise _mismatch(value_type, value)
-    return value_type.element_type[name]
+        return bool(to_model_value(value_type, value, expected) == expected)
+    except TypeMismatch:
+        return False
 
 
 def _variant(value_type: UnionType, value: Any, default: Plain) -> Plain:
@@ -106,8 +106,7 @@ def _fields(value_type: Type, value: Any) -> Mapping[str, Any]:
     if is_dataclass(value) and not isinstance(value, type):
         return {field.name: getattr(value, field.name) for field in fields(value)}
     if hasattr(value, "_asdict"):
-        named: Mapping[str, Any] = value._asdict()
-        return named
+        return dict(value._asdict())
     is_tuple_type = isinstance(value_type, ClassType) and value_type.cls is tuple
     names = value_type.names if isinstance(value_type, ClassType) else ()
     if is_tuple_type and isinstance(value, tuple | list) and len(value) == len(names):
@@ -132,3 +131,18 @@ def _elements(value_type: Type, value: Any) -> list[Any]:
 
 def _mismatch(value_type: Type, value: Any) -> TypeMismatch:
     return TypeMismatch(f"{value!r} is no value of {value_type}")
+
+
+def plain_python(value_type: Type, value: Plain) -> Any:
+    """Convert a value to built-in types: enums by name, records by field."""
+    if value is None:
+        return None
+    if isinstance(value_type, types.OptionalType):
+        return plain_python(value_type.element_type, value)
+    if isinstance(value_type, types.EnumType):
+        return value.name
+    if isinstance(value_type, types.RecordType):
+        return {name: plain_python(part, item) for (name, part), item in zip(value_type.fields, value, strict=True)}
+    if isinstance(value_type, types.MapType | types.FifoType | types.BagType | types.SetType):
+        return [plain_python(value_type.element_type, item) for item in value]
+    return value

@@ -1,17 +1,19 @@
-"""Conformance testing: runs that cover every transition of the model, then random runs."""
+"""Conformance testing: runs that cover every transition of the model and then random runs, or one given run."""
 
 from __future__ import annotations
 
 from collections import Counter, deque
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from importlib.util import find_spec
 from typing import Any
 
 from conclave.base.errors import UsageError
+from conclave.language.model import did_you_mean
 from conclave.language.parameter_text import title_of
 from conclave.language.steps import Step
 from conclave.runs.scope_text import belongs_to_environment
+from conclave.systems.conformance.abstraction import denotes
 from conclave.systems.conformance.lockstep import Difference, start_lockstep
 from conclave.systems.conformance.setup import ConformanceSetup, GraphEdge, PackedState
 
@@ -42,8 +44,8 @@ class Conformance:
 
 def conform(setup: ConformanceSetup, name: str, steps: int, runs: int) -> Conformance | Difference:
     """Test a system against the model called ``name``. Return the coverage, or a shrunk failing run."""
-    if runs:
-        require_hypothesis()
+    if runs and find_spec("hypothesis") is None:
+        raise UsageError("random runs take Hypothesis: pip install hypothesis. Or have none: runs=0")
     model, title = setup.model, title_of(name, setup.model)
     cover = TransitionCover(setup, steps)
     cover.explore()
@@ -53,7 +55,7 @@ def conform(setup: ConformanceSetup, name: str, steps: int, runs: int) -> Confor
     if not setup.compared:
         raise UsageError("view returns nothing about any node: return variables of the model by name")
     never = tuple(rule.name for rule in model.rules if not (cover.taken[rule.name] or belongs_to_environment(rule)))
-    return Conformance(title, cover.states, sum(cover.taken.values()), cover.is_complete, runs, never)
+    return Conformance(title, len(cover.uncovered), sum(cover.taken.values()), cover.is_complete, runs, never)
 
 
 def shrink(setup: ConformanceSetup, difference: Difference) -> Difference:
@@ -99,7 +101,7 @@ class TransitionCover:
         self.taken: Counter[str] = Counter()
         """Number of covered transitions per rule."""
         self.is_complete = False
-        self._uncovered: dict[PackedState, list[GraphEdge]] = {}
+        self.uncovered: dict[PackedState, list[GraphEdge]] = {}
         self._parents: dict[PackedState, tuple[PackedState, GraphEdge] | None] = dict.fromkeys(setup.graph.initial)
 
     def explore(self) -> None:
@@ -120,22 +122,21 @@ class TransitionCover:
                 self._run_from(state)
         self.is_complete = self.difference is None
 
-    @property
-    def states(self) -> int:
-        return len(self._uncovered)
-
     def _should_stop(self, depth: int) -> bool:
         difference = self.difference
         is_enough = difference is not None and (difference.is_timeout or depth >= len(difference.path) - 1)
         return is_enough or self.setup.steps >= self._step_limit
 
     def _uncovered_at(self, state: PackedState) -> list[GraphEdge]:
-        if state not in self._uncovered:
-            self._uncovered[state] = list(self.setup.graph.edges_from(state))
-        return self._uncovered[state]
+        if state not in self.uncovered:
+            self.uncovered[state] = list(self.setup.graph.edges_from(state))
+        return self.uncovered[state]
 
     def _run_from(self, state: PackedState) -> None:
-        start, path = self.shortest_path(state)
+        start, path = state, list[GraphEdge]()
+        while (parent := self._parents[start]) is not None:
+            start, edge = parent
+            path.insert(0, edge)
         try:
             with start_lockstep(self.setup, start) as run:
                 for edge in path:
@@ -148,19 +149,7 @@ class TransitionCover:
         except Difference as difference:
             self.difference, self._step_limit = difference, self.setup.steps + self._max_steps
             if len(difference.path) <= len(path):  # the system fails before it reaches this state
-                self._uncovered[state] = []
-
-    def shortest_path(self, state: PackedState) -> tuple[PackedState, list[GraphEdge]]:
-        path: list[GraphEdge] = []
-        while (parent := self._parents[state]) is not None:
-            state, edge = parent
-            path.append(edge)
-        return state, path[::-1]
-
-
-def require_hypothesis() -> None:
-    if find_spec("hypothesis") is None:
-        raise UsageError("random runs take Hypothesis: pip install hypothesis. Or have none: runs=0")
+                self.uncovered[state] = []
 
 
 def check_random_runs(setup: ConformanceSetup, runs: int, title: str) -> Difference | None:
@@ -201,3 +190,33 @@ def check_random_runs(setup: ConformanceSetup, runs: int, title: str) -> Differe
     except Flaky:
         return differences[0]
     return None
+
+
+def run_script(setup: ConformanceSetup, start: Mapping[str, Any], run: Sequence[str]) -> Difference | None:
+    """Run the named steps and return the first difference. Raise ``UsageError`` if the model has no such run."""
+    try:
+        with start_lockstep(setup, _find_initial_state(setup, start)) as lockstep:
+            for number, name in enumerate(run, start=1):
+                enabled = setup.graph.edges_from(lockstep.packed)
+                edges = {str(setup.denormalize(lockstep.state, edge.step)): edge for edge in enabled}
+                if name not in edges:
+                    raise UsageError(
+                        f"step {number} of the run, {name}, is not possible{did_you_mean(name, edges)}\n"
+                        f"    possible there: {', '.join(edges) or 'nothing'}"
+                    )
+                lockstep.take(edges[name])
+    except Difference as difference:
+        return difference
+    return None
+
+
+def _find_initial_state(setup: ConformanceSetup, start: Mapping[str, Any]) -> PackedState:
+    names = list(setup.model.variables)
+    for name in start:
+        if name not in names:
+            raise UsageError(f"start names {name}, which is no variable of the model{did_you_mean(name, names)}")
+    for packed in setup.graph.initial:
+        state = setup.graph.state(packed)
+        if all(denotes(setup.model.variables[name], value, state[names.index(name)]) for name, value in start.items()):
+            return packed
+    raise UsageError(f"the model does not start with {dict(start)}")

@@ -2,14 +2,15 @@
 
 import json
 import textwrap
+from itertools import islice
 
 from conclave.base.numerals import plural
 from conclave.language.parameter_text import shown_parameters, title_of
 from conclave.reports.sequence.text import diagram_text
 from conclave.runs.trace_text import initial_lines
+from conclave.systems.conformance.abstraction import plain_python
 from conclave.systems.conformance.conform import replay_steps
 from conclave.systems.conformance.lockstep import Difference
-from conclave.systems.conformance.scripted_runs import initial_choices
 from conclave.systems.conformance.setup import ConformanceSetup
 
 WIDTH = 100
@@ -21,15 +22,12 @@ def failure_text(setup: ConformanceSetup, difference: Difference, name: str, is_
     count = len(trace)
     position = f"after {plural(count, 'step')}" if count else "before any step"
     lines = [f"the system is not as {title}, {position}:", textwrap.indent(difference.description, "  ")]
-    lines += ["", diagram_text(trace, WIDTH) if count else _format_initial_state(difference), ""]
+    picture = diagram_text(trace, WIDTH) if count else "\n".join(map("  ".join, initial_lines(trace)))
+    lines += ["", picture, ""]
     if not difference.is_timeout and replay_steps(setup, difference.start, difference.path) is None:
         lines += ["The same run showed no difference once more: the system does not always do the same.", ""]
     test = _regression_test(setup, difference, name if is_class else _quoted(name))
     return "\n".join([*lines, "This test takes the same run:", "", textwrap.indent(test, "    ")])
-
-
-def _format_initial_state(difference: Difference) -> str:
-    return "\n".join(f"{name}  {value}" for name, value in initial_lines(difference.trace))
 
 
 def _regression_test(setup: ConformanceSetup, difference: Difference, model: str) -> str:
@@ -39,7 +37,12 @@ def _regression_test(setup: ConformanceSetup, difference: Difference, model: str
     arguments += [f"{name}={value if value.isdigit() else _quoted(value)}" for name, value in parameters]
     steps = "".join(f"\n        {_quoted(name)}," for name in difference.trace.names)
     lines = [f"    run = [{steps}\n    ]" if steps else "    run: list[str] = []"]
-    start = initial_choices(difference.trace.model, difference.trace.initial)
+    bound = difference.trace.model
+    start = {
+        name: plain_python(value_type, value)
+        for (name, value_type), value in zip(bound.variables.items(), difference.trace.initial, strict=True)
+        if name not in bound.networks and len(list(islice(bound.initial_values[name], 2))) > 1
+    }
     if start:
         lines.append("    start = " + repr(start).replace("'", '"'))  # names have no quotes
     arguments += ["run=run", "start=start"] if start else ["run=run"]

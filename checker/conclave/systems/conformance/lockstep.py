@@ -20,9 +20,9 @@ from conclave.runs.interpreter import Message, StepOutcome
 from conclave.runs.replay import trace_step
 from conclave.runs.scope_text import belongs_to_environment
 from conclave.runs.trace import Trace
-from conclave.systems.conformance.abstraction import TypeMismatch, to_model_value
+from conclave.systems.conformance.abstraction import TypeMismatch, denotes, to_model_value
 from conclave.systems.conformance.driver import CallTimeout, SystemDriver
-from conclave.systems.conformance.setup import ConformanceSetup, GraphEdge, PackedState
+from conclave.systems.conformance.setup import ConformanceSetup, GraphEdge, PackedState, VariableSlot
 
 Link = tuple[str, Plain, Plain]
 """Network, source and target."""
@@ -66,7 +66,6 @@ class Lockstep:
         self._messages = MessageTracker(setup.concrete)
         setup.visible.load(self.state)
         self.driver = SystemDriver(setup.start, setup.visible, self._messages.send)
-        self._views = ViewChecker(setup, self.driver)
 
     def take(self, edge: GraphEdge) -> None:
         """Take a step in both. Raise ``Difference`` if the system then differs from the model."""
@@ -103,9 +102,9 @@ class Lockstep:
 
     def compare(self, sent: Iterable[Message], before: State) -> None:
         self.setup.visible.load(self.state)
-        problems = [*self._messages.differences(sent, before), *self._views.differences(self.state)]
+        problems = [*self._messages.differences(sent, before), *self._view_differences()]
         problems = self._messages.with_late_messages(problems, self.state)
-        problems = problems or [*self._views.wanted_step_differences(self.state, self.packed)]
+        problems = problems or [*self._wanted_step_differences()]
         if problems:
             raise self._difference(problems)
         self._messages.sync_with_model(self.state)
@@ -119,28 +118,18 @@ class Lockstep:
         trace = Trace(setup.concrete, self.initial, tuple(steps))
         return Difference("\n".join(dict.fromkeys(problems)), trace, self.start, self.path)
 
-
-class ViewChecker:
-    """Compares the variables of a system's nodes, and the steps that they want to take, with the model."""
-
-    def __init__(self, setup: ConformanceSetup, driver: SystemDriver) -> None:
-        self._setup, self._driver = setup, driver
-
-    def differences(self, state: State) -> Iterator[str]:
-        for party in self._setup.live_parties(state):
-            view = self._driver.call("view", party)
+    def _view_differences(self) -> Iterator[str]:
+        for party in self.setup.live_parties(self.state):
+            view = self.driver.call("view", party)
             if not isinstance(view, Mapping):
                 raise UsageError(f'view({show(party)}) returns {view!r}; return variables by name: {{"leader": 2}}')
             for name, value in view.items():
-                self._setup.compared.add(name)
-                yield from self._difference(state, party, name, value)
+                self.setup.compared.add(name)
+                slot = self.setup.slot(party, name)
+                yield from self._slot_difference(slot, value) if slot else self._query_difference(party, name, value)
 
-    def _difference(self, state: State, party: Plain, name: str, value: Any) -> Iterator[str]:
-        slot = self._setup.slot(party, name)
-        if slot is None:
-            yield from self._query_difference(state, party, name, value)
-            return
-        expected, var_type = slot.read(state), slot.type
+    def _slot_difference(self, slot: VariableSlot, value: Any) -> Iterator[str]:
+        expected, var_type = slot.read(self.state), slot.type
         try:
             actual = to_model_value(var_type, value, expected)
         except TypeMismatch as error:
@@ -149,8 +138,8 @@ class ViewChecker:
         if actual != expected:
             yield f"{slot.name} is {var_type.show(expected)} in the model, and {var_type.show(actual)} in the system"
 
-    def _query_difference(self, state: State, party: Plain, name: str, value: Any) -> Iterator[str]:
-        model = self._setup.visible
+    def _query_difference(self, party: Plain, name: str, value: Any) -> Iterator[str]:
+        model = self.setup.visible
         method = getattr(type(model), name, None)
         if not callable(method) or name in model.networks:
             variables = [key for key in model.variables if key not in model.networks]
@@ -158,28 +147,27 @@ class ViewChecker:
                 f"view({show(party)}) returns {name}, which the model does not have{did_you_mean(name, variables)}\n"
                 f"    its variables: {', '.join(variables)}"
             )
-        model.load(state)
+        model.load(self.state)
         if (expected := method(model, party)) != value:
             yield f"{name}({show(party)}) is {show(expected)} in the model, and {show(value)} in the system"
 
-    def wanted_step_differences(self, state: State, packed: PackedState) -> Iterator[str]:
+    def _wanted_step_differences(self) -> Iterator[str]:
         """Report wanted steps that the model does not enable, and a system that is idle while the model is not."""
-        if not self._driver.has_method("wants"):
+        if not self.driver.has_method("wants"):
             return
-        enabled = [edge.step for edge in self._setup.graph.edges_from(packed)]
-        live = self._setup.live_parties(state)
-        requests = [(party, request) for party in live for request in self._driver.call("wants", party)]
+        enabled = [edge.step for edge in self.setup.graph.edges_from(self.packed)]
+        live, rules = self.setup.live_parties(self.state), self.setup.rules
+        requests = [(party, request) for party in live for request in self.driver.call("wants", party)]
         for party, request in requests:
             rule, *arguments = (request,) if isinstance(request, str) else request
-            if rule not in self._setup.rules:
-                hint = did_you_mean(rule, self._setup.rules)
+            if rule not in rules:
+                hint = did_you_mean(rule, rules)
                 raise UsageError(f"wants({show(party)}) names {rule}, which is no rule of the model{hint}")
             wanted = [party, *arguments]
             if not any(step.rule == rule and _begins_with(step, wanted) for step in enabled):
                 allowed = ", ".join(str(step) for step in enabled if _begins_with(step, [party])) or "nothing"
                 shown = ", ".join(map(show, wanted))
                 yield f"the system would do {rule}({shown}) now; the model allows {allowed} there"
-        rules = self._setup.rules
         progress_steps = [str(step) for step in enabled if _is_algorithm_rule(rules[step.rule])]
         if progress_steps and not requests and not any(rules[step.rule].kind is RuleKind.RECEIVE for step in enabled):
             yield f"nobody in the system would do anything now; the model goes on with {' or '.join(progress_steps)}"
@@ -260,11 +248,7 @@ class MessageTracker:
         return is_first or self._model.networks[message.network].order is Order.ANY
 
     def _matches(self, message: Message, value: Any) -> bool:
-        try:
-            carries = self._model.networks[message.network].carries
-            return bool(to_model_value(carries, value, message.content) == message.content)
-        except TypeMismatch:
-            return False
+        return denotes(self._model.networks[message.network].carries, value, message.content)
 
     def _format(self, message: Message) -> str:
         return str(self._model.networks[message.network].carries.show(message.content))

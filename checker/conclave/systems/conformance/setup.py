@@ -43,18 +43,12 @@ class LazyStateGraph:
         self._native = compile_native(compile_model(model, []))
         self.model, self._size_warning = self._native.system.model, size_warning
         self._kinds = np.zeros(self._native.system.labels + 1, np.uint32)
-        self._edges: dict[PackedState, tuple[GraphEdge, ...]] = {}
+        self.edges_from = cache(self._expand)
         self.initial: list[PackedState] = [row.tobytes() for row in self._native.initial]
 
     def state(self, packed: PackedState) -> State:
         system, layout = self._native.system, self._native.layout
         return system.decode(layout.unpack(np.frombuffer(packed, np.uint64)))
-
-    def edges_from(self, packed: PackedState) -> tuple[GraphEdge, ...]:
-        """Return all enabled steps. Raise ``UsageError`` on a model error."""
-        if packed not in self._edges:
-            self._edges[packed] = self._expand(packed)
-        return self._edges[packed]
 
     def _describe_error(self, state: State) -> str:
         interpreter = Interpreter(self.model)
@@ -66,6 +60,7 @@ class LazyStateGraph:
         return "the model has a model error: conclave run shows where. Fix it first"
 
     def _expand(self, packed: PackedState) -> tuple[GraphEdge, ...]:
+        """Return all enabled steps. Raise ``UsageError`` on a model error."""
         native, words = self._native, np.frombuffer(packed, np.uint64)
         expansion = successors(native.step, words, native.fanout, self._kinds.ctypes.data)
         if expansion is None:

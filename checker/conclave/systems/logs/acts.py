@@ -82,3 +82,7 @@ class Evidence:
     """Whether members vote. If they compete for a lock instead, the size of the cluster does not matter."""
     term: str = "term"
     """The system's word for a term."""
+
+    @property
+    def all_acts(self) -> list[tuple[str, Act]]:
+        return [(node, act) for node, acts in self.acts.items() for act in acts]

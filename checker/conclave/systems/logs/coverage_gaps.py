@@ -13,43 +13,35 @@ def describe_coverage_gap(logs: Logs, stuck: Sequence[StuckEvent]) -> str:
 
     Return "" if the lines contradict the model regardless.
     """
-    late_starts = (text for blocked in _root_causes(stuck) for text in _late_starts(logs, blocked))
-    return describe_early_end(logs, stuck) or next(late_starts, "")
+    return describe_early_end(logs, stuck) or next(_late_starts(logs, stuck), "")
 
 
 def describe_early_end(logs: Logs, stuck: Sequence[StuckEvent]) -> str:
     """Like ``describe_coverage_gap``, but only for logs that end too early, and may still grow."""
-    return next((text for blocked in _root_causes(stuck) for text in _early_ends(logs, blocked)), "")
-
-
-def _root_causes(stuck: Sequence[StuckEvent]) -> list[StuckEvent]:
-    """Return the events to examine: the earliest, since others may be consequences, or all if all await messages."""
-    ordered = sorted((blocked for blocked in stuck if blocked.event.time), key=lambda blocked: blocked.event.time)
-    if all(blocked.obstacle.awaits_message for blocked in ordered):
-        return ordered
-    return [blocked for blocked in ordered[:1] if blocked.obstacle.awaits_message or blocked.obstacle.is_earlier]
-
-
-def _suspect_logs(logs: Logs, blocked: StuckEvent) -> tuple[Sequence[Any], str, str]:
-    """Return the nodes whose logs may be incomplete, the location of the event, and how it depends on them."""
-    location = blocked.event.lines[0].location
-    if blocked.obstacle.awaits_message:
-        return [blocked.event.sender], location, "shows a message from it"
-    return list(logs.ends), location, "may follow from what it did"
-
-
-def _early_ends(logs: Logs, blocked: StuckEvent) -> Iterator[str]:
-    names, location, why = _suspect_logs(logs, blocked)
-    for name in names:
+    for name, blocked, reason in _suspects(logs, stuck):
         if name != blocked.event.node and logs.ends.get(name, inf) < blocked.event.time:
-            yield f"the log of {name} ends before {location}, which {why}: save the logs once more, or add the rest"
+            return f"the log of {name} ends before {reason}: save the logs once more, or add the rest"
+    return ""
 
 
-def _late_starts(logs: Logs, blocked: StuckEvent) -> Iterator[str]:
-    names, location, why = _suspect_logs(logs, blocked)
+def _late_starts(logs: Logs, stuck: Sequence[StuckEvent]) -> Iterator[str]:
     fresh = {fact.node for fact in logs.facts if fact.kind is FactKind.STARTS and not fact.why}
-    for name in names:
+    for name, blocked, reason in _suspects(logs, stuck):
         # SEEN events do not show the state in which a member takes its first step.
         is_first_step = next((event for event in logs.nodes.get(name, ()) if event.step != SEEN), None) is blocked.event
         if name not in fresh and (is_first_step or logs.begins.get(name, -inf) >= blocked.since):
-            yield f"the log of {name} begins too late to explain {location}, which {why}: add its older part"
+            yield f"the log of {name} begins too late to explain {reason}: add its older part"
+
+
+def _suspects(logs: Logs, stuck: Sequence[StuckEvent]) -> Iterator[tuple[Any, StuckEvent, str]]:
+    """Yield each node whose log may be incomplete, an event, and a phrase on how the event depends on that node.
+
+    Only the earliest event counts, since the others may be consequences, unless all of them await messages.
+    """
+    ordered = sorted((blocked for blocked in stuck if blocked.event.time), key=lambda blocked: blocked.event.time)
+    for blocked in ordered if all(blocked.obstacle.awaits_message for blocked in ordered) else ordered[:1]:
+        location = blocked.event.lines[0].location
+        if blocked.obstacle.awaits_message:
+            yield blocked.event.sender, blocked, f"{location}, which shows a message from it"
+        elif blocked.obstacle.is_earlier:
+            yield from ((name, blocked, f"{location}, which may follow from what it did") for name in logs.ends)

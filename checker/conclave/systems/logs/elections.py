@@ -68,8 +68,7 @@ def failed_elections(evidence: Evidence) -> list[FailedElection]:
     _add_voters(evidence, attempts)
     wins = [
         (act, node if act.other is None else act.other)
-        for node, acts in evidence.acts.items()
-        for act in acts
+        for node, act in evidence.all_acts
         if (act.kind is ActKind.WIN and not act.is_pre_vote) or (act.kind is ActKind.FOLLOW and act.other)
     ]
     winners = {act.term: winner for act, winner in wins if act.term is not None}
@@ -154,8 +153,7 @@ def _add_voters(evidence: Evidence, attempts: dict[str, list[_Attempt]]) -> None
                 index.setdefault((node, term), []).append(attempt)
     votes = [
         (node, act.other, act)
-        for node, acts in evidence.acts.items()
-        for act in acts
+        for node, act in evidence.all_acts
         if act.kind in (ActKind.VOTE, ActKind.REFUSE) and act.other not in (None, node) and act.other
     ]
     for node, candidate, act in sorted(votes, key=lambda vote: vote[2].line.time):

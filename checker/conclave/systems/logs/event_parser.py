@@ -59,9 +59,11 @@ class EventParser:
         self.steps.append(event)
         return event
 
-    def observe(self) -> Event:
-        """Add a pseudo-step for a line that only shows the member's state."""
-        return self.begin(SEEN)
+    def observe(self, **values: Any) -> Event:
+        """Add a pseudo-step for a line that only shows the member's state, with ``values`` as for ``before``."""
+        event = self.begin(SEEN)
+        self.before(**values)
+        return event
 
     def extend(self) -> Event:
         """Add the current line to the current step."""
@@ -119,14 +121,10 @@ def build_logs(
     parsers: Sequence[EventParser], missing: Sequence[str], parameters: Mapping[str, Any], evidence: Evidence
 ) -> Logs:
     """Collect the events and facts of all parsers. ``missing`` lists the members without a log."""
-    return Logs(
-        {parser.name: parser.steps for parser in parsers} | {name: [] for name in missing},
-        parameters,
-        complete=True,
-        facts=tuple(fact for parser in parsers for fact in parser.facts),
-        missing=tuple(missing),
-        evidence=evidence,
-    )
+    nodes = {parser.name: parser.steps for parser in parsers}
+    nodes |= {name: [] for name in missing if name not in nodes}
+    facts = tuple(fact for parser in parsers for fact in parser.facts)
+    return Logs(nodes, parameters, complete=True, facts=facts, missing=tuple(missing), evidence=evidence)
 
 
 class RaftParser(EventParser):

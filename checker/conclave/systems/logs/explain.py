@@ -18,7 +18,6 @@ from conclave.language.counters import ABSOLUTE_SPREAD, map_counters
 from conclave.language.links import depends_on_parameter
 from conclave.language.model import Model, State
 from conclave.language.params import UNLIMITED
-from conclave.language.types import CounterType
 from conclave.runs.absolute_counters import absolute_model
 from conclave.runs.parties import node_type
 from conclave.runs.replay import trace_step
@@ -39,7 +38,6 @@ from conclave.systems.logs.leaders import (
 )
 from conclave.systems.logs.rules import Breach, disputed, find_breaches, find_cluster_reset
 from conclave.systems.logs.search import Interleaving, SearchPoint, TraceSearch
-from conclave.systems.logs.sent_messages import with_messages_in_transit
 from conclave.systems.logs.step_matcher import StepMatcher, StuckEvent
 from conclave.systems.logs.value_matching import NodeNames, check_event
 
@@ -267,11 +265,8 @@ def _initial_states(matcher: StepMatcher, model: Model, logs: list[list[Event]])
 
 
 def _shift_counters(model: Model, state: State, offset: int) -> State:
-
-    def shift(_: CounterType, number: int) -> int:
-        return number + offset
-
-    return tuple(map_counters(typ, value, shift) for typ, value in zip(model.variables.values(), state, strict=True))
+    variables = zip(model.variables.values(), state, strict=True)
+    return tuple(map_counters(typ, value, lambda _, number: number + offset) for typ, value in variables)
 
 
 def _numbers(value: Any) -> Iterator[int]:
@@ -285,9 +280,9 @@ def _numbers(value: Any) -> Iterator[int]:
 def _build_explanation(
     matcher: StepMatcher, search: TraceSearch, point: SearchPoint, initial: State, logs: Logs, is_complete: bool
 ) -> Explanation:
-    moves = point.moves if search.keeps_steps else []
+    moves = [move for earlier in point.path for move in earlier.last_moves] if search.keeps_steps else []
     if logs.complete:
-        moves = with_messages_in_transit(search.sent, moves)
+        moves = search.sent.with_messages_in_transit(moves)
     steps = [
         trace_step(matcher.model, matcher.rules[move.outcome.step.rule], number, move.before, move.outcome)
         for number, move in enumerate(moves, start=1)
@@ -314,10 +309,8 @@ def _describe_gaps(matcher: StepMatcher, moves: list[MatchedStep]) -> Iterator[s
         if move.is_missing:
             name = matcher.names.name_of(matcher.actor(move.outcome.step))
             lines = [line for m in moves[:k] if m.event and str(m.event.node) == name for line in m.event.lines]
-            if lines:
-                yield f"{lines[-1].file} after line {lines[-1].number}"
-            else:
-                yield f"the log of {name} before its first line"
+            last = lines[-1] if lines else None
+            yield f"{last.file} after line {last.number}" if last else f"the log of {name} before its first line"
 
 
 def doubts(logs: Logs, stuck: Sequence[StuckEvent], is_complete: bool) -> Iterator[str]:

@@ -183,8 +183,7 @@ def _must_have_logged(logs: Logs, members: Collection[str]) -> bool:
     """Return whether one of ``members`` voted or was a candidate, which leaves a line in its log."""
     if logs.evidence is None or ActKind.VOTE not in logs.evidence.always_logged:
         return False
-    acts = (act for log in logs.evidence.acts.values() for act in log)
-    return any(act.kind in (ActKind.COUNT, ActKind.VOTE) and act.other in members for act in acts)
+    return any(act.kind in (ActKind.COUNT, ActKind.VOTE) and act.other in members for _, act in logs.evidence.all_acts)
 
 
 def _oldest_first(files: ByFile) -> tuple[ByFile, list[str]]:

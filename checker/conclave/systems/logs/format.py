@@ -79,10 +79,12 @@ class MemberLogs:
         return any(entry.name in names for log in self.entries.values() for entry in log)
 
 
-def pattern_matcher(patterns: Mapping[str, re.Pattern[str]]) -> Callable[[Line], tuple[str, Fields] | None]:
+def finder(patterns: Mapping[str, str]) -> Callable[[Line], tuple[str, Fields] | None]:
+    """Return the ``find`` of a format: the first of the regular expressions that occurs in a message decides."""
+    compiled = {name: re.compile(pattern) for name, pattern in patterns.items()}
 
     def find(line: Line) -> tuple[str, Fields] | None:
-        for name, pattern in patterns.items():
+        for name, pattern in compiled.items():
             if match := pattern.search(line.message):
                 return name, match.groupdict()
         return None

@@ -31,6 +31,11 @@ class MatchedStep:
     is_missing: bool = False
     """Whether the step should have left a line."""
 
+    @property
+    def after(self) -> State:
+        assert self.outcome.state is not None
+        return self.outcome.state
+
 
 HiddenPath = tuple[list[MatchedStep], State]
 """Hidden steps, and the state that they lead to."""
@@ -78,11 +83,11 @@ class HiddenSteps:
             next_level: list[HiddenPath] = []
             for moves, before in level:
                 for step in self._relevant_steps(before, event, positions, faults):
-                    for extra, after in self._take(before, step, self.environment | self.links):
-                        if after not in visited:
-                            visited.add(after)
-                            next_level.append(([*moves, *extra], after))
-                            yield next_level[-1]
+                    move = self._take(before, step, self.environment | self.links)
+                    if move and move.after not in visited:
+                        visited.add(move.after)
+                        next_level.append(([*moves, move], move.after))
+                        yield next_level[-1]
             level = next_level
 
     def _relevant_steps(self, state: State, event: Event, progress: Sequence[int], faults: bool) -> Iterator[Step]:
@@ -121,14 +126,10 @@ class HiddenSteps:
         moves: list[MatchedStep] = []
         for step in self.matcher.local_steps:
             if step.rule in self.silent_rules and self.matcher.actor(step) == self.matcher.names.nodes[event.node]:
-                for extra, after in self._take(state, step, self.links):
-                    if any(self._must_be_sent(message, state, positions) for message in extra[0].outcome.sent):
-                        moves, state = [*moves, *extra], after
+                move = self._take(state, step, self.links)
+                if move and any(self._needs_copy(message, 0, state, positions) for message in move.outcome.sent):
+                    moves, state = [*moves, move], move.after
         return moves, state
-
-    def _must_be_sent(self, message: Message, state: State, positions: Sequence[int]) -> bool:
-        """Return whether a later event may receive ``message``, and it is not already in transit."""
-        return self._copies_in_transit(message, state) == 0 and self.is_needed(message, positions)
 
     def duplicate(self, state: State, event: Event, positions: Sequence[int]) -> HiddenPath:
         """Duplicate the message of ``event`` if the network allows it and a later event may receive it again."""
@@ -138,16 +139,17 @@ class HiddenSteps:
             carries = self.matcher.model.networks[message.network].carries
             matches = message.target == self.matcher.names.nodes[event.node]
             matches = matches and self.matcher.is_message(event, message.source, carries, message.content)
-            if matches and self._copies_in_transit(message, state) == 1 and self.is_needed(message, positions):
-                for extra, after in self._take(state, step, self.environment | self.links):
-                    moves, state = [*moves, *extra], after
+            is_needed = matches and self._needs_copy(message, 1, state, positions)
+            if is_needed and (move := self._take(state, step, self.environment | self.links)):
+                moves, state = [*moves, move], move.after
         return moves, state
 
-    def _copies_in_transit(self, message: Message, state: State) -> int:
+    def _needs_copy(self, message: Message, copies: int, state: State, positions: Sequence[int]) -> bool:
+        """Return whether exactly ``copies`` of a message are in transit, and a later event may receive it."""
         links = self.matcher.model.networks[message.network]
         table = dict(zip(self.matcher.model.variables, state, strict=True))[message.network]
         link = table[links.node.index(message.source)][links.node.index(message.target)]
-        return sum(content == message.content for content in link)
+        return sum(content == message.content for content in link) == copies and self.is_needed(message, positions)
 
     def _message(self, step: Step) -> Message:
         message = self.matcher.received(step)
@@ -156,37 +158,32 @@ class HiddenSteps:
 
     def repair(self, state: State) -> HiddenPath:
         """Let the environment recover: heal links and withdraw wrong suspicions."""
-        taken = []
+        taken: list[MatchedStep] = []
         for step in self.matcher.local_steps:
             rule = self.matcher.rules[step.rule]
-            if rule.name in self.faults and rule.kind is RuleKind.RULE and rule.timing is not Timing.TICK:
-                for moves, after in self._take(state, step, self.environment):
-                    taken += moves
-                    state = after
+            is_repair = rule.name in self.faults and rule.kind is RuleKind.RULE and rule.timing is not Timing.TICK
+            if is_repair and (move := self._take(state, step, self.environment)):
+                taken, state = [*taken, move], move.after
         return taken, state
 
-    def _take(self, state: State, step: Step, allowed: frozenset[int]) -> Iterator[HiddenPath]:
-        """Yield the step if it is enabled, changes the state, and changes only ``allowed`` variables."""
+    def _take(self, state: State, step: Step, allowed: frozenset[int]) -> MatchedStep | None:
+        """Return the step if it is enabled, changes the state, and changes only ``allowed`` variables."""
         outcome = self.matcher.perform(state, step)
         if outcome is None or outcome.state is None or outcome.state == state:
-            return
+            return None
         changed = {k for k, (old, new) in enumerate(zip(state, outcome.state, strict=True)) if old != new}
-        if changed <= allowed or step.rule == "crash":
-            yield [MatchedStep(state, outcome, None)], outcome.state
+        return MatchedStep(state, outcome, None) if changed <= allowed or step.rule == "crash" else None
 
     def lose_unneeded(self, state: State, positions: Sequence[int]) -> HiddenPath:
         """Lose the messages that no later event can receive."""
         taken: list[MatchedStep] = []
         while True:
-            for step in self.matcher.interpreter.steps(state, self.losses):
-                if not self.is_needed(self._message(step), positions):
-                    paths = list(self._take(state, step, self.environment | self.links))
-                    if paths:
-                        taken += paths[0][0]
-                        state = paths[0][1]
-                        break
-            else:
+            losses = self.matcher.interpreter.steps(state, self.losses)
+            unneeded = (step for step in losses if not self.is_needed(self._message(step), positions))
+            move = next(filter(None, (self._take(state, s, self.environment | self.links) for s in unneeded)), None)
+            if move is None:
                 return taken, state
+            taken, state = [*taken, move], move.after
 
     def is_needed(self, message: Message, positions: Sequence[int]) -> bool:
         """Return whether a later event may receive ``message``."""

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from itertools import pairwise
 from math import inf
 from typing import Any
 
@@ -121,7 +120,7 @@ def _gap_and_cause(
 def leaders_named_by_followers(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
     """Return the leaders that only followers mention, each with the first line that names it."""
     known = {fact.term for fact in facts if fact.kind is FactKind.LEADS}
-    named = [act for acts in evidence.acts.values() for act in acts if act.kind is ActKind.FOLLOW and act.other]
+    named = [act for _, act in evidence.all_acts if act.kind is ActKind.FOLLOW and act.other]
     first: dict[int, Fact] = {}
     for act in sorted(named, key=lambda act: act.line.time):
         if act.term is not None and act.term not in known:
@@ -137,8 +136,7 @@ def implied_leaders(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
         first.setdefault(fact.node, fact)
     acts = [
         (act.other or node, act)
-        for node, node_acts in evidence.acts.items()
-        for act in node_acts
+        for node, act in evidence.all_acts
         if act.kind is ActKind.IMPLY and not (act.other == node and node in evidence.ambiguous)  # that name is a guess
     ]
     begins: dict[str, Fact] = {}
@@ -163,7 +161,7 @@ def facts_from_trace(trace: Trace, events: Sequence[Event | None], names: NodeNa
     if not hasattr(type(trace.model), "is_leader"):
         return
     was_leader = dict.fromkeys(names.nodes.values(), False)
-    for (_, state), event in zip(pairwise(trace.states), events, strict=False):
+    for state, event in zip(trace.states[1:], events, strict=False):
         if event is None or not event.lines:
             continue
         node = names.nodes[event.node]

@@ -68,16 +68,15 @@ class LineReader:
             with open(self.file, "rb") as raw:
                 is_compressed = raw.read(2) == b"\x1f\x8b"
             with gzip.open(self.file) if is_compressed else open(self.file, "rb") as file:
-                start = file.read(4)
-                file.seek(self._offset)
-                yield from self._decoded(file, start)
+                yield from self._decoded(file)
         except (EOFError, gzip.BadGzipFile) as error:
             raise UsageError(f"{self.file} is damaged: {error}; compress it again") from None
         except OSError as error:
             raise UsageError(f"{self.file} cannot be read: {error.strerror}") from None
 
-    def _decoded(self, file: Any, start: bytes) -> Iterator[bytes]:
-        encoding = _utf16_encoding(start)
+    def _decoded(self, file: Any) -> Iterator[bytes]:
+        encoding = _utf16_encoding(file.read(4))
+        file.seek(self._offset)
         decoder = getincrementaldecoder(encoding)(errors="replace") if encoding else None
         while block := file.read(BLOCK if self._offset else FIRST_BLOCK):
             if self._offset == 0:

@@ -10,7 +10,7 @@ from pathlib import Path
 from conclave.base.errors import UsageError
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.event import FactKind, Logs
-from conclave.systems.logs.format import UNNAMED, ByFile, Fields, LogEntry, LogFormat, MemberLogs
+from conclave.systems.logs.format import UNNAMED, ByFile, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.lines import stem
 
 MAX_PERMUTED_LOGS = 7
@@ -46,8 +46,9 @@ def group_by_member(log_format: LogFormat, files: ByFile) -> MemberLogs:
         for member, by_file in parts.items()
     }
     sender_groups = [group for group in log_format.members if group not in log_format.addressed]
+    all_fields = [entry.fields for entries in by_member.values() for entry in entries]
     mentioned, acting = (
-        {name for entries in by_member.values() for entry in entries for name in _mentioned(groups, entry.fields)}
+        {name for fields in all_fields for group in groups for name in (fields.get(group) or "").split()}
         for groups in (log_format.members, sender_groups)
     )
     missing = sorted(mentioned - set(by_member) - set(log_format.nobody))
@@ -100,10 +101,6 @@ def _member_names(parts: Mapping[str, Mapping[str, object]], labels: Mapping[str
     return {member: unique.get(member, member) for member in parts}
 
 
-def _mentioned(groups: Iterable[str], fields: Fields) -> Iterable[str]:
-    return (name for group in groups for name in (fields.get(group) or "").split())
-
-
 def _with_member_names(log_format: LogFormat, entry: LogEntry, names: Mapping[str, str]) -> LogEntry:
     fields = dict(entry.fields)
     for group in log_format.members:
@@ -136,21 +133,14 @@ def resolve_addresses(members: MemberLogs, peers_of: Callable[[Sequence[LogEntry
     if len(remaining) <= len(candidates) <= MAX_PERMUTED_LOGS:
         guesses = (dict(zip(remaining, logs, strict=True)) for logs in permutations(candidates, len(remaining)))
         names |= next((g for g in guesses if all(address in candidates[g[address]] for address in g)), {})
-    return _with_names(members, names)
-
-
-def _with_names(members: MemberLogs, names: Mapping[str, str]) -> MemberLogs:
     if not names:
         return members
-    entries = {
-        name: [replace(e, fields={key: _renamed(value, names) for key, value in e.fields.items()}) for e in log]
-        for name, log in members.entries.items()
-    }
+
+    def renamed(entry: LogEntry) -> LogEntry:
+        return replace(entry, fields={k: names.get(v, v) if isinstance(v, str) else v for k, v in entry.fields.items()})
+
+    entries = {name: list(map(renamed, log)) for name, log in by_member.items()}
     return replace(members, entries=entries, missing=tuple(name for name in members.missing if name not in names))
-
-
-def _renamed(value: object, names: Mapping[str, str]) -> object:
-    return names.get(value, value) if isinstance(value, str) else value
 
 
 def read_all_members(log_format: LogFormat, members: MemberLogs, chosen: int | None) -> Logs:
@@ -159,7 +149,7 @@ def read_all_members(log_format: LogFormat, members: MemberLogs, chosen: int | N
     if logs.evidence is None:
         return logs
     named = len({*logs.nodes, *logs.missing})
-    sizes = [act for acts in logs.evidence.acts.values() for act in acts if act.kind is ActKind.SIZE]
+    sizes = [act for _, act in logs.evidence.all_acts if act.kind is ActKind.SIZE]
     largest = max(sizes, key=_min_size, default=None)
     size, notes, reason = named, logs.notes, f"the logs name {named} members"
     if largest is not None and _min_size(largest) > named:
@@ -189,7 +179,7 @@ def _is_alone(logs: Logs) -> bool:
     if not evidence.has_votes:
         return any(fact.kind is FactKind.LEADS and not fact.is_implied for fact in logs.facts)
     sees_all_votes = bool(evidence.voters)
-    for act in (act for acts in evidence.acts.values() for act in acts):
+    for _, act in evidence.all_acts:
         if act.kind is ActKind.STAND:
             sees_all_votes |= act.is_whole or act.voters == 1
         elif act.kind is ActKind.WIN and not act.is_pre_vote and (sees_all_votes or act.votes == 1):

@@ -67,35 +67,23 @@ def find_cluster_reset(evidence: Evidence) -> Line | None:
 
 def disputed(evidence: Evidence) -> Iterator[tuple[str, Act]]:
     """Yield each act that names a leader of a term which another member won, together with that winner."""
-    acts = [(node, act) for node, node_acts in evidence.acts.items() for act in node_acts if act.term is not None]
+    acts = [(node, act) for node, act in evidence.all_acts if act.term is not None]
     winners = {act.term: node for node, act in acts if act.kind is ActKind.WIN and not act.is_pre_vote}
     for _, act in acts:
         if act.kind in (ActKind.FOLLOW, ActKind.RECALL) and act.other and winners.get(act.term, act.other) != act.other:
             yield winners[act.term], act
 
 
-class _Vote(NamedTuple):
-    voter: str
-    term: int
-    candidate: str
-    act: Act
-    incarnation: int | None
-    """Number of restarts of the voter before the vote; None if only the candidate logs the vote."""
-
-
 class _RuleChecker:
     def __init__(self, evidence: Evidence, quorum: int) -> None:
         self.evidence, self.quorum, self.term = evidence, quorum, evidence.term
-        self.acts = [(node, act) for node, acts in evidence.acts.items() for act in acts]
+        self.acts = evidence.all_acts
         identified = {node: acts for node, acts in evidence.acts.items() if node not in evidence.ambiguous}
         self.coverage = {node: _TermCoverage(acts) for node, acts in identified.items()}
         self.logged = {(node, act.kind, act.term) for node, act in self.acts if not act.is_pre_vote}
-        self.heard: dict[tuple[str, int], Act] = {}
+        kinds = ActKind.COUNT, ActKind.VOTE, ActKind.FOLLOW
+        self.heard = {(peer, term) for kind in kinds for node, term, peer, _ in self.binding_acts(kind) if peer != node}
         """The (member, term) pairs in which a message of that member arrived, which proves that it stored the term."""
-        for kind in (ActKind.COUNT, ActKind.VOTE, ActKind.FOLLOW):
-            for node, term, peer, act in self.binding_acts(kind):
-                if peer != node:
-                    self.heard.setdefault((peer, term), act)
 
     def of_kind(self, kind: ActKind) -> Iterator[tuple[str, Act]]:
         return ((node, act) for node, act in self.acts if act.kind is kind)
@@ -126,28 +114,27 @@ class _RuleChecker:
 
     def two_votes(self) -> Iterator[Breach]:
         """A member votes once in a term. A crash may undo a vote that nobody has counted."""
-        first: dict[tuple[str, int], tuple[str, Act]] = {}
         counted = {(peer, term, node) for node, term, peer, _ in self.binding_acts(ActKind.COUNT)}
-        votes: list[_Vote] = []
+        first: dict[tuple[str, int], tuple[str, Act, int | None]] = {}
+        for voter, term, candidate, act, restarts in self._votes():
+            choice, earlier, restarts_then = first.setdefault((voter, term), (candidate, act, restarts))
+            if restarts not in (None, restarts_then) and (voter, term, choice) not in counted:
+                first[voter, term] = candidate, act, restarts
+            elif self.differ(choice, candidate):
+                text = f"{voter} votes for {choice} and for {candidate} in {self.term} {term}"
+                yield Breach(f"two votes in one {self.term}", text, (earlier.line, act.line))
+
+    def _votes(self) -> Iterator[tuple[str, int, str, Act, int | None]]:
+        """Yield voter, term, candidate, act, and the voter's restarts so far; None if the candidate logs the vote."""
         for node, acts in self.evidence.acts.items():
-            incarnation = 0
+            restarts = 0
             for act in acts:
-                incarnation += act.kind in (ActKind.START, ActKind.RESET)
+                restarts += act.kind in (ActKind.START, ActKind.RESET)
                 if act.kind is ActKind.VOTE and act.term is not None and act.other and not act.is_pre_vote:
-                    votes.append(_Vote(node, act.term, act.other, act, incarnation))
+                    yield node, act.term, act.other, act, restarts
         for node, term, peer, act in self.binding_acts(ActKind.COUNT):
             if peer not in self.evidence.ambiguous:
-                votes.append(_Vote(peer, term, node, act, None))
-        incarnations: dict[tuple[str, int], int | None] = {}
-        for voter, term, candidate, act, restarts in votes:
-            key = voter, term
-            first_choice, earlier = first.setdefault(key, (candidate, act))
-            is_restarted = restarts != incarnations.setdefault(key, restarts)
-            if restarts is not None and is_restarted and (voter, term, first_choice) not in counted:
-                first[key], incarnations[key] = (candidate, act), restarts
-            elif self.differ(first_choice, candidate):
-                text = f"{voter} votes for {first_choice} and for {candidate} in {self.term} {term}"
-                yield Breach(f"two votes in one {self.term}", text, (earlier.line, act.line))
+                yield peer, term, node, act, None
 
     def older_logs(self) -> Iterator[Breach]:
         """A member does not vote for a candidate whose log is older than its own."""

@@ -8,16 +8,16 @@ most ``WINDOW`` events. Older choices are final, so time is linear in the length
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum
-from itertools import chain
+from itertools import chain, product
 from math import inf
 
 from conclave.language.model import State
-from conclave.runs.interpreter import Message, StepOutcome
+from conclave.runs.interpreter import Message
 from conclave.systems.logs.event import HEARD, SEEN, Event, Logs
-from conclave.systems.logs.hidden_steps import HiddenPath, HiddenSteps, MatchedStep
+from conclave.systems.logs.hidden_steps import HiddenSteps, MatchedStep
 from conclave.systems.logs.sent_messages import SentMessages
 from conclave.systems.logs.step_matcher import StepMatcher, StuckEvent
 
@@ -54,13 +54,12 @@ class SearchPoint:
         return sum(self.positions)
 
     @property
-    def moves(self) -> list[MatchedStep]:
-        point: SearchPoint | None = self
-        parts = []
-        while point is not None:
-            parts.append(point.last_moves)
-            point = point.parent
-        return [move for part in reversed(parts) for move in part]
+    def path(self) -> list[SearchPoint]:
+        """The points that lead here, from the oldest that is kept."""
+        points = [self]
+        while points[-1].parent is not None:
+            points.append(points[-1].parent)
+        return points[::-1]
 
 
 class TraceSearch:
@@ -107,14 +106,11 @@ class TraceSearch:
 
     def restore_messages(self, point: SearchPoint) -> None:
         """Reset the sent messages to those at ``point``, wherever the search has been since."""
-        ancestors = [point]
-        while ancestors[-1].parent is not None:
-            ancestors.append(ancestors[-1].parent)
-        self.sent.truncate(ancestors[-1].sent_count)
-        for ancestor in reversed(ancestors[:-1]):
-            for move in ancestor.last_moves:
-                for message in move.outcome.sent:
-                    self.sent.add(message)
+        first, *later = point.path
+        self.sent.truncate(first.sent_count)
+        for move in (move for ancestor in later for move in ancestor.last_moves):
+            for message in move.outcome.sent:
+                self.sent.add(message)
 
     def _commit_prefix(
         self, stack: deque[Iterator[SearchPoint]], visited: dict[object, None], point: SearchPoint
@@ -164,44 +160,37 @@ class TraceSearch:
         return before[-1] if before else event.time
 
     def _successors(self, point: SearchPoint) -> Iterator[SearchPoint]:
-        """Yield the points that explain one more event, after hidden steps if needed. Faults are tried last."""
-        pending = self.pending(point)
-        if self.hidden is None:
-            has_match = False
-            for k, event in pending:
-                matches = self._match(point, k, event, [], point.state)
-                first = next(matches, None)
-                if first is not None and self._glued_can_follow(first, k, event):
-                    yield first
-                    yield from matches
-                    if self.order is not Interleaving.ALL:
-                        return
-                    has_match = True
-            if not has_match and point.missing < self.missing:
-                for _, event in pending:
-                    yield from self._missing_steps(point, event)
-            return
-        lost = self.hidden.lose_unneeded(point.state, point.positions)
-        if self.order is Interleaving.GREEDY:
-            for k, event in pending[:1] if pending[0][1].time else pending:
-                matches = self._match(point, k, event, *lost)
-                if (first := next(matches, None)) is not None:
-                    yield first
-                    yield from matches
-                    return
-        for faults in (False, True):
-            for k, event in pending:
-                matches = self._match_after_hidden(self.hidden, point, k, event, lost, faults)
-                first = next(matches, None)
-                if first is not None:
-                    yield first
-                    yield from matches
-                    if self.order is not Interleaving.ALL:
-                        return
-        if point.missing < self.missing:
-            for _, event in pending:
+        """Yield the points that explain one more event, or else those after a step whose line may be missing."""
+        pending, has_match = self.pending(point), False
+        for matches in self._attempts(point, pending):
+            for after in matches:
+                has_match = True
+                yield after
+            if has_match and self.order is not Interleaving.ALL:
+                return
+        for _, event in pending if point.missing < self.missing else ():
+            if self.hidden is not None:
                 for moves, state in self.hidden.missing(point.state, event):
                     yield SearchPoint(point.positions, state, tuple(moves), point, point.missing + 1)
+            elif not has_match:
+                yield from self._missing_steps(point, event)
+
+    def _attempts(self, point: SearchPoint, pending: list[tuple[int, Event]]) -> Iterator[Iterable[SearchPoint]]:
+        """Yield the matches of each pending event, after hidden steps if needed. Faults are tried last."""
+        if self.hidden is None:
+            for k, event in pending:
+                matches = self._match(point, k, event, [], point.state)
+                if (first := next(matches, None)) is not None and self._glued_can_follow(first, k, event):
+                    yield chain([first], matches)
+            return
+        lost, is_greedy = self.hidden.lose_unneeded(point.state, point.positions), self.order is Interleaving.GREEDY
+        if is_greedy:
+            for k, event in pending[:1] if pending[0][1].time else pending:
+                yield self._match(point, k, event, *lost)
+        for faults, (k, event) in product((False, True), pending):
+            sends = [] if is_greedy else [self.hidden.send_ahead(point.state, event, point.positions)]
+            prefixes = chain(sends, self.hidden.paths(lost, event, point.positions, faults))
+            yield (after for moves, state in prefixes for after in self._match(point, k, event, moves, state))
 
     def _glued_can_follow(self, point: SearchPoint, k: int, event: Event) -> bool:
         """Return whether the events that are glued to ``event`` can follow it immediately."""
@@ -210,14 +199,6 @@ class TraceSearch:
         following = self.logs[k][point.positions[k]]
         after = next(self._match(point, k, following, [], point.state), None)
         return after is not None and self._glued_can_follow(after, k, following)
-
-    def _match_after_hidden(
-        self, hidden: HiddenSteps, point: SearchPoint, k: int, event: Event, lost: HiddenPath, faults: bool
-    ) -> Iterator[SearchPoint]:
-        """Match ``event`` after hidden steps, first those that send messages which other nodes log."""
-        sends = [] if self.order is Interleaving.GREEDY else [hidden.send_ahead(point.state, event, point.positions)]
-        prefixes = chain(sends, hidden.paths(lost, event, point.positions, faults))
-        return (after for moves, state in prefixes for after in self._match(point, k, event, moves, state))
 
     def _match(
         self, point: SearchPoint, k: int, event: Event, moves: list[MatchedStep], state: State
@@ -230,26 +211,17 @@ class TraceSearch:
             if has_arrived and not self.matcher.differences(before, event, event.had | event.has):
                 yield SearchPoint(positions, before, tuple(moves), point, point.missing, point.sent_count)
             return
-        if self.hidden is None:
-            yield from self._match_with_sent(point, positions, event, state)
+        if self.hidden is None:  # any message ever sent may arrive
+            self.sent.truncate(point.sent_count)
+            for before in self.delivery_states(self.matcher.apply_given(state, event), event):
+                for outcome in self.matcher.outcomes(before, event):
+                    yield self._after(point, positions, MatchedStep(before, outcome, event))
             return
         copies, before = self.hidden.duplicate(self.matcher.apply_given(state, event), event, positions)
         for outcome in self.matcher.outcomes(before, event):
-            assert outcome.state is not None
-            repairs, after = self.hidden.repair(outcome.state) if moves else ([], outcome.state)
-            all_moves = (*moves, *copies, MatchedStep(before, outcome, event), *repairs)
-            yield SearchPoint(positions, after, all_moves, point, point.missing)
-
-    def _match_with_sent(
-        self, point: SearchPoint, positions: tuple[int, ...], event: Event, state: State
-    ) -> Iterator[SearchPoint]:
-        """Yield the matches of ``event`` if any message ever sent may arrive."""
-        given = self.matcher.apply_given(state, event)
-        for before in self.delivery_states(given, event, point.sent_count):
-            for outcome in self.matcher.outcomes(before, event):
-                self.sent.truncate(point.sent_count)
-                after, move = self._record_sent(outcome), MatchedStep(before, outcome, event)
-                yield SearchPoint(positions, after, (move,), point, point.missing, len(self.sent))
+            move = MatchedStep(before, outcome, event)
+            repairs, after = self.hidden.repair(move.after) if moves else ([], move.after)
+            yield SearchPoint(positions, after, (*moves, *copies, move, *repairs), point, point.missing)
 
     def _missing_steps(self, point: SearchPoint, event: Event) -> Iterator[SearchPoint]:
         """Yield steps whose lines may be missing, of the event's node or of its sender."""
@@ -259,23 +231,20 @@ class TraceSearch:
             arriving = [self.sent.with_only(point.state, message) for message in self.sent.recent_to(node)]
             for before in (point.state, *arriving):
                 for outcome in self.matcher.node_outcomes(before, node):
-                    self.sent.truncate(point.sent_count)
-                    after = self._record_sent(outcome)
-                    if after != point.state:
-                        move = MatchedStep(before, outcome, None, is_missing=True)
-                        yield SearchPoint(point.positions, after, (move,), point, point.missing + 1, len(self.sent))
+                    after = self._after(point, point.positions, MatchedStep(before, outcome, None, is_missing=True))
+                    if after.state != point.state:
+                        yield after
 
-    def _record_sent(self, outcome: StepOutcome) -> State:
-        """Move the messages of a step into ``sent``, and return the successor state with empty links."""
-        assert outcome.state is not None
-        for message in outcome.sent:
+    def _after(self, point: SearchPoint, positions: tuple[int, ...], move: MatchedStep) -> SearchPoint:
+        """Return the point after a step, whose messages are moved from the links into ``sent``."""
+        self.sent.truncate(point.sent_count)
+        for message in move.outcome.sent:
             self.sent.add(message)
-        return self.sent.with_empty_links(outcome.state)
+        state = self.sent.with_only(move.after)
+        return SearchPoint(positions, state, (move,), point, point.missing + move.is_missing, len(self.sent))
 
-    def delivery_states(self, state: State, event: Event, sent_count: int | None = None) -> Iterator[State]:
+    def delivery_states(self, state: State, event: Event) -> Iterator[State]:
         """Yield ``state`` once for each message that ``event`` may receive, with only that message in transit."""
-        if sent_count is not None:
-            self.sent.truncate(sent_count)
         messages: Sequence[Message] = list(self.sent.matching(event))
         if not messages and event.unlogged and event.sender is not None:
             messages = list(self.matcher.assumed_messages(event, self.sent.networks))

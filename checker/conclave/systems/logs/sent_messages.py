@@ -36,7 +36,7 @@ class SentMessages:
         model = matcher.model
         unordered = {name: links for name, links in model.networks.items() if links.order is Order.ANY}
         self.networks = {name: links for name, links in unordered.items() if not links.is_monotonic}
-        self.variable_indexes = {name: list(model.variables).index(name) for name in self.networks}
+        self._positions = {name: list(model.variables).index(name) for name in self.networks}
         self._order: deque[Message] = deque()
         self._present: dict[Message, None] = {}
         self._index: dict[tuple[str, ...], dict[Key, dict[Message, None]]] = {}
@@ -101,57 +101,40 @@ class SentMessages:
         parts = dict(zip(carries.names, message.content, strict=True)) if isinstance(carries, RecordType) else {}
         return (message.target, *(_text(parts.get(name)) for name in fields))
 
-    def with_only(self, state: State, message: Message) -> State:
-        """Return ``state`` with ``message`` as the only one in transit."""
-        nodes, ends = self.networks[message.network].node, (message.source, message.target)
-        table = tuple(tuple((message.content,) if (src, dst) == ends else () for dst in nodes) for src in nodes)
-        position = self.variable_indexes[message.network]
-        return (*state[:position], table, *state[position + 1 :])
+    def with_only(self, state: State, *messages: Message) -> State:
+        """Return ``state`` with exactly these messages in transit."""
+        values = list(state)
+        for name, position in self._positions.items():
+            links: Any = self.networks[name]
+            table: list[list[Plain]] = [[()] * links.node.size for _ in links.node]
+            for message in (message for message in messages if message.network == name):
+                row, column = table[links.node.index(message.source)], links.node.index(message.target)
+                row[column] = links.link.canonical([*row[column], message.content])
+            values[position] = tuple(map(tuple, table))
+        return tuple(values)
 
-    def with_empty_links(self, state: State) -> State:
-        for name, position in self.variable_indexes.items():
-            size = len(list(self.networks[name].node))
-            state = (*state[:position], (((),) * size,) * size, *state[position + 1 :])
-        return state
+    def with_messages_in_transit(self, moves: Sequence[MatchedStep]) -> list[MatchedStep]:
+        """Keep each message in transit until its last receipt. One that never arrives is lost at once."""
+        sent: dict[Message, int] = {}
+        until: dict[tuple[int, Message], int] = {}  # (sending step, message) -> last receiving step
+        for k, move in enumerate(moves):
+            taken = self.matcher.received(move.outcome.step)
+            if taken is not None and taken in sent:
+                until[sent[taken], taken] = k
+            sent |= dict.fromkeys(move.outcome.sent, k)
+        result = []
+        in_transit: dict[Message, int] = {}
+        for k, move in enumerate(moves):
+            taken = self.matcher.received(move.outcome.step)
+            arriving = [] if taken is None or taken in in_transit else [taken]
+            before = self.with_only(move.before, *in_transit, *arriving)
+            in_transit = {message: last for message, last in in_transit.items() if last != k}
+            in_transit |= {message: until[k, message] for message in move.outcome.sent if (k, message) in until}
+            after = self.with_only(move.after, *in_transit)
+            result.append(replace(move, before=before, outcome=replace(move.outcome, state=after)))
+        return result
 
 
 def _text(value: Plain) -> str:
     """Return a value's form in the index. Logs refer to enum members by name."""
     return str(getattr(value, "name", value))
-
-
-def with_messages_in_transit(history: SentMessages, moves: Sequence[MatchedStep]) -> list[MatchedStep]:
-    """Keep each message in transit from its sending to its last receipt. One that never arrives is lost at once."""
-    sent: dict[Message, int] = {}
-    until: dict[tuple[int, Message], int] = {}  # (sending step, message) -> last receiving step
-    for k, move in enumerate(moves):
-        taken = history.matcher.received(move.outcome.step)
-        if taken is not None and taken in sent:
-            until[sent[taken], taken] = k
-        sent |= dict.fromkeys(move.outcome.sent, k)
-    result = []
-    in_transit: dict[Message, int] = {}
-    for k, move in enumerate(moves):
-        taken = history.matcher.received(move.outcome.step)
-        arriving = [] if taken is None or taken in in_transit else [taken]
-        before = _with_links(history, move.before, [*in_transit, *arriving])
-        in_transit = {message: last for message, last in in_transit.items() if last != k}
-        in_transit |= {message: until[k, message] for message in move.outcome.sent if (k, message) in until}
-        assert move.outcome.state is not None
-        after = _with_links(history, move.outcome.state, list(in_transit))
-        result.append(replace(move, before=before, outcome=replace(move.outcome, state=after)))
-    return result
-
-
-def _with_links(history: SentMessages, state: State, messages: Sequence[Message]) -> State:
-    """Return ``state`` with exactly these messages in transit."""
-    for name, index in history.variable_indexes.items():
-        links = history.networks[name]
-
-        def link(source: Plain, target: Plain, name: str = name) -> Plain:
-            contents = [m.content for m in messages if (m.network, m.source, m.target) == (name, source, target)]
-            return links.link.canonical(contents) if contents else ()  # type: ignore[attr-defined]  # noqa: B023
-
-        table = tuple(tuple(link(source, target) for target in links.node) for source in links.node)
-        state = (*state[:index], table, *state[index + 1 :])
-    return state

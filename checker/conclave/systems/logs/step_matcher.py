@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from functools import cache
 from itertools import chain
 from math import inf
 from typing import Any
@@ -63,21 +64,14 @@ class StepMatcher:
         self._local_steps_of: dict[Plain | None, list[Step]] = {}
         for step in self.local_steps:
             self._local_steps_of.setdefault(self.actor(step), []).append(step)
-        self._interpreters: dict[tuple[tuple[str, Any], ...], Interpreter] = {}
+        self._interpreter_with = cache(lambda **changed: Interpreter(type(model)(**{**model.parameters, **changed})))
         self._receipts = [r for r in model.rules if r.kind is RuleKind.RECEIVE or r.action is RuleAction.LOSE]
 
     def perform(self, state: State, step: Step, event: Event | None = None) -> StepOutcome | None:
         """Execute a step under the parameters of ``event``, if given. Return None if it is not enabled."""
         self.tried += 1
-        interpreter = self.interpreter if event is None or not event.overrides else self._interpreter(event.overrides)
+        interpreter = self._interpreter_with(**event.overrides) if event and event.overrides else self.interpreter
         return interpreter.perform(state, step)
-
-    def _interpreter(self, overrides: Mapping[str, Any]) -> Interpreter:
-        key = tuple(sorted(overrides.items()))
-        if key not in self._interpreters:
-            model_class: Any = type(self.model)
-            self._interpreters[key] = Interpreter(model_class(**{**self.model.parameters, **overrides}))
-        return self._interpreters[key]
 
     def actor(self, step: Step) -> Plain | None:
         rule = self.rules[step.rule]
@@ -124,18 +118,16 @@ class StepMatcher:
 
     def candidates(self, state: State, event: Event) -> list[Step]:
         """Return the steps that agree with ``event`` in node, rule and message."""
-        steps = (step for step in self._node_steps(state, event) if self._rule_matches(self.rules[step.rule], event))
-        return [step for step in steps if self._message_matches(step, event)]
+        steps = self._node_steps(state, self.names.nodes[event.node], self.may_receive(event))
+        return [s for s in steps if self._rule_matches(self.rules[s.rule], event) and self._message_matches(s, event)]
 
-    def _node_steps(self, state: State, event: Event) -> Iterator[Step]:
-        node = self.names.nodes[event.node]
-        receipts = self.interpreter.steps(state, self._receipts) if self.may_receive(event) else ()
+    def _node_steps(self, state: State, node: Plain, may_receive: bool = True) -> Iterator[Step]:
+        receipts = self.interpreter.steps(state, self._receipts) if may_receive else ()
         return chain(self._local_steps_of.get(node, ()), (step for step in receipts if self.actor(step) == node))
 
     def node_outcomes(self, state: State, node: Plain) -> Iterator[StepOutcome]:
         """Yield the outcome of every enabled step of the algorithm at ``node``."""
-        receipts = self.interpreter.steps(state, self._receipts)
-        for step in chain(self._local_steps_of.get(node, ()), (step for step in receipts if self.actor(step) == node)):
+        for step in self._node_steps(state, node):
             if self.rules[step.rule].action is RuleAction.METHOD and step.rule not in self.environment:
                 outcome = self.perform(state, step)
                 if outcome is not None and outcome.state is not None:
@@ -228,7 +220,8 @@ class StepMatcher:
 
     def enabled_steps(self, state: State, event: Event) -> list[str]:
         """Describe the steps that the event's node could take instead."""
-        steps = self._node_steps(state, replace(event, message=UNSPECIFIED))
+        may_receive = self.may_receive(replace(event, message=UNSPECIFIED))
+        steps = self._node_steps(state, self.names.nodes[event.node], may_receive)
         regular = [step for step in steps if self.rules[step.rule].kind is not RuleKind.FAULT]
         return [self.format_step(step) for step in regular if self.perform(state, step) is not None]
 

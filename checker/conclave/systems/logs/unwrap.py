@@ -53,8 +53,7 @@ def unwrap(file: str, number: int, text: str) -> Line:
     outer_time, outer_clock, origin = _text_time(prefix)
     if not origin and not outer_clock:
         origin = _origin(prefix)
-    if not origin:
-        origin = next((str(fields[key]) for key in ORIGIN_KEYS if fields.get(key)), "")
+    origin = origin or next((str(fields[key]) for key in ORIGIN_KEYS if fields.get(key)), "")
     seconds, clock = _object_time(fields)
     message = next((fields[key] for key in MESSAGE_KEYS if isinstance(fields.get(key), str)), None)
     if message is not None and not fields.keys() & PROGRAM_KEYS:

@@ -83,11 +83,8 @@ class NodeNames:
         return bool(result == (self.nodes[logged] if is_name else logged))
 
 
-# A misspelled name in a log is a usage error, not a violation by the system.
-
-
 def check_event(model: Model, names: NodeNames, event: Event) -> None:
-    """Raise ``UsageError`` if an event names something that the model does not have."""
+    """Raise ``UsageError`` if an event names what the model does not have: a misspelled name is no violation."""
     rules = [rule.name for rule in model.rules]
     if event.step not in (None, SEEN, HEARD) and event.step not in rules:
         raise _unknown(event, "step", event.step, rules)

@@ -14,7 +14,7 @@ from typing import Any
 from conclave.runs.trace_text import join_with_and
 from conclave.systems.logs.event import RESTARTED, SEEN, FactKind, Line, Logs
 from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
-from conclave.systems.logs.format import IRRELEVANT, Fields, LogFormat, MemberLogs, pattern_matcher
+from conclave.systems.logs.format import IRRELEVANT, Fields, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.etcd_acts import clusters, evidence
 
 KINDS = {"MsgVote": "VOTE", "MsgPreVote": "PRE_VOTE", "MsgApp": "APP", "MsgHeartbeat": "APP", "MsgSnap": "APP"}
@@ -26,39 +26,36 @@ LOG_END_FIELDS = (("logterm", "index"), ("its_logterm", "its_index"))
 """The fields with the last log entry of the member, and of a candidate."""
 
 PATTERNS = {
-    name: re.compile(pattern)
-    for name, pattern in {
-        "start": r"newRaft (?P<me>\w+) \[(?:peers: \[(?P<voters>[0-9a-f,]*)\])?.*?term: (?P<term>\d+)",
-        "members": ME + r"switched to configuration voters=\((?P<voters>[\d ]*)\)",
-        "time_out": ME + r"is starting a new election at term (?P<term>\d+)",
-        "take_over": ME + r"\[term:? (?P<term>\d+)\] received MsgTimeoutNow from (?P<sender>\w+)",
-        "hand_over": ME
-        + r"(?:sen[dt]s? MsgTimeoutNow to (?P<target>\w+)|\[term \d+\] starts to transfer leadership to )",
-        "lose_quorum": ME + r"stepped down to follower since quorum is not active",
-        "higher": ME + r"\[term: (?P<old>\d+)\] received a (?P<kind>\w+) message with higher term from "
-        r"(?P<sender>\w+) \[term: (?P<term>\d+)\]",
-        "lower": ME + r"\[term: (?P<term>\d+)\] ignored a \w+ message with lower term from (?P<sender>\w+) ",
-        "request": ME + OWN_LOG + r", vote: (?P<vote>\w+)\] (?P<what>cast|voted|rejected|ignored) (?:(?P<kind>\w+) )?"
-        r"(?:for|from) (?P<sender>\w+) \[logterm: (?P<its_logterm>\d+), index: (?P<its_index>\d+)\] "
-        r"at term (?P<term>\d+)",
-        "ask": ME + OWN_LOG + r"\] sent (?:\w+ |vote )?request to (?P<target>\w+) at term (?P<term>\d+)",
-        "refusal": ME + r"received (?P<kind>\w+) rejection from (?P<sender>\w+) at term (?P<term>\d+)",
-        "old_vote": ME + r"received vote from (?P<sender>\w+) at term (?P<term>\d+)",
-        "vote": ME + r"received (?P<kind>\w+) from (?P<sender>\w+) at term (?P<term>\d+)",
-        "role": ME + r"became (?P<role>follower|candidate|pre-candidate|leader) at term (?P<term>\d+)",
-        "leader": r"raft\.node: " + ME + r"(?:elected leader|changed leader from (?P<former>\w+) to) (?P<leader>\w+) "
-        r"at term (?P<term>\d+)",
-        "no_leader": r"raft\.node: " + ME + r"lost leader (?P<leader>\w+) at term (?P<term>\d+)",
-        "forget": ME + r"forgetting leader \w+ at term (?P<term>\d+)",
-        "quorum": ME + r"\[q(?:uorum)?: ?(?P<needed>\d+)\] has received \d+",
-        IRRELEVANT: r"[mM]sgApp\b|[mM]sgAppResp\(|snapshot|dropping (?:proposal|\w+ \w+ msg)|but is not promotable|"
-        + ME
-        + r"(?:has received \d+|no leader at term|is unpromotable|ignoring MsgHup"
-        r"|cannot campaign|\[term:? \d+(?: state \w+)?\] (?:ignored|transfer|abort|is already|no leader)"
-        r"|\[commit: |\[logterm: \d+, index: \d+\] (?:rejected MsgApp|found)|initialized|restored|paused|resumed"
-        r"|(?:failed|is going) to )",
-    }.items()
+    "start": r"newRaft (?P<me>\w+) \[(?:peers: \[(?P<voters>[0-9a-f,]*)\])?.*?term: (?P<term>\d+)",
+    "members": ME + r"switched to configuration voters=\((?P<voters>[\d ]*)\)",
+    "time_out": ME + r"is starting a new election at term (?P<term>\d+)",
+    "take_over": ME + r"\[term:? (?P<term>\d+)\] received MsgTimeoutNow from (?P<sender>\w+)",
+    "hand_over": ME + r"(?:sen[dt]s? MsgTimeoutNow to (?P<target>\w+)|\[term \d+\] starts to transfer leadership to )",
+    "lose_quorum": ME + r"stepped down to follower since quorum is not active",
+    "higher": ME + r"\[term: (?P<old>\d+)\] received a (?P<kind>\w+) message with higher term from "
+    r"(?P<sender>\w+) \[term: (?P<term>\d+)\]",
+    "lower": ME + r"\[term: (?P<term>\d+)\] ignored a \w+ message with lower term from (?P<sender>\w+) ",
+    "request": ME + OWN_LOG + r", vote: (?P<vote>\w+)\] (?P<what>cast|voted|rejected|ignored) (?:(?P<kind>\w+) )?"
+    r"(?:for|from) (?P<sender>\w+) \[logterm: (?P<its_logterm>\d+), index: (?P<its_index>\d+)\] "
+    r"at term (?P<term>\d+)",
+    "ask": ME + OWN_LOG + r"\] sent (?:\w+ |vote )?request to (?P<target>\w+) at term (?P<term>\d+)",
+    "refusal": ME + r"received (?P<kind>\w+) rejection from (?P<sender>\w+) at term (?P<term>\d+)",
+    "old_vote": ME + r"received vote from (?P<sender>\w+) at term (?P<term>\d+)",
+    "vote": ME + r"received (?P<kind>\w+) from (?P<sender>\w+) at term (?P<term>\d+)",
+    "role": ME + r"became (?P<role>follower|candidate|pre-candidate|leader) at term (?P<term>\d+)",
+    "leader": r"raft\.node: " + ME + r"(?:elected leader|changed leader from (?P<former>\w+) to) (?P<leader>\w+) "
+    r"at term (?P<term>\d+)",
+    "no_leader": r"raft\.node: " + ME + r"lost leader (?P<leader>\w+) at term (?P<term>\d+)",
+    "forget": ME + r"forgetting leader \w+ at term (?P<term>\d+)",
+    "quorum": ME + r"\[q(?:uorum)?: ?(?P<needed>\d+)\] has received \d+",
+    IRRELEVANT: r"[mM]sgApp\b|[mM]sgAppResp\(|snapshot|dropping (?:proposal|\w+ \w+ msg)|but is not promotable|"
+    + ME
+    + r"(?:has received \d+|no leader at term|is unpromotable|ignoring MsgHup"
+    r"|cannot campaign|\[term:? \d+(?: state \w+)?\] (?:ignored|transfer|abort|is already|no leader)"
+    r"|\[commit: |\[logterm: \d+, index: \d+\] (?:rejected MsgApp|found)|initialized|restored|paused|resumed"
+    r"|(?:failed|is going) to )",
 }
+_match = finder(PATTERNS)
 RELEVANT = re.compile(
     r"\b(?:newRaft|raft\.node:) |(?:became|elected|lost|changed)\b.* at ter"
     r"|\b[0-9a-f]{8,16} (?:\[(?:log)?term|became (?!active|inactive)|received|sent|is starting|stepped|sends)"
@@ -87,9 +84,6 @@ def _find(line: Line) -> tuple[str, Fields] | None:
     if name == "request" and (fields["kind"] or "MsgVote") not in KINDS:
         return None
     return name, fields
-
-
-_match = pattern_matcher(PATTERNS)
 
 
 UNKNOWN = 1 << 62
@@ -133,8 +127,7 @@ class _EtcdParser(RaftParser):
             self.begin("crash")
             self.begin("restart")
         else:
-            self.observe()
-            self.before(term=term, role="FOLLOWER", leader=None)
+            self.observe(term=term, role="FOLLOWER", leader=None)
             if fields["term"] == "0":
                 self.before(voted_for=None)
                 self.first_term = 0
@@ -194,8 +187,7 @@ class _EtcdParser(RaftParser):
             self.step_down_reason = f"heard of a later term from {sender}"
 
     def on_lower(self, fields: Fields) -> None:
-        self.observe()
-        self.before(term=_term(fields["term"]))
+        self.observe(term=_term(fields["term"]))
 
     def on_request(self, fields: Fields) -> None:
         """Handle a vote request. A preceding line about its higher term belongs to the same step."""
@@ -203,8 +195,7 @@ class _EtcdParser(RaftParser):
         vote = None if vote == "0" else vote
         is_cast = fields["what"] in ("cast", "voted")
         if fields["what"] == "ignored" or (kind == "PRE_VOTE" and not is_cast):
-            self.observe()
-            self.before(term=term, voted_for=vote)
+            self.observe(term=term, voted_for=vote)
             return
         last = self.steps[-1] if self.steps else None
         message = {"kind": kind, "term": term} if kind == "VOTE" else {"kind": kind}
@@ -291,8 +282,8 @@ class _EtcdParser(RaftParser):
             if self.steps[-1].step == "on_request" and self.next_name not in ("request", "role", "start", ""):
                 self.after(voted_for=None)  # a vote would have left a line
         elif self.was_refused or (self.steps[-1].step in (SEEN, "restart") and term == 1):
-            self.observe()  # a majority refused, or the member read its first configuration
-            self.steps[-1].given.update(role="FOLLOWER", term=term, leader=None)
+            # A majority refused, or the member read its first configuration.
+            self.observe().given.update(role="FOLLOWER", term=term, leader=None)
         else:
             self.receive(None, "APP", term)
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from math import inf
 
 from conclave.systems.logs.event import RESTARTED, Event, FactKind, Line, Logs
@@ -52,7 +52,8 @@ class _HashicorpParser(RaftParser):
         self.step_down_reason = ""
         self.has_raced = False
         """Whether it is unknown if the member follows in the term of its candidacy or in the previous one."""
-        self.pending_votes = sorted(cluster.votes_of.get(name, ()), key=lambda win: -win.term)
+        supported = (win for win, voters in cluster.voters_of.items() if name in voters)
+        self.pending_votes = sorted(supported, key=lambda win: -win.term)
         """The elections in which it has yet to vote, latest first."""
         self.next_term: float = inf
         """The next term that its log mentions."""
@@ -249,10 +250,6 @@ class _Cluster:
         self.candidacies = {(name, term) for name, log in by_member.items() for term in self._self_vote_terms(log)}
         self.candidacies |= set(self.won)
         self.voters_of = {win: self._voters(win, members) for win in self.win_at.values()}
-        self.votes_of: dict[str, list[_Win]] = {}
-        for win, voters in self.voters_of.items():
-            for voter in voters:
-                self.votes_of.setdefault(voter, []).append(win)
 
     def _self_vote_terms(self, entries: Sequence[LogEntry]) -> Iterator[int]:
         timed_out = True
@@ -335,8 +332,8 @@ def _read(by_address: MemberLogs) -> Logs:
     parsers = [_HashicorpParser(name, cluster) for name in cluster.names]
     for member in parsers:
         member.read(members.entries.get(member.name, ()))
-    logs = build_logs(parsers, (), {**RAFT, "prevote": False}, evidence(members, cluster.uses_pre_vote is not False))
-    return replace(logs, missing=(*members.missing, *cluster.unnamed))
+    acts = evidence(members, cluster.uses_pre_vote is not False)
+    return build_logs(parsers, (*members.missing, *cluster.unnamed), {**RAFT, "prevote": False}, acts)
 
 
 FORMAT = LogFormat(

@@ -1,6 +1,7 @@
 """Extracts acts from the logs of Consul and Nomad."""
 
 from collections.abc import Iterator, Sequence
+from itertools import takewhile
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.elections import NO_RESPONSE
@@ -100,11 +101,6 @@ def _acts(entries: Sequence[LogEntry], uses_pre_vote: bool, logs_candidacies: bo
 
 def _replicas(entries: Sequence[LogEntry], win_index: int) -> set[str]:
     """Return the voters to which a new leader replicates right after its victory."""
-    replicas = set()
-    for index in range(win_index + 1, len(entries)):
-        entry = entries[index]
-        if entry.name not in ("lead", "replicate", "no_answer", "peer"):
-            break
-        if entry.name == "replicate":
-            replicas.add(entry.fields["replica"])
-    return replicas
+    later = (entries[k] for k in range(win_index + 1, len(entries)))
+    first = takewhile(lambda entry: entry.name in ("lead", "replicate", "no_answer", "peer"), later)
+    return {entry.fields["replica"] for entry in first if entry.name == "replicate"}

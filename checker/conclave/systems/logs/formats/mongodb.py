@@ -56,8 +56,7 @@ class _MongoParser(RaftParser):
         elif self.steps:
             self.on_restart(fields)
         else:
-            self.observe()
-            self.before(term=0, role="FOLLOWER", leader=None, voted_for=None)
+            self.observe(term=0, role="FOLLOWER", leader=None, voted_for=None)
             self.first_term, self.term, self.is_starting = -1, 0, True
             self.add_fact(FactKind.STARTS)
 
@@ -145,24 +144,20 @@ class _MongoParser(RaftParser):
         kind = "PRE_VOTE_RESP" if is_dry else "VOTE_RESP"
         event = self.receive(fields["sender"], kind, term + is_dry)
         event.given["voters"] = self.voters
-        if is_dry and not self.leads_to_election(term + 1):
+        if is_dry and self.election_terms.get(id(self.entry)) != term + 1:
             event.step = HEARD  # the dry run fails anyway, or is over
-
-    def leads_to_election(self, term: int) -> bool:
-        return self.election_terms.get(id(self.entry)) == term
 
     def on_request(self, fields: Fields) -> None:
         """Handle a vote request. A preceding line about its term belongs to the same step."""
         term, candidate = fields["term"], fields["sender"]
         if not fields["granted"]:
             return
+        self.join()
         if fields["dry"]:
-            self.join()
             event = self.receive(candidate, "PRE_VOTE", term + 1)
             event.sent = {"kind": "PRE_VOTE_RESP"}
             event.step = event.step if term >= self.term else HEARD  # the line is written late
             return
-        self.join()
         last = self.steps[-1]
         if last.message == {"kind": "APP_RESP", "term": term}:
             self.extend()

@@ -52,6 +52,7 @@ OLDER = {
         r"(?:\b[IWEFD]\d? +(?:REPL|ELECTION) +\[[^]]*\]|\] replSet) .*(?i:elect|vote|primary|\bterm\b)"
     )
 }
+_TERM_KEYS = {"dry_run": "currentTerm", "run": "newTerm", "run_at_once": "newTerm", "win": "term", "higher": "term"}
 _REQUEST = re.compile(
     r'(?:setName: "(?P<set>[^"]*)", )?dryRun: (?P<dry>\w+), term: (?P<term>-?\d+), candidateIndex: (?P<index>\d+)'
 )
@@ -92,12 +93,8 @@ def _extract_fields(name: str, attrs: Mapping[str, Any], message: str) -> Fields
             return {"set": replica_set, "addresses": addresses, "voters": len(voting), "target": " ".join(voting)}
         case "term":
             return {"old": int(attrs["oldTerm"]), "term": int(attrs["newTerm"])}
-        case "dry_run":
-            return {"term": int(attrs["currentTerm"])}
-        case "run" | "run_at_once":
-            return {"term": int(attrs["newTerm"])}
-        case "win" | "higher":
-            return {"term": int(attrs["term"])}
+        case _ if name in _TERM_KEYS:
+            return {"term": int(attrs[_TERM_KEYS[name]])}
         case "own_vote":
             return {"term": int(attrs["lastVote"]["term"]), "index": int(attrs["lastVote"]["candidateIndex"])}
         case "answer":

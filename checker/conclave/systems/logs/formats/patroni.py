@@ -13,7 +13,7 @@ from itertools import pairwise
 from conclave.language.params import UNLIMITED
 from conclave.systems.logs.event import MAYBE_RESTART, RESTARTED, Fact, FactKind, Line, Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs
-from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, pattern_matcher
+from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.patroni_acts import HANG_SECONDS, REASONS, STEPS_DOWN, evidence
 
 I_AM = r"no action\. +[Ii] am (?:a secondary )?(?:\((?P<me>[^)]+)\),? )?"
@@ -21,29 +21,26 @@ I_AM = r"no action\. +[Ii] am (?:a secondary )?(?:\((?P<me>[^)]+)\),? )?"
 
 PROMOTED = r"promoted self to (?:a standby )?leader"
 PATTERNS = {
-    name: re.compile(pattern)
-    for name, pattern in {
-        "lead": rf"{I_AM}the (?:standby )?leader with the lock",
-        "follow": rf"{I_AM}(?:a secondary, )?and following a (?:standby )?leader \((?P<leader>[^)]+)\)",
-        "follow_owner": rf"{I_AM}and i am following a (?:standby )?leader",
-        "owner": r"Lock owner: (?P<owner>\S+); I am (?P<me>\S+)",
-        "start": r"Using default value thread_stack_size|Patroni global thread_pool_size",
-        "take": rf"{PROMOTED} by acquiring session lock|initialized a new cluster|acquired session lock as a leader",
-        "resume": rf"{PROMOTED} because [Ii] had the session lock",
-        "offline": r"Demoting self \(offline",
-        "demote": r"Demoting self \(immediate-nolock|Lost lock while starting up|lost leader (?:lock during|before)",
-        "demoted": r"demot(?:ed|ing) self because (?:[Ii] )?(?P<cause>failed to update|DCS is not|do not have)",
-        "renewal_fails": r"ERROR\W+failed to update leader lock|^failed to update leader lock",
-        "release": r"Leader key released|removed leader (?:lock because|key after)",
-        "unreachable": r"(?<!because )DCS is not accessible",
-        "not_renewed": r"not promoting because failed to update leader lock",
-        "lose": r"after trying and failing to obtain lock",
-        "behind": r"because i am not the healthiest node",
-        "unfit": r"not healthy enough for leader race",
-        "barred": r"because I am not allowed to (?:promote|become primary)",
-        IRRELEVANT: r"Demoting self \((?:graceful|immediate|demote-cluster)\)|[Dd]emot(?:ed|ing) self because"
-        r"|Demoting primary during|Leader key is not deleted|no action\. I am \([^)]+\)\s*$",
-    }.items()
+    "lead": rf"{I_AM}the (?:standby )?leader with the lock",
+    "follow": rf"{I_AM}(?:a secondary, )?and following a (?:standby )?leader \((?P<leader>[^)]+)\)",
+    "follow_owner": rf"{I_AM}and i am following a (?:standby )?leader",
+    "owner": r"Lock owner: (?P<owner>\S+); I am (?P<me>\S+)",
+    "start": r"Using default value thread_stack_size|Patroni global thread_pool_size",
+    "take": rf"{PROMOTED} by acquiring session lock|initialized a new cluster|acquired session lock as a leader",
+    "resume": rf"{PROMOTED} because [Ii] had the session lock",
+    "offline": r"Demoting self \(offline",
+    "demote": r"Demoting self \(immediate-nolock|Lost lock while starting up|lost leader (?:lock during|before)",
+    "demoted": r"demot(?:ed|ing) self because (?:[Ii] )?(?P<cause>failed to update|DCS is not|do not have)",
+    "renewal_fails": r"ERROR\W+failed to update leader lock|^failed to update leader lock",
+    "release": r"Leader key released|removed leader (?:lock because|key after)",
+    "unreachable": r"(?<!because )DCS is not accessible",
+    "not_renewed": r"not promoting because failed to update leader lock",
+    "lose": r"after trying and failing to obtain lock",
+    "behind": r"because i am not the healthiest node",
+    "unfit": r"not healthy enough for leader race",
+    "barred": r"because I am not allowed to (?:promote|become primary)",
+    IRRELEVANT: r"Demoting self \((?:graceful|immediate|demote-cluster)\)|[Dd]emot(?:ed|ing) self because"
+    r"|Demoting primary during|Leader key is not deleted|no action\. I am \([^)]+\)\s*$",
 }
 KEYWORDS = (
     "no action", "Lock owner", "thread_", "promoted self", "initialized a new", "session lock", "emoting", "eader key",
@@ -121,9 +118,7 @@ class _PatroniParser(EventParser):
             self.begin("resume" if self.may_own else "take", message=None)
             self.win()
 
-    def on_lead(self, fields: Fields) -> None:
-        """Handle the leader's periodic line, which after a start shows who holds the lock."""
-        self.on_resume(fields)
+    on_lead = on_resume  # after a start, the leader's periodic line shows who holds the lock
 
     def win(self) -> None:
         self.after(writes=True)
@@ -239,8 +234,8 @@ def _read(members: MemberLogs) -> Logs:
                 member.stop("crash", "restart")
         parsers.append(member)
     parameters = {"hangs": UNLIMITED, "outages": UNLIMITED, "hand_overs": UNLIMITED}
-    logs = build_logs(parsers, (), parameters, evidence(members))
-    return replace(logs, missing=members.missing, needs_order=True, hint=_describe_contention(members))
+    logs = build_logs(parsers, members.missing, parameters, evidence(members))
+    return replace(logs, needs_order=True, hint=_describe_contention(members))
 
 
 def _with_leaders(entries: Sequence[LogEntry]) -> Iterator[LogEntry]:
@@ -258,7 +253,7 @@ def _with_leaders(entries: Sequence[LogEntry]) -> Iterator[LogEntry]:
 FORMAT = LogFormat(
     "Patroni",
     KEYWORDS,
-    pattern_matcher(PATTERNS),
+    finder(PATTERNS),
     lambda line: bool(RELEVANT.search(line.message)),
     _read,
     members=("me", "leader", "owner"),

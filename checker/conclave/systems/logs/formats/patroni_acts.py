@@ -49,12 +49,9 @@ def _acts(entries: Sequence[LogEntry]) -> Iterator[Act]:
                     yield Act(ActKind.DROP, line)
             case "follow":
                 yield Act(ActKind.FOLLOW, line, other=entry.fields["leader"])
-            case "offline" | "demote" | "release":
+            case "offline" | "demote" | "release" | "demoted":
                 yield Act(ActKind.DROP, line)
-                yield Act(ActKind.IMPLY, line, why=STEPS_DOWN[entry.name])
-            case "demoted":
-                yield Act(ActKind.DROP, line)
-                yield Act(ActKind.IMPLY, line, why=STEPS_DOWN[entry.fields["cause"]])
+                yield Act(ActKind.IMPLY, line, why=STEPS_DOWN[entry.fields.get("cause", entry.name)])
             case "renewal_fails":
                 yield Act(ActKind.IMPLY, line)
                 continue  # this line is only the first half of a loop

@@ -16,38 +16,36 @@ from urllib.parse import unquote
 
 from conclave.systems.logs.event import FactKind, Line, Logs
 from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
-from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry, LogFormat, MemberLogs, pattern_matcher
+from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.rabbitmq_acts import STEPS_DOWN, evidence
 from conclave.systems.logs.members import resolve_addresses
 
 QUEUE = r"queue '(?P<queue>[^']*)' in vhost '(?P<vhost>[^']*)':? "
 SERVER = r"\{'?[^,']*'?, ?'?(?P<sender>[^'}]+)'?\}"
 PATTERNS = {
-    name: re.compile(pattern)
-    for name, pattern in {
-        IRRELEVANT: r"\[debug\]",
-        "start": r" node +: (?P<me>\S+@\S+)",
-        "stop": r"SIGTERM received|RabbitMQ is asked to stop",
-        "vote": rf"{QUEUE}granting vote for {SERVER} .* for term (?P<term>\d+) previous term was (?P<old>\d+)",
-        "refuse": rf"{QUEUE}declining vote (?P<how>for|to) {SERVER} for term (?P<term>\d+)",
-        "win": rf"{QUEUE}candidate -> leader in term: (?P<term>\d+)",
-        "resume": rf"{QUEUE}await_condition -> leader in term: (?P<term>\d+)",
-        "hand_over": rf"{QUEUE}leader -> await_condition in term: (?P<term>\d+)",
-        "end": rf"{QUEUE}leader -> (?!await_condition)\w+ in term: (?P<term>\d+)",
-        "abdicate": rf"{QUEUE}leader saw \w+ (?:from {SERVER} )?for term (?P<term>\d+),? "
-        r"abdicates term: (?P<old>\d+)",
-        "give_up": rf"{QUEUE}candidate \w+ with higher term received (?P<old>\d+) -> (?P<term>\d+)",
-        "leader": rf"{QUEUE}detected a new leader {SERVER} in term (?P<term>\d+)",
-        "lost": rf"{QUEUE}Leader monitor down",
-        "delete": rf"{QUEUE}terminating with reason 'delete'",
-        "node": r"rabbit on node '?(?P<node>[^' ]+)'? (?:up|down)",
-        "declare": r"ra: started cluster '?(?P<cluster>.+?)'? with (?P<size>\d+) servers",
-        "others": rf"{QUEUE}(?:await_condition - |receive.snapshot|follower |term mismatch|leader not in new"
-        r"|\w+: saw|saw |leader saw peer|.* unknown (?:peer|leader)|leader saw .* should not happen|handle_leader err"
-        r"|transfer leadership|delivery_limit|terminating|Forcing|leader cast|command|\d+ comm|using recovery"
-        r"|worker|aborting|send_pre|handle_event|cannot write|candidate received install|failed to|apply_with)",
-    }.items()
+    IRRELEVANT: r"\[debug\]",
+    "start": r" node +: (?P<me>\S+@\S+)",
+    "stop": r"SIGTERM received|RabbitMQ is asked to stop",
+    "vote": rf"{QUEUE}granting vote for {SERVER} .* for term (?P<term>\d+) previous term was (?P<old>\d+)",
+    "refuse": rf"{QUEUE}declining vote (?P<how>for|to) {SERVER} for term (?P<term>\d+)",
+    "win": rf"{QUEUE}candidate -> leader in term: (?P<term>\d+)",
+    "resume": rf"{QUEUE}await_condition -> leader in term: (?P<term>\d+)",
+    "hand_over": rf"{QUEUE}leader -> await_condition in term: (?P<term>\d+)",
+    "end": rf"{QUEUE}leader -> (?!await_condition)\w+ in term: (?P<term>\d+)",
+    "abdicate": rf"{QUEUE}leader saw \w+ (?:from {SERVER} )?for term (?P<term>\d+),? "
+    r"abdicates term: (?P<old>\d+)",
+    "give_up": rf"{QUEUE}candidate \w+ with higher term received (?P<old>\d+) -> (?P<term>\d+)",
+    "leader": rf"{QUEUE}detected a new leader {SERVER} in term (?P<term>\d+)",
+    "lost": rf"{QUEUE}Leader monitor down",
+    "delete": rf"{QUEUE}terminating with reason 'delete'",
+    "node": r"rabbit on node '?(?P<node>[^' ]+)'? (?:up|down)",
+    "declare": r"ra: started cluster '?(?P<cluster>.+?)'? with (?P<size>\d+) servers",
+    "others": rf"{QUEUE}(?:await_condition - |receive.snapshot|follower |term mismatch|leader not in new"
+    r"|\w+: saw|saw |leader saw peer|.* unknown (?:peer|leader)|leader saw .* should not happen|handle_leader err"
+    r"|transfer leadership|delivery_limit|terminating|Forcing|leader cast|command|\d+ comm|using recovery"
+    r"|worker|aborting|send_pre|handle_event|cannot write|candidate received install|failed to|apply_with)",
 }
+_match = finder(PATTERNS)
 RELEVANT = re.compile(QUEUE + r".*(?:vote|candidate|leader|\bterm\b|election)", re.IGNORECASE)
 
 
@@ -65,17 +63,15 @@ def _find(line: Line) -> tuple[str, Fields] | None:
     return name, fields
 
 
-_match = pattern_matcher(PATTERNS)
-
-
 class _RabbitParser(RaftParser):
     """Parses the entries of one node about one queue."""
 
     def __init__(self, name: str, cluster: _Cluster) -> None:
         super().__init__(name, cluster.names)
         self.cluster = cluster
-        self.pending_candidacies = cluster.candidacies.get(name, [])[::-1]
-        """Time and term of each candidacy that others' votes imply, latest first."""
+        implied = ((term, min(times.values())) for (who, term), times in cluster.votes.items() if who == name)
+        self.pending_candidacies = sorted(implied, reverse=True)
+        """Term and time of each candidacy that others' votes imply, latest first."""
 
     def read(self, entries: Sequence[LogEntry]) -> None:
         first = next((entry for entry in entries if "term" in entry.fields), entries[0])
@@ -91,17 +87,17 @@ class _RabbitParser(RaftParser):
         event.given.update(term=self.term, role="LEADER" if is_leader else "FOLLOWER", leader=None, voted_for=None)
         self.known.update(event.given)
         super().read(entries)
-        self.infer_candidacies(None)
+        self.infer_candidacies(inf)
 
-    def infer_candidacies(self, term: int | None) -> None:
-        """Add the pending candidacies up to ``term``, or all if it is None."""
-        while self.pending_candidacies and (term is None or self.pending_candidacies[-1][1] <= term):
-            when, pending_term = self.pending_candidacies.pop()
-            if pending_term > self.candidacy_term:
-                self.become_candidate(pending_term, when)
+    def infer_candidacies(self, until: float) -> None:
+        """Add the pending candidacies up to a term."""
+        while self.pending_candidacies and self.pending_candidacies[-1][0] <= until:
+            self.become_candidate(*self.pending_candidacies.pop())
 
     def become_candidate(self, term: int, when: float) -> None:
-        """Start an election in ``term``. The node learned of skipped terms, or got no votes in them."""
+        """Start an election in ``term``, only once. The node learned of skipped terms, or got no votes in them."""
+        if term <= self.candidacy_term:
+            return
         if self.term < term - 1:
             self.follow_in_term(term - 1)
             self.steps[-1].time = when
@@ -149,8 +145,7 @@ class _RabbitParser(RaftParser):
     def on_win(self, fields: Fields) -> None:
         term = int(fields["term"])
         self.infer_candidacies(term)
-        if self.candidacy_term < term:
-            self.become_candidate(term, self.entry.line.time)
+        self.become_candidate(term, self.entry.line.time)
         votes = self.cluster.votes_for(self.name, term)
         for voter, is_logged in votes:
             self.receive(voter, "VOTE_RESP", term, unlogged=not is_logged)
@@ -165,14 +160,12 @@ class _RabbitParser(RaftParser):
         self.add_fact(FactKind.LEADS, term)
 
     def on_hand_over(self, fields: Fields) -> None:
-        self.observe()
-        self.before(role="LEADER", term=int(fields["term"]))
+        self.observe(role="LEADER", term=int(fields["term"]))
         self.end_lead(STEPS_DOWN["hand_over"])
 
     def on_resume(self, fields: Fields) -> None:
         """Handle a leadership transfer that nobody accepted."""
-        self.observe()
-        self.before(role="LEADER", term=int(fields["term"]))
+        self.observe(role="LEADER", term=int(fields["term"]))
         self.win(int(fields["term"]))
 
     def on_abdicate(self, fields: Fields) -> None:
@@ -184,8 +177,7 @@ class _RabbitParser(RaftParser):
     def on_give_up(self, fields: Fields) -> None:
         old = int(fields["old"])
         self.infer_candidacies(old)
-        if self.candidacy_term < old:
-            self.become_candidate(old, self.entry.line.time)
+        self.become_candidate(old, self.entry.line.time)
         self.follow_in_term(int(fields["term"]))
         self.before(term=old)
         self.add_fact(FactKind.GIVES_UP, old)
@@ -204,8 +196,7 @@ class _RabbitParser(RaftParser):
         if self.next_name != "lost":
             self.add_fact(FactKind.GIVES_UP, term)
         if leader == (self.name if (leader, term) in self.cluster.won else self.leader):
-            self.observe()
-            self.before(term=term)
+            self.observe(term=term)
             return
         self.receive(leader, "APP", term, unlogged=not self.cluster.must_log_win(leader, term))
         self.overwrite(term=term, leader=leader, role="FOLLOWER")
@@ -218,7 +209,6 @@ class _Cluster:
         self.names = (*members.entries, *members.missing)
         self.won: dict[tuple[str, int], float] = {}
         self.votes: dict[tuple[str, int], dict[str, float]] = {}
-        self.candidacies: dict[str, list[tuple[float, int]]] = {}
         self.winners: dict[int, set[str]] = {}
         self.lost_leaders: dict[tuple[str, int], str] = {}
         """For each victory, the leader that the winner had just lost, and that is thus unlikely to have voted."""
@@ -234,10 +224,6 @@ class _Cluster:
                 leader, previous = (entry.fields["sender"] if entry.name == "leader" else leader), entry.name
                 if entry.name == "vote":
                     self.votes.setdefault((entry.fields["sender"], term), {})[name] = entry.line.time
-        for (name, term), when in self.votes.items():
-            self.candidacies.setdefault(name, []).append((min(when.values()), term))
-        for elections in self.candidacies.values():
-            elections.sort(key=lambda pair: pair[1])
         self.first_terms = {name: self._first_term(entries) for name, entries in members.entries.items()}
         self.last_terms = {
             name: inf if log[-1].name == "stop" else max(int(entry.fields.get("term") or 0) for entry in log)
@@ -326,12 +312,8 @@ def _only_queues(files: ByFile) -> ByFile:
     return {file: [entry for entry in log if entry.fields.get("group") in queues] for file, log in files.items()}
 
 
-def _peer_addresses(entries: Sequence[LogEntry]) -> Iterator[str]:
-    return (entry.fields["sender"] for entry in entries if entry.fields.get("sender"))
-
-
 def _read(by_address: MemberLogs) -> Logs:
-    members = resolve_addresses(by_address, _peer_addresses)
+    members = resolve_addresses(by_address, lambda log: (e.fields["sender"] for e in log if e.fields.get("sender")))
     size = next((int(fields["size"]) for fields in members.all_fields if "size" in fields), 0)
     relevant = {name: [e for e in log if e.name not in ("node", "declare")] for name, log in members.entries.items()}
     steps = replace(members, entries={name: entries for name, entries in relevant.items() if entries})

@@ -17,18 +17,9 @@ from typing import Any
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.runs.trace_text import join_with_and
-from conclave.systems.logs.event import MAYBE_RESTART, Event, FactKind, Logs
+from conclave.systems.logs.event import MAYBE_RESTART, FactKind, Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs, parse_members
-from conclave.systems.logs.format import (
-    IRRELEVANT,
-    UNNAMED,
-    ByFile,
-    Fields,
-    LogEntry,
-    LogFormat,
-    MemberLogs,
-    pattern_matcher,
-)
+from conclave.systems.logs.format import IRRELEVANT, UNNAMED, ByFile, Fields, LogEntry, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.sentinel_acts import evidence
 from conclave.systems.logs.members import resolve_addresses
 
@@ -38,30 +29,27 @@ PRIMARY = rf"master (?P<group>\S+) {ADDRESS}"
 AT_GROUP = r" @ (?P<group>\S+)"
 PEER = rf"sentinel (?P<sender>{ID}) (?P<place>\S+ \d+){AT_GROUP}"
 PATTERNS = {
-    name: re.compile(pattern)
-    for name, pattern in {
-        "start": rf"Sentinel ID is (?P<me>{ID})",
-        "monitor": rf"\+monitor {PRIMARY} quorum (?P<quorum>\d+)",
-        "sentinel": rf"\+sentinel {PEER}",
-        "away": rf"\+sdown {PEER.replace('sender', 'target')}",
-        "reset": r"\+reset-master master (?P<group>\S+)",
-        "down": rf"\+sdown {PRIMARY}",
-        "up": rf"-sdown {PRIMARY}",
-        "odown": rf"\+odown {PRIMARY} #quorum (?P<agreeing>\d+)/(?P<quorum>\d+)",
-        "epoch": r"\+new-epoch (?P<epoch>\d+)",
-        "manual": r"Executing user requested (?:\w+ )?FAILOVER of '(?P<group>[^']+)'",
-        "stand": rf"\+try-failover {PRIMARY}",
-        "vote": rf"\+vote-for-leader (?P<leader>{ID}) (?P<epoch>\d+)",
-        "answer": rf"(?P<sender>{ID}) voted for (?P<leader>{ID}) (?P<epoch>\d+)",
-        "win": rf"\+elected-leader {PRIMARY}",
-        "abort": rf"-failover-abort-not-elected {PRIMARY}",
-        "no_replica": rf"-failover-abort-(?:no-good-slave|slave-timeout) {PRIMARY}",
-        "promote": rf"\+promoted-slave slave \S+ {ADDRESS}{AT_GROUP}",
-        "update": rf"\+config-update-from {PEER}",
-        "switch": rf"\+switch-master (?P<group>\S+) \S+ \d+ {ADDRESS}",
-        IRRELEVANT: r"[+-](?:odown|slave|sdown|reboot|tilt|failover-|selected-slave|convert|fix|role|sentinel|dup"
-        r"|monitor|set|reset|script|redirect|pubsub|cmd|link|auth)|Next failover delay",
-    }.items()
+    "start": rf"Sentinel ID is (?P<me>{ID})",
+    "monitor": rf"\+monitor {PRIMARY} quorum (?P<quorum>\d+)",
+    "sentinel": rf"\+sentinel {PEER}",
+    "away": rf"\+sdown {PEER.replace('sender', 'target')}",
+    "reset": r"\+reset-master master (?P<group>\S+)",
+    "down": rf"\+sdown {PRIMARY}",
+    "up": rf"-sdown {PRIMARY}",
+    "odown": rf"\+odown {PRIMARY} #quorum (?P<agreeing>\d+)/(?P<quorum>\d+)",
+    "epoch": r"\+new-epoch (?P<epoch>\d+)",
+    "manual": r"Executing user requested (?:\w+ )?FAILOVER of '(?P<group>[^']+)'",
+    "stand": rf"\+try-failover {PRIMARY}",
+    "vote": rf"\+vote-for-leader (?P<leader>{ID}) (?P<epoch>\d+)",
+    "answer": rf"(?P<sender>{ID}) voted for (?P<leader>{ID}) (?P<epoch>\d+)",
+    "win": rf"\+elected-leader {PRIMARY}",
+    "abort": rf"-failover-abort-not-elected {PRIMARY}",
+    "no_replica": rf"-failover-abort-(?:no-good-slave|slave-timeout) {PRIMARY}",
+    "promote": rf"\+promoted-slave slave \S+ {ADDRESS}{AT_GROUP}",
+    "update": rf"\+config-update-from {PEER}",
+    "switch": rf"\+switch-master (?P<group>\S+) \S+ \d+ {ADDRESS}",
+    IRRELEVANT: r"[+-](?:odown|slave|sdown|reboot|tilt|failover-|selected-slave|convert|fix|role|sentinel|dup"
+    r"|monitor|set|reset|script|redirect|pubsub|cmd|link|auth)|Next failover delay",
 }
 OLDER = {
     "Redis Sentinel before 3.2, which Conclave does not read": rf"Sentinel runid is {ID}"
@@ -276,7 +264,7 @@ class _SentinelParser(EventParser):
         self.begin("abort", message=None)
 
     def on_no_replica(self, fields: Fields) -> None:
-        self.begin("abort", message=None)
+        self.on_abort(fields)
         self.end_lead("found no replica")
 
     def on_promote(self, fields: Fields) -> None:
@@ -364,22 +352,16 @@ def _peer_ids(entries: Sequence[LogEntry], all_fields: Sequence[Fields]) -> Iter
             yield fields["sender"]
 
 
-def _unidentified(members: MemberLogs) -> list[str]:
-    mentioned = {name for fields in members.all_fields for name in fields.values()}
-    return sorted(members.ambiguous - mentioned)
-
-
 def _read(by_id: MemberLogs) -> Logs:
     members = resolve_addresses(by_id, lambda entries: _peer_ids(entries, by_id.all_fields))
     cluster = _Cluster(members)
     parsers = parse_members(members, lambda name: _SentinelParser(name, cluster))
-    steps: list[Event] = [event for member in parsers for event in member.steps]
     parameters: dict[str, Any] = {
         "servers": cluster.size,
         "failures": 0,
         "rivals": UNLIMITED,
         "aborts": UNLIMITED,
-        "manual_failovers": sum(event.step == "manual_failover" for event in steps),
+        "manual_failovers": sum(event.step == "manual_failover" for member in parsers for event in member.steps),
         "order": Order.ANY,
         "losses": UNLIMITED,
     }
@@ -390,7 +372,7 @@ def _read(by_id: MemberLogs) -> Logs:
     if parameters["manual_failovers"] and len(set(elected)) < len(elected):
         note = "two sentinels act in one epoch: a failover that an operator asks for takes no votes"
         logs = replace(logs, notes=(note,))
-    nameless = _unidentified(members)
+    nameless = sorted(members.ambiguous - {name for fields in members.all_fields for name in fields.values()})
     if nameless and any(name not in members.down and not name.startswith(UNNAMED) for name in members.missing):
         noun, verb = ("logs", "are") if len(nameless) > 1 else ("log", "is")
         which = f"whose {noun} {join_with_and(nameless)} {verb}"
@@ -401,7 +383,7 @@ def _read(by_id: MemberLogs) -> Logs:
 FORMAT = LogFormat(
     "Redis Sentinel",
     ("Sentinel ID", "Sentinel runid", " +", " -", "FAILOVER", "voted for"),
-    pattern_matcher(PATTERNS),
+    finder(PATTERNS),
     lambda line: bool(RELEVANT.search(line.message)),
     _read,
     members=("me", "sender", "leader", "target"),

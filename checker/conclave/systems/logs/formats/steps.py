@@ -5,7 +5,7 @@ from datetime import datetime
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.systems.logs.event import UNSPECIFIED, Event, Line, Logs
+from conclave.systems.logs.event import Event, Line, Logs
 from conclave.systems.logs.format import Fields, LogFormat, MemberLogs
 
 KEYS = ("node", "step", "from", "message", "sent", "had", "has", "given", "time")
@@ -29,22 +29,18 @@ def _is_relevant(line: Line) -> bool:
 
 def _read(members: MemberLogs) -> Logs:
     nodes: dict[Any, list[Event]] = {}
-    for entry in (parsed for entries in members.entries.values() for parsed in entries):
+    for entry in members.all_entries:
         fields, line = entry.fields["step"], entry.line
         if unknown := [key for key in fields if key not in KEYS]:
             raise UsageError(f"{line.location}: {unknown[0]} is none of {', '.join(KEYS)}")
         for key in ("had", "has", "given"):
             if not isinstance(fields.get(key, {}), dict):
                 raise UsageError(f'{line.location}: {key} names variables: {{"term": 3}}')
-        nodes.setdefault(fields["node"], []).append(_to_event(fields, line))
+        logged = {key: fields[key] for key in ("message", "sent", "had", "has", "given") if key in fields}
+        time = _parse_time(fields.get("time", 0), line)
+        event = Event(fields["node"], fields.get("step"), fields.get("from"), time=time, lines=[line], **logged)
+        nodes.setdefault(event.node, []).append(event)
     return Logs(dict(sorted(nodes.items(), key=lambda item: str(item[0]))))
-
-
-def _to_event(fields: Fields, line: Line) -> Event:
-    message, sent = fields.get("message", UNSPECIFIED), fields.get("sent", UNSPECIFIED)
-    had, has, given = (fields.get(key, {}) for key in ("had", "has", "given"))
-    time = _parse_time(fields.get("time", 0), line)
-    return Event(fields["node"], fields.get("step"), fields.get("from"), message, sent, had, has, given, time, [line])
 
 
 def _parse_time(value: Any, line: Line) -> float:

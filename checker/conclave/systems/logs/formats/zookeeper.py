@@ -16,44 +16,46 @@ from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.runs.trace_text import join_with_and
 from conclave.systems.logs.event import HEARD, MAYBE_RESTART, RESTARTED, Event, FactKind, Line, Logs, merge_value
-from conclave.systems.logs.event_parser import EventParser
-from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, pattern_matcher
+from conclave.systems.logs.event_parser import EventParser, parse_members
+from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.zookeeper_acts import evidence, parse_hex
 
 LOGGER = "org.apache.zookeeper.server.quorum.FastLeaderElection"
+AT_LEVEL_INFO = (
+    "the log of {} is at level INFO, which does not show how servers vote: set the logger "
+    f"{LOGGER} to DEBUG, with the line log4j.logger.{LOGGER}=DEBUG in log4j.properties (up to 3.7), or "
+    f'<logger name="{LOGGER}" level="DEBUG"/> in logback.xml'
+)
 _HEX = r"0x(?P<{}>[0-9a-f]+)\b"
 _ZXID, _ROUND, _EPOCH = (_HEX.format(name) for name in ("zxid", "round", "epoch"))
 _MY_STATE = r"(?P<own>LOOKING|FOLLOWING|LEADING|OBSERVING)"
 _STATE = _MY_STATE.replace("own", "state")
 
 PATTERNS = {
-    name: re.compile(pattern)
-    for name, pattern in {
-        "start": r"Starting quorum peer(?:, myid=(?P<me>\d+))?\s*$",
-        "hear": rf"Notification: my state: ?{_MY_STATE}; n.sid: ?(?P<sender>\d+), n.state: ?{_STATE}, "
-        rf"n.leader: ?(?P<leader>-?\d+), n.round: ?{_ROUND}, n.peerEpoch: ?{_EPOCH}, n.zxid: ?{_ZXID}",
-        "hear_3_4": rf"Notification: .*?(?P<leader>-?\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_ROUND} \(n.round\), "
-        rf"{_STATE} \(n.state\), (?P<sender>\d+) \(n.sid\), {_EPOCH} \(n.peer[eE]poch\),? {_MY_STATE} \(my state\)",
-        "propose": rf"Updating proposal: (?P<leader>-?\d+) \(newleader\), {_ZXID}",
-        "look": r"New election. My id = +(?P<me>\d+), proposed zxid=0x(?P<zxid>[0-9a-f]+)",
-        "send": rf"Sending Notification: (?P<leader>-?\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_ROUND} \(n.round\), "
-        rf"(?P<target>\d+) \(recipient\), (?P<me>\d+) \(myid\), {_EPOCH}",
-        "send_3_9": rf"Sending Notification: (?P<leader>-?\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_EPOCH} "
-        rf"\(n.peerEpoch\), {_ROUND} \(n.round\), (?P<target>\d+) \(recipient\), (?P<me>\d+) \(myid\)",
-        "count": r"Adding vote: from=(?P<sender>\d+), proposed leader=(?P<leader>\d+), "
-        rf"proposed zxid={_ZXID}, proposed election epoch={_ROUND}",
-        "leave": rf"About to leave FLE instance: leader= ?(?P<leader>\d+), zxid={_ZXID}, my id= ?(?P<me>\d+), "
-        rf"my state= ?{_STATE}",
-        "state": rf"(?:^|(?<!state)[\]\-:>|)] +){_STATE}\s*$",
-        "compare": r"\bid: (?P<leader>\d+), proposed id: -?\d+, zxid: 0x(?P<zxid>[0-9a-f]+), proposed zxid: ",
-        "serve": r"Have quorum of supporters.*processed zxid: 0x(?P<first>[0-9a-f]+)",
-        "no_answer": r"Cannot open (?:secure )?channel to (?P<target>\d+) at election address",
-        "observe": r"I(?: a|')m an observer",
-        "weights": r"QuorumHierarchical|QuorumOracleMaj|Oracle indicates",
-        IRRELEVANT: r"Sending new notification|Receive new notification|Notification time ?out"
-        r"|Notification election epoch is smaller|I(?: a|')m a participant|LEADER ELECTION TOOK"
-        r"|Ignoring notification|Backward compatibility|peer state:|Connected to leader",
-    }.items()
+    "start": r"Starting quorum peer(?:, myid=(?P<me>\d+))?\s*$",
+    "hear": rf"Notification: my state: ?{_MY_STATE}; n.sid: ?(?P<sender>\d+), n.state: ?{_STATE}, "
+    rf"n.leader: ?(?P<leader>-?\d+), n.round: ?{_ROUND}, n.peerEpoch: ?{_EPOCH}, n.zxid: ?{_ZXID}",
+    "hear_3_4": rf"Notification: .*?(?P<leader>-?\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_ROUND} \(n.round\), "
+    rf"{_STATE} \(n.state\), (?P<sender>\d+) \(n.sid\), {_EPOCH} \(n.peer[eE]poch\),? {_MY_STATE} \(my state\)",
+    "propose": rf"Updating proposal: (?P<leader>-?\d+) \(newleader\), {_ZXID}",
+    "look": r"New election. My id = +(?P<me>\d+), proposed zxid=0x(?P<zxid>[0-9a-f]+)",
+    "send": rf"Sending Notification: (?P<leader>-?\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_ROUND} \(n.round\), "
+    rf"(?P<target>\d+) \(recipient\), (?P<me>\d+) \(myid\), {_EPOCH}",
+    "send_3_9": rf"Sending Notification: (?P<leader>-?\d+) \(n.leader\), {_ZXID} \(n.zxid\), {_EPOCH} "
+    rf"\(n.peerEpoch\), {_ROUND} \(n.round\), (?P<target>\d+) \(recipient\), (?P<me>\d+) \(myid\)",
+    "count": r"Adding vote: from=(?P<sender>\d+), proposed leader=(?P<leader>\d+), "
+    rf"proposed zxid={_ZXID}, proposed election epoch={_ROUND}",
+    "leave": rf"About to leave FLE instance: leader= ?(?P<leader>\d+), zxid={_ZXID}, my id= ?(?P<me>\d+), "
+    rf"my state= ?{_STATE}",
+    "state": rf"(?:^|(?<!state)[\]\-:>|)] +){_STATE}\s*$",
+    "compare": r"\bid: (?P<leader>\d+), proposed id: -?\d+, zxid: 0x(?P<zxid>[0-9a-f]+), proposed zxid: ",
+    "serve": r"Have quorum of supporters.*processed zxid: 0x(?P<first>[0-9a-f]+)",
+    "no_answer": r"Cannot open (?:secure )?channel to (?P<target>\d+) at election address",
+    "observe": r"I(?: a|')m an observer",
+    "weights": r"QuorumHierarchical|QuorumOracleMaj|Oracle indicates",
+    IRRELEVANT: r"Sending new notification|Receive new notification|Notification time ?out"
+    r"|Notification election epoch is smaller|I(?: a|')m a participant|LEADER ELECTION TOOK"
+    r"|Ignoring notification|Backward compatibility|peer state:|Connected to leader",
 }
 KEYWORDS = (
     "quorum peer", "otification", "ropos", "leave FLE", "LOOKING", "LEADING", "FOLLOWING", "OBSERVING", "observer",
@@ -61,7 +63,7 @@ KEYWORDS = (
 )  # fmt: skip
 RELEVANT = re.compile(r"Notification:|Adding vote|Updating propos|Sending Notif|leave FLE|New election|proposed leader")
 MYID = re.compile(r"\[myid[:=](\d+)\]")
-_match = pattern_matcher(PATTERNS)
+_match = finder(PATTERNS)
 
 
 def _find(line: Line) -> tuple[str, Fields] | None:
@@ -277,8 +279,8 @@ class _ZooKeeperParser(EventParser):
 class _Cluster:
     def __init__(self, members: MemberLogs) -> None:
         records = members.all_fields
-        self.names = sorted([*members.entries, *members.missing], key=lambda name: _id(members.ids.get(name, name)))
-        self.missing = members.missing
+        ids = {name: members.ids.get(name, name) for name in (*members.entries, *members.missing)}
+        self.names = sorted(ids, key=lambda name: int(ids[name]) if ids[name].isdigit() else UNKNOWN)
         self.zxids, self.epochs = _ranks(records, "zxid"), _ranks(records, "epoch")
         self.sent: dict[str, set[tuple[str, int, str]]] = {}
         """The (leader, round, epoch) triples that each server sent while looking."""
@@ -352,10 +354,6 @@ NO_LOG, NO_LEADER = "8000000000000000", str(-(1 << 63))
 NO_STEPS = ("serve", "no_answer", "observe", "weights")
 
 
-def _id(name: str) -> int:
-    return int(name) if name.isdigit() else UNKNOWN
-
-
 def _is_observer(entries: Sequence[LogEntry]) -> bool:
     """An observer says that it is one, or proposes no zxid when it looks for a leader."""
     states = {entry.fields.get("own") or entry.fields.get("state") for entry in entries}
@@ -381,9 +379,8 @@ def _read(unfiltered: MemberLogs) -> Logs:
 
 def _parse_steps(members: MemberLogs) -> Logs:
     cluster = _Cluster(members)
-    servers = [_ZooKeeperParser(name, cluster) for name in members.entries]
+    servers = parse_members(members, lambda name: _ZooKeeperParser(name, cluster))
     for server in servers:
-        server.read(members.entries[server.name])
         server.stop()
     for event, note in (receipt for server in servers for receipt in server.heard):
         event.unlogged = cluster.may_be_unlogged(note, event.time)
@@ -395,16 +392,8 @@ def _parse_steps(members: MemberLogs) -> Logs:
     ]
     steps: dict[Any, list[Event]] = {} if info_only else {server.name: server.steps for server in servers}
     nodes = {name: steps.get(name, []) for name in cluster.names}
-    hint = _debug_level_hint(info_only) if info_only else ""
-    return Logs(nodes, _parameters(cluster), complete=True, facts=facts, missing=cluster.missing, hint=hint)
-
-
-def _debug_level_hint(servers: Sequence[str]) -> str:
-    return (
-        f"the log of {', '.join(servers)} is at level INFO, which does not show how servers vote: set the logger "
-        f"{LOGGER} to DEBUG, with the line log4j.logger.{LOGGER}=DEBUG in log4j.properties (up to 3.7), or "
-        f'<logger name="{LOGGER}" level="DEBUG"/> in logback.xml'
-    )
+    hint = AT_LEVEL_INFO.format(", ".join(info_only)) if info_only else ""
+    return Logs(nodes, _parameters(cluster), complete=True, facts=facts, missing=members.missing, hint=hint)
 
 
 def _parameters(cluster: _Cluster) -> dict[str, Any]:
