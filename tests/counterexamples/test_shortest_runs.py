@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import random
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 from itertools import pairwise
 from typing import Any
 
@@ -12,20 +11,13 @@ import numpy as np
 import pytest
 
 from conclave.counterexamples.minimization import simplest_path
+from conclave.liveness.graph.csr import Graph
 from tests.random_cases import cases
 
 LABELS, ACTORS = 8, 3
 
 
-@dataclass
-class Arrays:
-    offsets: Any
-    targets: Any
-    labels: Any
-    initial: Any
-
-
-def random_graph(seed: int) -> tuple[Arrays, Any, Any, Any]:
+def random_graph(seed: int) -> tuple[Graph, Any, Any, Any]:
     chance = random.Random(seed)
     states = chance.randint(1, 12)
     rows = [sorted({(chance.randrange(LABELS), chance.randrange(states)) for _ in range(chance.randint(0, 3))})
@@ -37,10 +29,10 @@ def random_graph(seed: int) -> tuple[Arrays, Any, Any, Any]:
     wanted = np.array([chance.random() < 0.25 for _ in range(states)], np.bool_)
     fault = np.array([chance.random() < 0.3 for _ in range(LABELS)], np.bool_)
     actor = np.array([chance.randrange(ACTORS) for _ in range(LABELS)], np.int64)
-    return Arrays(offsets, targets, labels, initial), wanted, fault, actor
+    return Graph(offsets, targets, labels, initial), wanted, fault, actor
 
 
-def runs(graph: Arrays, length: int) -> Iterator[tuple[int, list[tuple[int, int]]]]:
+def runs(graph: Graph, length: int) -> Iterator[tuple[int, list[tuple[int, int]]]]:
     """Every run of a length: its initial state, and labels and targets."""
     for start in graph.initial:
         partial: list[list[tuple[int, int]]] = [[]]
@@ -84,7 +76,7 @@ def test_no_shortest_path_is_simpler(seed: int) -> None:
 
 def test_faults_outweigh_context_switches() -> None:
     """From 0 to 3 either by one fault in one go, or by two actors without any fault."""
-    graph = Arrays(
+    graph = Graph(
         np.array([0, 2, 3, 4, 4], np.int64),
         np.array([1, 2, 3, 3], np.uint32),
         np.array([0, 2, 1, 3], np.uint32),
@@ -113,7 +105,7 @@ def test_numbers_of_states_make_no_difference(seed: int) -> None:
         for state, outgoing in edges.items():
             labels = chance.sample(sorted(outgoing), len(outgoing))
             rows[number[state]] = {label: number[outgoing[label]] for label in labels}
-        graph = Arrays(
+        graph = Graph(
             np.cumsum([0, *map(len, rows)]).astype(np.int64),
             np.array([target for row in rows for target in row.values()], np.uint32),
             np.array([label for row in rows for label in row], np.uint32),

@@ -43,5 +43,5 @@ def test_a_large_graph_is_decided(layered, claim) -> None:
 
 def test_bounds_of_a_large_graph(layered) -> None:
     graph, atoms = layered
-    found = cost_bounds(graph, atoms["end"])
+    found = cost_bounds(graph, atoms["end"], edge_weights=np.ones(TRANSITIONS, np.uint8), fairness=FAIR)
     assert (found.fewest_to_goal.value, found.most_to_goal.value) == (LAYERS - 1, LAYERS - 1)

@@ -6,7 +6,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.language.properties import Property
-from conclave.liveness.graph.csr import BoolArray, Graph, GraphArrays, Int32Array, Int64Array
+from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array
 from conclave.liveness.graph.labels import Labels
 from conclave.liveness.graph.lasso import Path
 from conclave.liveness.graph.shortest_paths import breadth_first
@@ -15,7 +15,7 @@ from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
 from conclave.search.exploration import Exploration
-from conclave.search.memory.state_graph import StateGraph, build_graph, evaluate, has_expanded
+from conclave.search.memory.state_graph import build_graph, evaluate, has_expanded
 
 MAX_STATES = 500_000
 """With more states up to the violation's depth, minimization is too slow and the first counterexample is kept."""
@@ -64,7 +64,7 @@ class _Minimizer:
         graph = build_graph(self._search, exploration.request.threads, levels=levels)
         self._labels = Labels(exploration.system, graph.labels)
         self._faults, self._actors = self._labels.actors()
-        self._graph = replace(graph, labels=self._labels.of_transitions)
+        self._graph = Graph.from_arrays(graph.offsets, graph.targets, self._labels.of_transitions, graph.initial)
         self._masks: dict[int, NDArray[np.uint64]] = {}
 
     def minimize(self, k: int, verdict: Verdict) -> Verdict:
@@ -94,20 +94,19 @@ class _Minimizer:
         return violating & _states_in_scope(self._graph, self._labels.checked_while_enabled(prop.scope))
 
 
-def _states_in_scope(graph: StateGraph, is_allowed: BoolArray) -> BoolArray:
+def _states_in_scope(graph: Graph, is_allowed: BoolArray) -> BoolArray:
     """Mark the expanded states in which a property applies: those whose outgoing labels are all allowed."""
     disallowed = ~is_allowed[graph.labels]
     total = np.concatenate(([0], np.cumsum(disallowed, dtype=np.int64)))
     return np.asarray(total[graph.offsets[1:]] == total[graph.offsets[:-1]], np.bool_)
 
 
-def simplest_path(arrays: GraphArrays, is_goal: BoolArray, is_fault: BoolArray, actor: Int64Array) -> Path | None:
+def simplest_path(graph: Graph, is_goal: BoolArray, is_fault: BoolArray, actor: Int64Array) -> Path | None:
     """Return a path to a goal that minimizes length, faults and context switches in this order, or None.
 
     Ties go to early faults, whose effects are easier to follow. In very large graphs the switches may not be minimal.
     ``is_goal`` is indexed by state; ``is_fault`` and ``actor`` (any id of the acting party) by label.
     """
-    graph = Graph.wrap(arrays)
     depth = breadth_first(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), graph.initial).depth
     goal_depths = depth[is_goal & (depth >= 0)]
     if not goal_depths.size:

@@ -11,7 +11,6 @@ import numpy as np
 from conclave.base.errors import UsageError
 from conclave.language.formula import (
     AG,
-    TRUE,
     Always,
     And,
     Constant,
@@ -25,23 +24,20 @@ from conclave.language.formula import (
     is_propositional,
 )
 from conclave.liveness.ctl import CtlChecker
-from conclave.liveness.graph.csr import BoolArray, Graph, GraphArrays, Int32Array, Int64Array
+from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, region_of
 from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.lasso import Lasso, Path, random_lasso
-from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
+from conclave.liveness.graph.shortest_paths import PathTree, breadth_first, paths_from
 from conclave.liveness.graph.valuation import Valuation
 from conclave.liveness.ltl.buchi import to_buchi
 from conclave.liveness.ltl.emptiness import EMPTY, Arena, FairSccs, build_product, find_fair_sccs
 from conclave.liveness.ltl.lasso_check import check_lasso, check_run, observe
 from conclave.liveness.ltl.shapes import FormulaShape, conjuncts, shape_of
-from conclave.liveness.ltl.short_lassos import PathStages, shorten_lasso, shortest_lasso
+from conclave.liveness.ltl.short_lassos import shorten_lasso, shortest_lasso
 from conclave.liveness.ltl.streett import abstract_state_formulas, find_streett_lasso, split_negation
 
 MIN_TRANSITIONS_TO_SAMPLE = 5_000
 """From this size on, one random run is tried before the exhaustive search."""
-
-Decide = Callable[[Formula], bool]
-"""Returns whether a formula holds."""
 
 
 @dataclass(frozen=True)
@@ -60,7 +56,7 @@ class TemporalResult:
 
 
 def check(
-    graph: GraphArrays,
+    graph: Graph,
     formula: FormulaLike,
     atoms: Mapping[str, BoolArray] | None = None,
     steps: Mapping[str, BoolArray] | None = None,
@@ -80,21 +76,17 @@ def check(
     Raise ``UsageError`` for unknown names, arrays of the wrong length, and formulas that are too large or mix LTL with
     CTL. Raise ``MemoryError`` if the product does not fit.
     """
-    csr = Graph.wrap(graph)
-    checker = TemporalChecker(csr, Valuation(atoms or {}, steps or {}), fairness or _no_fairness(csr), free_memory)
+    fairness = fairness or FairnessGroups.none(graph.label_count)
+    checker = TemporalChecker(graph, Valuation(atoms or {}, steps or {}), fairness, free_memory)
     original = as_formula(formula)
     uses_ctl, rewritten = is_ctl(original), rewrite(original)
-    checker.valuation.validate(csr, rewritten)
-    checker.fairness.validate(csr)
+    checker.valuation.validate(graph, rewritten)
+    checker.fairness.validate(graph)
     path = checker.ctl.counterexample(rewritten) if uses_ctl else None
     lasso = None if uses_ctl else checker.counterexample(rewritten)
     holds = lasso is None and path is None
     vacuous = find_vacuity(original, lambda part: checker.holds(rewrite(part))) if holds and finds_vacuity else None
     return TemporalResult(holds, lasso, path, vacuous)
-
-
-def _no_fairness(graph: Graph) -> FairnessGroups:
-    return FairnessGroups.none(int(graph.labels.max()) + 1 if graph.transitions else 0)
 
 
 @dataclass
@@ -113,8 +105,7 @@ class TemporalChecker:
     @cached_property
     def reachable(self) -> PathTree:
         """The breadth-first tree from the initial states."""
-        graph = self.graph
-        return breadth_first(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), graph.initial)
+        return paths_from(self.graph, self.graph.initial)
 
     def holds(self, formula: Formula) -> bool:
         if is_ctl(formula):
@@ -135,8 +126,11 @@ class TemporalChecker:
     def counterexample(self, formula: Formula) -> Lasso | None:
         """Return a validated fair run that violates an LTL formula, or None."""
         for part in conjuncts(formula):
-            shape = shape_of(part)
-            lasso = self.search_shape(shape) if shape else self.search_product(part)
+            if shape := shape_of(part):  # the state graph itself suffices, without an automaton
+                violation = self.find_violating_sccs(shape)
+                lasso = None if violation is None else shortest_lasso(*violation)
+            else:
+                lasso = self.search_product(part)
             if lasso is not None:
                 return self.validate_and_shorten(lasso, formula)
         return None
@@ -170,57 +164,44 @@ class TemporalChecker:
         fair = self.fair_sccs(arena, region, roots)
         if not fair.count:
             return None
-        tree = fair.tree or breadth_first(arena.offsets, arena.targets, region, roots)
-        return shortest_lasso(arena, fair, PathStages([tree]))
+        return shortest_lasso(arena, fair, fair.tree or breadth_first(arena.offsets, arena.targets, region, roots))
 
     def states_satisfying(self, formula: Formula) -> BoolArray:
         return self.valuation.states(formula, self.graph.states)
 
-    def search_shape(self, shape: FormulaShape) -> Lasso | None:
-        """Search for a counterexample on the state graph itself, without an automaton."""
-        violation = self.find_violating_sccs(shape)
-        return None if violation is None else shortest_lasso(*violation)
-
-    def find_violating_sccs(self, shape: FormulaShape) -> tuple[Arena, FairSccs, PathStages] | None:
+    def find_violating_sccs(self, shape: FormulaShape) -> tuple[Arena, FairSccs, PathTree] | None:
         """Return the fair SCCs in which runs of ``shape`` can stay and the paths to them, or None."""
         graph = self.graph
-        region = np.zeros(graph.states, np.int32)
-        if shape.hold != TRUE:
-            region[~self.states_satisfying(shape.hold)] = -1
+        region = region_of(self.states_satisfying(shape.hold))
         acceptance, required = EMPTY, (1 << len(shape.recur)) - 1
         for k, recurring in enumerate(shape.recur):
             bits = self.states_satisfying(recurring).astype(np.int32) << k
             acceptance = acceptance | bits if k else bits
         arena = Arena.from_graph(graph, self.fairness, vertex_acceptance=acceptance, required=required)
+        to_trigger = None
         if shape.trigger is None:
-            roots = graph.initial
-            if shape.first != TRUE:
-                roots = roots[self.states_satisfying(shape.first)[roots]]
-            fair = self.fair_sccs(arena, region, roots)
-            if not fair.count:
+            roots = graph.initial[self.states_satisfying(shape.first)[graph.initial]]
+        else:
+            roots = np.flatnonzero(self.states_satisfying(shape.trigger))
+            if not roots.size or not self.fair_sccs(arena, region, roots).count:
                 return None
-            tree = fair.tree or breadth_first(graph.offsets, graph.targets, region, roots)
-            return arena, fair, PathStages([tree])
-        roots = np.flatnonzero(self.states_satisfying(shape.trigger))
-        if not roots.size or not self.fair_sccs(arena, region, roots).count:
-            return None
-        # Reachability of the triggers is computed last, since most formulas hold without it.
-        to_trigger = self.reachable
-        roots = roots[to_trigger.depth[roots] >= 0]
-        if roots.size and shape.is_safety:
-            roots = roots[to_trigger.depth[roots] == to_trigger.depth[roots].min()]
+            # Reachability of the triggers is computed last, since most formulas hold without it.
+            to_trigger = self.reachable
+            roots = roots[to_trigger.depth[roots] >= 0]
+            if roots.size and shape.is_safety:
+                roots = roots[to_trigger.depth[roots] == to_trigger.depth[roots].min()]
         fair = self.fair_sccs(arena, region, roots)
         if not fair.count:
             return None
-        from_trigger = breadth_first(graph.offsets, graph.targets, region, roots, to_trigger.depth[roots])
-        return arena, fair, PathStages([to_trigger, from_trigger])
+        known = fair.tree if to_trigger is None else None
+        return arena, fair, known or breadth_first(graph.offsets, graph.targets, region, roots, to_trigger)
 
     def fair_sccs(self, arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
         """Return the fair SCCs that are reachable from ``roots``. Symmetry reduction overrides this."""
         return find_fair_sccs(arena, region, roots)
 
 
-def find_vacuity(formula: Formula, decide: Decide) -> str | None:
+def find_vacuity(formula: Formula, holds: Callable[[Formula], bool]) -> str | None:
     """Return a message that names an antecedent that is never true, or None.
 
     This checks each ``leads_to`` and ``implies`` that is not nested in ``eventually`` or a similar operator.
@@ -231,7 +212,7 @@ def find_vacuity(formula: Formula, decide: Decide) -> str | None:
         never: Formula = ~antecedent
         if is_global:
             never = AG(never) if is_ctl(formula) else Always(never)
-        if decide(never):
+        if holds(never):
             where = "at any moment of any fair run" if is_global else "at the start of any fair run"
             if is_ctl(formula):
                 where = "in any reachable state" if is_global else "in any initial state"

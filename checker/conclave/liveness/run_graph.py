@@ -22,7 +22,7 @@ from conclave.language.rules import Fairness
 from conclave.language.steps import Step
 from conclave.language.types import CounterType, FifoLeaf
 from conclave.liveness.decide import TemporalChecker, TemporalResult, check
-from conclave.liveness.graph.csr import STUTTER, BoolArray, Graph, GraphArrays
+from conclave.liveness.graph.csr import STUTTER, BoolArray, Graph
 from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.kernel_calls import call
 from conclave.liveness.graph.kernels_csr import trim_sources
@@ -39,6 +39,7 @@ from conclave.search.exploration import Exploration
 
 if TYPE_CHECKING:
     from conclave.runs.widened_model import WidenedModel
+    from conclave.search.memory.state_graph import StateGraph
 
 PREDICATES_PER_PASS = 62
 
@@ -80,7 +81,7 @@ class RunGraph:
         ignores_messages = self.is_acyclic and not self._beyond.steps
         messages = None if ignores_messages else _delivered_messages(exploration, raw.offsets)
         self.labels = Labels(exploration.system, raw.labels, messages, self._beyond.steps)
-        self.graph = Graph.wrap(replace(raw, labels=self.labels.of_transitions))
+        self.graph = Graph.from_arrays(raw.offsets, raw.targets, self.labels.of_transitions, raw.initial)
         self._values: dict[Atom, AtomValues] = {}
         self._step_masks: dict[str, BoolArray] = {}
         self._variants: dict[str, StutteringGraph] = {}
@@ -143,7 +144,7 @@ class RunGraph:
         """Extend ``valuation`` to the additional states and labels of ``graph_for(formula)``."""
         variant, sink, atoms, steps = self.graph_for(formula), self.sink, valuation.atoms, valuation.steps
         if sink is not None:
-            atoms = {name: sink.extend_states(values) for name, values in atoms.items()}
+            atoms = {name: np.append(values, False) for name, values in atoms.items()}
             atoms[IN_SINK.name] = np.arange(sink.graph.states) == sink.graph.states - 1
             steps = {**steps, TO_SINK.name: np.arange(self.labels.count) >= self.labels.steps}
         return Valuation(
@@ -170,12 +171,9 @@ class RunGraph:
             compiled = self.exploration.system.compile_predicate(atom.name, atom.predicate, atom.arguments)
             predicates.append(replace(compiled, checks=(), error=never))
             predicates.append(Predicate(atom.name, compiled.error, (), never))
-        for start in range(0, len(predicates), PREDICATES_PER_PASS):
-            masks = self._masks(predicates[start : start + PREDICATES_PER_PASS])
-            any_state = int(np.bitwise_or.reduce(masks, initial=0))
-            for k, atom in enumerate(missing[start // 2 : (start + PREDICATES_PER_PASS) // 2]):
-                error_state = int(np.argmax(_bit(masks, 2 * k + 1))) if any_state >> 2 * k + 1 & 1 else -1
-                self._values[atom] = AtomValues(_bit(masks, 2 * k), error_state)
+        values = self._evaluate(predicates)
+        for atom, holds, has_error in zip(missing, values, values, strict=True):
+            self._values[atom] = AtomValues(holds, int(np.argmax(has_error)) if has_error.any() else -1)
 
     def _find_cut_steps(self) -> CutTransitions:
         heads = _fifo_heads(self.exploration)
@@ -186,7 +184,7 @@ class RunGraph:
         system = self.exploration.system
         if system.horizon and not self.exploration.search.all_in_memory.taken[-len(HORIZONS) :].any():
             system = replace(system, cut_off=())
-        return find_cut_transitions(system, self._masks, code_of)
+        return find_cut_transitions(system, self._evaluate, code_of)
 
     @property
     def _first_horizon(self) -> int:
@@ -194,11 +192,18 @@ class RunGraph:
         system = self.exploration.system
         return system.rule_start[-1 - len(HORIZONS)] if system.horizon else system.labels
 
-    def _masks(self, predicates: Sequence[Predicate]) -> NDArray[np.uint64]:
+    def _evaluate(self, predicates: Sequence[Predicate]) -> Iterator[BoolArray]:
+        """Yield the value of each predicate in all states."""
         from conclave.search.memory.state_graph import evaluate
 
-        address = self.exploration.native.predicates_address(predicates)
-        return evaluate(self.exploration.search.all_in_memory, address, self.exploration.request.threads)
+        for start in range(0, len(predicates), PREDICATES_PER_PASS):
+            batch = predicates[start : start + PREDICATES_PER_PASS]
+            address = self.exploration.native.predicates_address(batch)
+            masks = evaluate(self.exploration.search.all_in_memory, address, self.exploration.request.threads)
+            any_state = int(np.bitwise_or.reduce(masks, initial=0))
+            for bit in range(len(batch)):
+                byte = masks.view(np.uint8)[bit // 8 :: 8]  # the lowest byte of a word comes first
+                yield byte & np.uint8(1 << bit % 8) != 0 if any_state >> bit & 1 else np.zeros(masks.size, np.bool_)
 
     def decide(self, formula: Formula, valuation: Valuation) -> TemporalResult:
         """Decide ``formula``, given a valuation from ``extend_valuation``."""
@@ -217,7 +222,7 @@ class RunGraph:
 
     def extend_to_sink(self, values: BoolArray) -> BoolArray:
         """Extend a mask over the transitions of ``graph`` to the graph with the sink."""
-        return values if self.sink is None else self.sink.extend_transitions(values)
+        return values if self.sink is None else np.insert(values[self.sink.kept], self.sink.inserted, False)
 
     def weaken(self, formula: Formula) -> Formula:
         """Weaken ``formula`` for runs that a bound cuts off, if there are any."""
@@ -249,7 +254,7 @@ class RunGraph:
         return initial, steps, len(steps) if lasso.stutters else len(lasso.prefix)
 
 
-def _is_acyclic(graph: GraphArrays, first_horizon: int) -> bool:
+def _is_acyclic(graph: Graph | StateGraph, first_horizon: int) -> bool:
     """Return whether the graph is acyclic, ignoring the edges of horizon pseudo-rules."""
     offsets, targets = graph.offsets, graph.targets
     # Most cyclic graphs have an early cycle.
@@ -340,11 +345,6 @@ def weigh_transitions(exploration: Exploration, values: Sequence[Expr], offsets:
     return weigh(exploration.search.all_in_memory, weights.address, offsets, max_value, exploration.request.threads)
 
 
-def _bit(masks: NDArray[np.uint64], bit: int) -> BoolArray:
-    byte = masks.view(np.uint8)[bit // 8 :: 8]  # the lowest byte of a word comes first
-    return np.asarray(byte & np.uint8(1 << bit % 8) != 0, np.bool_)
-
-
 def check_growing(
     runs: RunGraph, variant: StutteringGraph, formula: Formula, valuation: Valuation
 ) -> TemporalResult | None:
@@ -371,10 +371,7 @@ def check_growing(
         fairness = FairnessGroups(groups, fair.kinds)
         result = check(split, goal, valuation.atoms, steps, fairness, finds_vacuity=False, free_memory=runs.free_memory)
         if result.lasso is not None:
-            return replace(result, lasso=_restore_labels(result.lasso, labels))
+            parts = result.lasso.prefix, result.lasso.loop
+            prefix, loop = (tuple((label % labels, target) for label, target in part) for part in parts)
+            return replace(result, lasso=Lasso(result.lasso.initial, prefix, loop))
     return None
-
-
-def _restore_labels(lasso: Lasso, labels: int) -> Lasso:
-    prefix, loop = (tuple((label % labels, target) for label, target in part) for part in (lasso.prefix, lasso.loop))
-    return Lasso(lasso.initial, prefix, loop)

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array
-from conclave.liveness.graph.fairness import FairnessGroups, FairnessKind
+from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.kernel_calls import call
 from conclave.liveness.graph.scc import find_sccs
 from conclave.probability.kernels_mdp import prune_leaving_states
@@ -68,8 +68,7 @@ def find_traps(
 
     needed: sets of choices, each of which the run must take infinitely often.
     """
-    groups = mdp.groups(fairness)
-    strong = np.array([kind is FairnessKind.STRONG for kind in fairness.kinds], np.bool_)
+    groups, strong = mdp.groups(fairness), fairness.is_strong
     sources, is_fair = mdp.sources, np.zeros(mdp.states, np.bool_)
     of_state, stays = components.of_state, components.stays
     while (of_state >= 0).any():

@@ -12,7 +12,7 @@ from conclave.base.errors import ModelMistake
 from conclave.language.bound_rules import Rule
 from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array, UInt32Array
 from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.stuttering import append_edges, idle_states
+from conclave.liveness.graph.stuttering import idle_states
 from conclave.liveness.run_graph import RunGraph
 
 MDP_BYTES_PER_TRANSITION = 96
@@ -107,7 +107,8 @@ def build_mdp(runs: RunGraph) -> ModelMdp:
     idle = idle_states(graph.offsets, graph.labels, runs.fairness.group_of_label)
     stuttering = np.union1d(idle, np.flatnonzero(graph.terminal))
     label = choice_of_label.size
-    offsets, targets, labels = append_edges(graph, stuttering, stuttering.astype(np.uint32), label, graph.states)
+    extended = graph.with_edges(stuttering, stuttering, label, graph.states)
+    offsets, targets, labels = extended.offsets, extended.targets, extended.labels
     transitions = np.insert(np.arange(graph.transitions), graph.offsets[stuttering + 1], -1)
     chosen = np.append(choice_of_label, np.int32(len(rules)))[labels]
     starts_choice = np.zeros(targets.size, np.bool_)

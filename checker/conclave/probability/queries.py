@@ -11,7 +11,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.liveness.graph.csr import BoolArray, Int64Array, UInt32Array
+from conclave.liveness.graph.csr import BoolArray, Int64Array, UInt32Array, region_of
 from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.lasso import Path
 from conclave.liveness.graph.shortest_paths import breadth_first
@@ -46,8 +46,7 @@ class ReachabilityQuery:
         """``growing`` lists the fairness constraints of runs that take certain transitions infinitely often."""
         self.mdp, self.initial, self.goal = mdp, initial, goal
         self.solver = solver or MdpSolver(lambda message: None)
-        region = np.where(goal, np.int32(-1), np.int32(0))
-        tree = breadth_first(mdp.branches[mdp.choices], mdp.targets, region, initial[~goal[initial]])
+        tree = breadth_first(mdp.branches[mdp.choices], mdp.targets, region_of(~goal), initial[~goal[initial]])
         self.before_goal: BoolArray = tree.depth >= 0
         self.components = maximal_end_components(mdp, self.before_goal)
         self.traps = find_traps(mdp, self.components, fairness)

@@ -73,6 +73,7 @@ def test_chang_roberts_on_average_over_all_orders(n: int) -> None:
             replace(runs.graph, initial=runs.graph.initial[start : start + 1]),
             runs.values(goal).holds,
             edge_weights=weights,
+            fairness=runs.fairness,
         )
         assert found.fewest_to_goal.value == found.most_to_goal.value == found.most.value
         totals.append(found.most.value)

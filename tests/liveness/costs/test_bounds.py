@@ -22,6 +22,12 @@ EXAMPLES = cases(1500)
 """Random cases."""
 
 
+def bounds_of(graph: Graph, goal, edge_weights=None, fairness: FairnessGroups | None = None) -> CostBounds:
+    """By default, steps are counted and every run is fair."""
+    weights = np.ones(graph.transitions, np.uint8) if edge_weights is None else edge_weights
+    return cost_bounds(graph, goal, edge_weights=weights, fairness=fairness or FairnessGroups.none(graph.label_count))
+
+
 def total(case: oracle.Case, path, weight: dict) -> int:
     """The weight of a path, which must be a run of the graph."""
     state, found = path.initial, 0
@@ -84,7 +90,7 @@ def compare_bounds(seed: int) -> None:
     for k, (state, edge) in enumerate((state, edge) for state, row in enumerate(case.edges) for edge in row):
         weight[state, *edge] = per_edge[k] if kind == "edges" else 1
     fairness = fairness_of(case) if rng.random() < 0.5 else None
-    found = cost_bounds(
+    found = bounds_of(
         graph_of(case),
         goal,
         edge_weights=np.array(per_edge, np.uint8) if kind == "edges" else None,
@@ -95,7 +101,7 @@ def compare_bounds(seed: int) -> None:
     def agree(bound: Extremum, value: float | None, last) -> None:
         message = f"seed {seed}: {bound}, expected {value}"
         assert (bound == Extremum()) == (value is None), message
-        assert bound.unbounded == (value == float("inf")), message
+        assert (bound.lasso is not None) == (value == float("inf")), message
         if bound.lasso is not None:
             lasso = bound.lasso
             assert bound.fair == oracle.is_fair_run(case, lasso) or fairness is None
@@ -119,7 +125,7 @@ def compare_bounds(seed: int) -> None:
     agree(found.most_to_end, expected["end"][1], is_end)
     agree(found.fewest_to_end, expected["end"][0], is_end)
     agree(found.most, expected["any"][1], lambda state: True)
-    if fairness is not None and found.most.unbounded:
+    if fairness is not None and found.most.lasso is not None:
         assert found.most.fair == fair_for_ever(case, goal, weight)
 
 
@@ -150,7 +156,7 @@ def test_the_cheapest_run_takes_no_needless_steps() -> None:
         weight = {edge: rng.choice([0, 0, 1, 2]) for edge in flat}
         weights = np.array([weight[edge] for edge in flat], np.uint8)
         found = cheapest_run(graph_of(case), goal, weights)
-        assert found.value == cost_bounds(graph_of(case), goal, edge_weights=weights).fewest_to_goal.value
+        assert found.value == bounds_of(graph_of(case), goal, edge_weights=weights).fewest_to_goal.value
         if found.path is None:
             continue
         assert total(case, found.path, weight) == found.value
@@ -188,7 +194,7 @@ def test_the_nearest_heavy_cycle_is_the_witness() -> None:
     # 0 -> 1 -> 2 -> 3, where 1 and 3 go round; in the second graph their numbers are exchanged
     for near, targets in ((1, [1, 1, 2, 3, 3]), (3, [3, 1, 1, 3, 2])):
         offsets = [0, 1, 3, 4, 5] if near == 1 else [0, 1, 2, 3, 5]
-        found = cost_bounds(Graph.from_arrays(offsets, targets, [0] * 5, [0]), [False] * 4)
+        found = bounds_of(Graph.from_arrays(offsets, targets, [0] * 5, [0]), [False] * 4)
         assert found.most.lasso is not None
         assert found.most.lasso.states == (0, near)
 
@@ -197,11 +203,10 @@ def test_unfair_and_fair_cycles_are_distinguished() -> None:
     # 0 spins, and is free to go to 1
     graph = Graph.from_arrays([0, 2, 2], [0, 1], [0, 1], [0])
     goal = [False, True]
-    unfair = cost_bounds(graph, goal, fairness=FairnessGroups.from_array([0, 1], [WEAK, WEAK]))
-    assert unfair.most.unbounded
+    unfair = bounds_of(graph, goal, fairness=FairnessGroups.from_array([0, 1], [WEAK, WEAK]))
+    assert unfair.most.lasso is not None
     assert not unfair.most.fair
-    assert str(unfair.most) == "unbounded (by runs that are not fair for ever)"
-    fair = cost_bounds(graph, goal, fairness=FairnessGroups.from_array([0, -1], [WEAK]))
+    fair = bounds_of(graph, goal, fairness=FairnessGroups.from_array([0, -1], [WEAK]))
     assert fair.most.fair
     assert unfair.fewest_to_goal.value == 1
     assert unfair.most_to_end == Extremum()
@@ -210,7 +215,7 @@ def test_unfair_and_fair_cycles_are_distinguished() -> None:
 def test_a_cycle_without_weight_is_no_obstacle() -> None:
     # 0 <-> 1 for nothing, 1 -> 2 for 5, 2 -> 3 for 2
     graph = Graph.from_arrays([0, 1, 3, 4, 4], [1, 0, 2, 3], [0, 0, 1, 2], [0])
-    found: CostBounds = cost_bounds(graph, [False, False, False, True], edge_weights=[0, 0, 5, 2])
+    found: CostBounds = bounds_of(graph, [False, False, False, True], edge_weights=[0, 0, 5, 2])
     assert found.most_to_goal.value == 7
     assert found.fewest_to_goal.value == 7
     assert found.most.value == 7
@@ -223,28 +228,27 @@ def test_the_largest_weights_add_up() -> None:
     graph = Graph.from_arrays([0, 2, 3, 3], [1, 2, 2], [0, 1, 0], [0])
     goal, largest = [False, False, True], (1 << 32) - 1
     for weights in (np.array([largest, 1, largest], np.uint32), [largest, 1, largest]):
-        found = cost_bounds(graph, goal, edge_weights=weights)
+        found = bounds_of(graph, goal, edge_weights=weights)
         assert (found.most_to_goal.value, found.fewest_to_goal.value) == (2 * largest, 1)
         assert cheapest_run(graph, goal, [largest] * 3).value == largest
 
 
 def test_an_initial_goal_costs_nothing() -> None:
     graph = Graph.from_arrays([0, 1, 1], [1], [0], [0])
-    found = cost_bounds(graph, [True, False])
+    found = bounds_of(graph, [True, False])
     assert (found.most_to_goal.value, found.fewest_to_goal.value, found.most.value) == (0, 0, 0)
     assert found.most_to_end == Extremum()
-    assert str(found.most_to_end) == "no such run"
 
 
 def test_wrong_weights_are_refused() -> None:
     graph = Graph.from_arrays([0, 1, 1], [1], [0], [0])
     with pytest.raises(UsageError, match="not negative"):
-        cost_bounds(graph, [False, True], edge_weights=[-1])
+        bounds_of(graph, [False, True], edge_weights=[-1])
     with pytest.raises(UsageError, match="at most 4294967295"):
-        cost_bounds(graph, [False, True], edge_weights=[1 << 32])
+        bounds_of(graph, [False, True], edge_weights=[1 << 32])
     with pytest.raises(UsageError, match="whole numbers"):
-        cost_bounds(graph, [False, True], edge_weights=[0.5])
+        bounds_of(graph, [False, True], edge_weights=[0.5])
     with pytest.raises(UsageError, match="are needed"):
-        cost_bounds(graph, [False, True], edge_weights=np.zeros(0, np.int32))
+        bounds_of(graph, [False, True], edge_weights=np.zeros(0, np.int32))
     with pytest.raises(UsageError, match="1 values for 2 states"):
-        cost_bounds(graph, [False])
+        bounds_of(graph, [False])

@@ -112,7 +112,8 @@ def analyze_graph(
 
 def _decide_on_quotient(exploration: Exploration, builder: VerdictBuilder, verdicts: dict[str, Verdict]) -> None:
     """Add to ``verdicts`` the temporal properties that can be decided on the symmetry-reduced graph."""
-    from conclave.liveness.symmetry.quotient_graph import NeedsFullGraph, QuotientGraph
+    from conclave.liveness.symmetry.quotient_graph import QuotientGraph
+    from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph
 
     try:
         runs = QuotientGraph(exploration)

@@ -26,7 +26,8 @@ from conclave.liveness.graph.stuttering import idle_states
 from conclave.liveness.graph.valuation import initially_met_goal
 from conclave.liveness.resolve import resolve_atoms
 from conclave.liveness.run_graph import RunGraph
-from conclave.liveness.symmetry.quotient_graph import NeedsFullGraph, QuotientGraph
+from conclave.liveness.symmetry.quotient_graph import QuotientGraph
+from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.verdict import TRUE_INITIALLY, Outcome, Verdict, VerdictBuilder
 from conclave.search.exploration import Exploration

@@ -5,7 +5,6 @@ positive weight, dynamic programming over the SCCs in reverse topological order 
 cycle shows that the maximum is unbounded, and the minimum is a shortest path (E. W. Dijkstra, Numer. Math. 1, 1959)."""
 
 from dataclasses import dataclass
-from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import ArrayLike
@@ -13,16 +12,16 @@ from numpy.typing import ArrayLike
 from conclave.base.errors import UsageError
 from conclave.language.formula import TRUE
 from conclave.liveness.costs.kernels_bounds import compute_scc_costs, find_heavy_edge, find_scc_exit, run_dijkstra
-from conclave.liveness.graph.csr import BoolArray, Graph, GraphArrays, Int32Array, Int64Array, UInt32Array
+from conclave.liveness.graph.csr import BoolArray, Graph, Int64Array, UInt32Array, region_of
 from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.kernel_calls import call
-from conclave.liveness.graph.lasso import Lasso, Path, Steps
-from conclave.liveness.graph.scc import Sccs, find_sccs
+from conclave.liveness.graph.lasso import Lasso, Path, Steps, path_along
+from conclave.liveness.graph.scc import find_sccs
 from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
 from conclave.liveness.graph.valuation import Valuation
 from conclave.liveness.ltl.emptiness import Arena, find_fair_sccs
 from conclave.liveness.ltl.lasso_check import observe, starved_groups
-from conclave.liveness.ltl.short_lassos import PathStages, path_along, shortest_lasso
+from conclave.liveness.ltl.short_lassos import shortest_lasso
 
 MAX_WEIGHT = (1 << 32) - 1
 
@@ -42,15 +41,6 @@ class Extremum:
     lasso: Lasso | None = None
     fair: bool = False
 
-    @property
-    def unbounded(self) -> bool:
-        return self.lasso is not None
-
-    def __str__(self) -> str:
-        if self.unbounded:
-            return "unbounded" if self.fair else "unbounded (by runs that are not fair for ever)"
-        return "no such run" if self.value is None else str(self.value)
-
 
 @dataclass(frozen=True)
 class CostBounds:
@@ -67,49 +57,34 @@ class CostBounds:
     most: Extremum
 
 
-def cost_bounds(
-    graph: GraphArrays,
-    goal: ArrayLike,
-    *,
-    edge_weights: ArrayLike | None = None,
-    fairness: FairnessGroups | None = None,
-) -> CostBounds:
+def cost_bounds(graph: Graph, goal: ArrayLike, *, edge_weights: ArrayLike, fairness: FairnessGroups) -> CostBounds:
     """Compute the minimum and maximum cost of reaching a goal state.
 
     goal: a bool for each state.
-    edge_weights: a non-negative integer for each transition; 1 by default.
-    fairness: if given, ``most.fair`` says whether a fair run avoids the goal at infinite cost. By default, every run is
-        fair.
+    edge_weights: a non-negative integer for each transition.
+    fairness: decides ``most.fair``, which says whether a fair run avoids the goal at infinite cost.
 
     Raise ``UsageError`` if a weight is negative or an array does not match the graph.
     """
-    csr = Graph.wrap(graph)
-    weights = _validate_weights(csr, edge_weights)
-    goals = np.ascontiguousarray(goal, np.bool_)
-    if goals.size != csr.states:
-        raise UsageError(f"the goal has {goals.size} values for {csr.states} states")
-    if fairness is not None:
-        fairness.validate(csr)
-    return _CostAnalysis(csr, goals, weights, fairness).bounds()
+    weights, goals = _validate_weights(graph, edge_weights), np.ascontiguousarray(goal, np.bool_)
+    if goals.size != graph.states:
+        raise UsageError(f"the goal has {goals.size} values for {graph.states} states")
+    fairness.validate(graph)
+    return _CostAnalysis(graph, goals, weights, fairness).bounds()
 
 
-def cheapest_run(graph: GraphArrays, goal: ArrayLike, edge_weights: ArrayLike) -> Extremum:
+def cheapest_run(graph: Graph, goal: ArrayLike, edge_weights: ArrayLike) -> Extremum:
     """Find a cheapest run to a goal state, breaking ties by length. Raise ``UsageError`` for invalid weights."""
-    csr = Graph.wrap(graph)
-    weights = _validate_weights(csr, edge_weights)
+    weights = _validate_weights(graph, edge_weights)
     # Each step adds 1, and weights are scaled so that the length of a simple path only breaks ties.
-    unit = csr.states + 1
-    cheapest, _ = _minimum_costs(csr, np.ascontiguousarray(goal, np.bool_), weights, unit, 1)
+    unit = graph.states + 1
+    cheapest, _ = _minimum_costs(graph, np.ascontiguousarray(goal, np.bool_), weights, unit, 1)
     return cheapest if cheapest.value is None else Extremum(cheapest.value // unit, cheapest.path)
 
 
-def _validate_weights(graph: Graph, edges: ArrayLike | None) -> UInt32Array:
-    if edges is None:
-        return np.empty(0, np.uint32)
+def _validate_weights(graph: Graph, edges: ArrayLike) -> UInt32Array:
     weights = np.ascontiguousarray(edges)
-    if weights.dtype == np.bool_:
-        weights = weights.view(np.uint8)
-    if weights.dtype.kind not in "iu":
+    if weights.dtype.kind not in "biu":
         raise UsageError("weights are whole numbers")
     if weights.size < graph.transitions:
         raise UsageError(f"{weights.size} weights are given where {graph.transitions} are needed")
@@ -117,8 +92,6 @@ def _validate_weights(graph: Graph, edges: ArrayLike | None) -> UInt32Array:
         raise UsageError("weights are not negative")
     if int(weights.max(initial=0)) > MAX_WEIGHT:
         raise UsageError(f"weights are at most {MAX_WEIGHT}")
-    if weights.size == 0:
-        weights = np.zeros(1, np.uint32)
     return weights.astype(np.uint32, copy=False)
 
 
@@ -127,64 +100,57 @@ def _minimum_costs(
 ) -> tuple[Extremum, Extremum]:
     """Return the minimum costs to a goal and to a terminal state, by Dijkstra's algorithm."""
     distance, parent_edge, *nearest = dijkstra(graph, weights, goal, unit, step)
-    minima = []
-    for last in nearest:
-        if last < 0:
-            minima.append(Extremum())
-            continue
-        steps: list[tuple[int, int]] = []
-        state = last
-        while parent_edge[state] >= 0:
-            edge = int(parent_edge[state])
-            steps.append((int(graph.labels[edge]), state))
-            state = int(np.searchsorted(graph.offsets, edge, side="right")) - 1
-        minima.append(Extremum(int(distance[last]), Path(state, tuple(reversed(steps)))))
-    return minima[0], minima[1]
+
+    def cheapest_to(last: int) -> Extremum:
+        steps, state = [], last
+        while (edge := int(parent_edge[state])) >= 0:
+            steps.append(graph.step(edge))
+            state = graph.source(edge)
+        return Extremum(int(distance[last]), Path(state, tuple(reversed(steps))))
+
+    to_goal, to_end = (Extremum() if last < 0 else cheapest_to(last) for last in nearest)
+    return to_goal, to_end
 
 
 class _CostAnalysis:
     """The SCCs of the graph before the goal, with the extreme costs of each."""
 
-    def __init__(self, graph: Graph, goal: BoolArray, weights: UInt32Array, fairness: FairnessGroups | None) -> None:
-        self.graph = graph
-        self.goal = goal
-        self.weights = weights
-        self.fairness = fairness
-        self.region = np.where(goal, np.int32(-1), np.int32(0)).astype(np.int32, copy=False)
-        self.roots = graph.initial[~goal[graph.initial]]
+    def __init__(self, graph: Graph, goal: BoolArray, weights: UInt32Array, fairness: FairnessGroups) -> None:
+        self.graph, self.goal, self.weights, self.fairness = graph, goal, weights, fairness
+        self.region, self.roots = region_of(~goal), graph.initial[~goal[graph.initial]]
         self.sccs = find_sccs(graph.offsets, graph.targets, self.region, self.roots)
-        self.component = self.sccs.component
-        self.costs = scc_costs(graph, weights, goal, self.sccs)
+        self.component, self.arrays = self.sccs.component, (graph.offsets, graph.targets, weights)
+        self.heavy = np.empty(self.sccs.bounds.size - 1, np.bool_)
+        """Whether each SCC contains an edge of positive weight."""
 
     def bounds(self) -> CostBounds:
-        costs = self.costs
-        if costs.heavy.any():
+        max_to_goal, max_to_end, max_any, min_to_goal, min_to_end = costs = np.empty((5, self.heavy.size), np.int64)
+        call(compute_scc_costs, *self.arrays, self.goal, *self.sccs, self.heavy.size, *costs, self.heavy)
+        if self.heavy.any():
             fewest_to_goal, fewest_to_end = _minimum_costs(self.graph, self.goal, self.weights)
         else:
-            fewest_to_goal = self.optimum(costs.min_to_goal, maximize=False, ends=False)
-            fewest_to_end = self.optimum(costs.min_to_end, maximize=False, ends=True)
-        most_to_goal = self.maximum(costs.max_to_goal, ends=False)
-        most_to_end = self.maximum(costs.max_to_end, ends=True)
-        most = self.maximum(costs.max_any, ends=True, all_runs=True)
+            fewest_to_goal = self.optimum(min_to_goal, maximize=False, ends=False)
+            fewest_to_end = self.optimum(min_to_end, maximize=False, ends=True)
+        most_to_goal, most_to_end = self.maximum(max_to_goal, ends=False), self.maximum(max_to_end, ends=True)
+        most = self.maximum(max_any, ends=False, anywhere=True)
         return CostBounds(most_to_goal, fewest_to_goal, most_to_end, fewest_to_end, most)
 
-    def maximum(self, best: Int64Array, *, ends: bool, all_runs: bool = False) -> Extremum:
+    def maximum(self, best: Int64Array, *, ends: bool, anywhere: bool = False) -> Extremum:
         """Return the maximum cost, or a cycle that makes it unbounded."""
-        heavy = self.costs.heavy & (best >= 0)
-        if heavy.any():
-            fair = self.fair_lasso() if all_runs and self.fairness is not None else None
-            lasso = fair or self.positive_cycle(heavy)
-            return Extremum(lasso=lasso, fair=fair is not None or self.is_fair(lasso))
-        return self.optimum(best, maximize=True, ends=ends, anywhere=all_runs)
-
-    def is_fair(self, lasso: Lasso) -> bool:
-        if self.fairness is None:
-            return True
+        heavy = self.heavy & (best >= 0)
+        if not heavy.any():
+            return self.optimum(best, maximize=True, ends=ends, anywhere=anywhere)
+        if anywhere and (lasso := self.fair_lasso()):
+            return Extremum(lasso=lasso, fair=True)
+        lasso = self.positive_cycle(heavy)
         run = observe(self.graph, lasso, TRUE, Valuation({}, {}), self.fairness)
-        return not starved_groups(run, self.fairness.kinds)
+        return Extremum(lasso=lasso, fair=not starved_groups(run, self.fairness.kinds))
 
     def optimum(self, best: Int64Array, *, maximize: bool, ends: bool, anywhere: bool = False) -> Extremum:
-        """Return the best cost over all initial states, with a run that attains it."""
+        """Return the best cost over all initial states, with a run that attains it.
+
+        The run ends in a goal, in a terminal state if ``ends``, or ``anywhere``.
+        """
         initial = self.graph.initial
         at_goal = initial[self.goal[initial]]
         values = best[self.component[self.roots]]
@@ -194,31 +160,33 @@ class _CostAnalysis:
             roots, values = self.roots[is_defined], values[is_defined]
             index = int(np.argmax(values) if maximize else np.argmin(values))
             value, start = int(values[index]), int(roots[index])
-        if at_goal.size and (not ends or anywhere) and (value is None or (not maximize and value > 0)):
+        if at_goal.size and not ends and (value is None or (not maximize and value > 0)):
             value, start = 0, int(at_goal[0])
         if value is None:
             return Extremum()
-        return Extremum(value, self.witness(best, start, value, to_goal=not ends or anywhere, anywhere=anywhere))
+        return Extremum(value, self.witness(best, start, value, to_goal=not ends, anywhere=anywhere))
 
     def witness(self, best: Int64Array, start: int, value: int, *, to_goal: bool, anywhere: bool) -> Path:
         """Build a run of cost ``value`` from ``start``, leaving each SCC by an optimal edge."""
-        graph = self.graph
-        steps: list[tuple[int, int]] = []
-        state = start
-        while not self.goal[state]:
-            scc = int(self.component[state])
-            if anywhere and value == 0:
+        graph, (_, order, bounds), edge = self.graph, self.sccs, np.empty(1, np.int64)
+        steps, state = list[tuple[int, int]](), start
+        while not self.goal[state] and not (anywhere and value == 0):
+            members = order[bounds[self.component[state]] : bounds[self.component[state] + 1]]
+            scc = (self.component, members, members.size)
+            source = call(find_scc_exit, *self.arrays, self.goal, *scc, best, value, to_goal, edge)
+            steps += self.steps_inside(state, source)
+            if edge[0] < 0:
                 break
-            source, edge = optimal_exit(graph, self.weights, self.goal, self.sccs, scc, best, value, to_goal)
-            if source != state:
-                tree = breadth_first(graph.offsets, graph.targets, self.component, np.array([state], np.int64))
-                steps += path_along(graph, tree.path(source)).steps
-            if edge < 0:
-                break
-            state = int(graph.targets[edge])
-            value -= int(self.weights[edge]) if self.weights.size else 1
-            steps.append((int(graph.labels[edge]), state))
+            steps.append(graph.step(edge[0]))
+            state, value = steps[-1][1], value - int(self.weights[edge[0]])
         return Path(start, tuple(steps))
+
+    def steps_inside(self, source: int, target: int) -> Steps:
+        """Return a shortest path between two states of one SCC."""
+        if source == target:
+            return ()
+        tree = breadth_first(self.graph.offsets, self.graph.targets, self.component, np.array([source], np.int64))
+        return path_along(self.graph, tree.path(target)).steps
 
     def path_tree(self) -> PathTree:
         """Return the shortest paths through the states before the goal."""
@@ -226,80 +194,17 @@ class _CostAnalysis:
 
     def positive_cycle(self, heavy: BoolArray) -> Lasso:
         """Return a lasso, fair or not, whose loop has positive weight and lies in one of the ``heavy`` SCCs."""
-        graph = self.graph
-        tree = self.path_tree()
-        source, edge = nearest_heavy_edge(graph, self.weights, self.component, heavy, tree.depth)
-        prefix = path_along(graph, tree.path(source))
-        target = int(graph.targets[edge])
-        back = breadth_first(graph.offsets, graph.targets, self.component, np.array([target], np.int64))
-        loop: Steps = ((int(graph.labels[edge]), target), *path_along(graph, back.path(source)).steps)
-        return Lasso(prefix.initial, prefix.steps, loop)
+        graph, tree, edge = self.graph, self.path_tree(), np.empty(1, np.int64)
+        source = call(find_heavy_edge, *self.arrays, self.component, graph.states, heavy, tree.depth, edge)
+        prefix, step = path_along(graph, tree.path(source)), graph.step(edge[0])
+        return Lasso(prefix.initial, prefix.steps, (step, *self.steps_inside(step[1], source)))
 
     def fair_lasso(self) -> Lasso | None:
         """Return a fair run of infinite cost that never reaches the goal, if there is one."""
-        assert self.fairness is not None
-        graph = self.graph
-        positive: Int32Array = np.ones(graph.transitions, np.int32)
-        if self.weights.size:
-            positive = self.weights.astype(np.bool_).astype(np.int32)
-        arena = Arena.from_graph(graph, self.fairness, edge_acceptance=positive, required=1)
+        positive = (self.weights > 0).astype(np.int32)
+        arena = Arena.from_graph(self.graph, self.fairness, edge_acceptance=positive, required=1)
         fair = find_fair_sccs(arena, self.region, self.roots)
-        return shortest_lasso(arena, fair, PathStages([self.path_tree()])) if fair.count else None
-
-
-# Calls of the kernels. Empty ``weights`` give every transition weight 1. A cost of -1 means that there is no such run.
-
-
-class SccCosts(NamedTuple):
-    """The extreme costs from each SCC: to the goal, to a terminal state, and of any run.
-
-    heavy: whether the SCC contains an edge of positive weight.
-    """
-
-    max_to_goal: Int64Array
-    max_to_end: Int64Array
-    max_any: Int64Array
-    min_to_goal: Int64Array
-    min_to_end: Int64Array
-    heavy: BoolArray
-
-
-def _arrays(graph: Graph, weights: UInt32Array) -> tuple[Int64Array, UInt32Array, UInt32Array, bool]:
-    return graph.offsets, graph.targets, weights, weights.size > 0
-
-
-def scc_costs(graph: Graph, weights: UInt32Array, goal: BoolArray, sccs: Sccs) -> SccCosts:
-    """Compute the extreme costs from every SCC. They are exact if no SCC is heavy."""
-    count = sccs.bounds.size - 1
-    costs = SccCosts._make([*np.empty((5, count), np.int64), np.empty(count, np.bool_)])
-    call(compute_scc_costs, *_arrays(graph, weights), goal, *sccs, count, *costs)
-    return costs
-
-
-def optimal_exit(
-    graph: Graph,
-    weights: UInt32Array,
-    goal: BoolArray,
-    sccs: Sccs,
-    scc: int,
-    best: Int64Array,
-    value: int,
-    to_goal: bool,
-) -> tuple[int, int]:
-    """Return a state of an SCC, and an edge out (-1 if the run ends there), for a run that costs ``value``."""
-    edge, members = np.empty(1, np.int64), sccs.order[sccs.bounds[scc] : sccs.bounds[scc + 1]]
-    arrays = _arrays(graph, weights)
-    state = call(find_scc_exit, *arrays, goal, sccs.component, members, members.size, best, value, to_goal, edge)
-    return state, int(edge[0])
-
-
-def nearest_heavy_edge(
-    graph: Graph, weights: UInt32Array, component: Int32Array, heavy: BoolArray, depth: Int32Array
-) -> tuple[int, int]:
-    """Return the source and index of the nearest edge of positive weight inside a heavy SCC."""
-    edge = np.empty(1, np.int64)
-    source = call(find_heavy_edge, *_arrays(graph, weights), component, component.size, heavy, depth, edge)
-    return source, int(edge[0])
+        return shortest_lasso(arena, fair, self.path_tree()) if fair.count else None
 
 
 def dijkstra(
@@ -307,9 +212,8 @@ def dijkstra(
 ) -> tuple[Int64Array, Int64Array, int, int]:
     """Return distances, parent edges, and the nearest goal and terminal. An edge costs ``unit * weight + step``."""
     distance, parent_edge = np.full((2, goal.size), -1, np.int64)
-    settled = np.zeros(goal.size, np.bool_)
     queue = np.empty((2, graph.initial.size + graph.transitions), np.int64)
     nearest = np.empty(2, np.int64)
-    inputs = (*_arrays(graph, weights), unit, step, goal, graph.initial, graph.initial.size)
-    call(run_dijkstra, *inputs, distance, parent_edge, settled, *queue, nearest)
+    inputs = (graph.offsets, graph.targets, weights, unit, step, goal, graph.initial, graph.initial.size)
+    call(run_dijkstra, *inputs, distance, parent_edge, *queue, nearest)
     return distance, parent_edge, int(nearest[0]), int(nearest[1])

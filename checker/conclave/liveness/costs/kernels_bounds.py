@@ -2,7 +2,6 @@
 
 Graphs are compressed sparse rows. A cost, state or edge of -1 means "none". Common parameters:
 
-has_weights: whether ``weights`` has an entry for each edge; otherwise every weight is 1.
 goal: for each state, whether it is a goal.
 component: the SCC of each state; negative if no run reaches the state before a goal.
 """
@@ -13,18 +12,9 @@ from conclave.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, 
 
 
 @inline
-def weight_of(weights: Halves, has_weights: int, edge: int) -> int:
-    if has_weights == 0:
-        return 1
-    return weights[edge]
-
-
-@inline
 def min_cost(total: int, candidate: int) -> int:
     """Return the smaller cost, where a negative ``total`` stands for infinity."""
-    if total < 0 or candidate < total:
-        return candidate
-    return total
+    return candidate if total < 0 or candidate < total else total
 
 
 @export
@@ -32,7 +22,6 @@ def compute_scc_costs(
     offsets: Longs,
     targets: Halves,
     weights: Halves,
-    has_weights: int,
     goal: Bytes,
     component: Ints,
     order: Ints,
@@ -45,12 +34,11 @@ def compute_scc_costs(
     min_to_end: Longs,
     heavy: Bytes,
 ) -> int:
-    """Compute the extreme costs from each SCC, which are exact if none is heavy. Return the number of heavy SCCs.
+    """Compute the extreme costs from each SCC, which are exact if none is heavy.
 
     order, bounds: the states of each SCC, in reverse topological order.
     heavy: output; whether an SCC contains an edge of positive weight.
     """
-    heavy_count = 0
     for scc in range(components):
         goal_max = -1
         end_max = -1
@@ -67,7 +55,7 @@ def compute_scc_costs(
                 end_min = 0
             for edge in range(begin, end):
                 target = targets[edge]
-                weight = weight_of(weights, has_weights, edge)
+                weight = weights[edge]
                 if goal[target] != 0:
                     goal_max = max(goal_max, weight)
                     any_max = max(any_max, weight)
@@ -90,8 +78,7 @@ def compute_scc_costs(
         min_to_goal[scc] = goal_min
         min_to_end[scc] = end_min
         heavy[scc] = int(is_heavy)
-        heavy_count += int(is_heavy)
-    return heavy_count
+    return components
 
 
 @export
@@ -99,7 +86,6 @@ def find_scc_exit(
     offsets: Longs,
     targets: Halves,
     weights: Halves,
-    has_weights: int,
     goal: Bytes,
     component: Ints,
     members: Ints,
@@ -124,7 +110,7 @@ def find_scc_exit(
             return state
         for edge in range(begin, end):
             target = targets[edge]
-            rest = value - weight_of(weights, has_weights, edge)
+            rest = value - weights[edge]
             is_exit = False
             if goal[target] != 0:
                 is_exit = to_goal != 0 and rest == 0
@@ -141,7 +127,6 @@ def find_heavy_edge(
     offsets: Longs,
     targets: Halves,
     weights: Halves,
-    has_weights: int,
     component: Ints,
     states: int,
     heavy: Bytes,
@@ -157,7 +142,7 @@ def find_heavy_edge(
         if source >= 0 and depth[state] >= depth[source]:
             continue
         for edge in range(offsets[state], offsets[state + 1]):
-            if component[targets[edge]] == component[state] and weight_of(weights, has_weights, edge) > 0:
+            if component[targets[edge]] == component[state] and weights[edge] > 0:
                 source = state
                 edge_out[0] = edge
                 break
@@ -169,7 +154,6 @@ def run_dijkstra(
     offsets: Longs,
     targets: Halves,
     weights: Halves,
-    has_weights: int,
     unit: int,
     step: int,
     goal: Bytes,
@@ -177,16 +161,13 @@ def run_dijkstra(
     roots: int,
     distance: Longs,
     parent_edge: Longs,
-    settled: Bytes,
     totals: Longs,
     vertices: Longs,
     nearest: Longs,
 ) -> int:
-    """Find the cheapest paths from the ``roots`` initial states. Return the number of states reached.
+    """Find the cheapest paths from the ``roots`` initial states. An edge costs ``unit * weight + step``.
 
-    An edge costs ``unit * weight + step``.
-
-    distance, parent_edge: outputs, initially -1. ``settled`` is initially 0.
+    distance, parent_edge: outputs, initially -1.
     totals, vertices: the binary heap, with a slot for each root and each edge.
     nearest: receives the cheapest goal state and the cheapest terminal state.
     """
@@ -196,15 +177,12 @@ def run_dijkstra(
         heap_size = heap_push(totals, vertices, heap_size, 0, initial[k])
     nearest[0] = -1
     nearest[1] = -1
-    reached = 0
     while heap_size > 0:
         total = totals[0]
         vertex = vertices[0]
         heap_size = heap_pop(totals, vertices, heap_size)
-        if settled[vertex] != 0:
+        if total > distance[vertex]:
             continue
-        settled[vertex] = 1
-        reached += 1
         if goal[vertex] != 0:
             if nearest[0] < 0:
                 nearest[0] = vertex
@@ -215,12 +193,12 @@ def run_dijkstra(
             nearest[1] = vertex
         for edge in range(begin, end):
             target = targets[edge]
-            candidate = total + weight_of(weights, has_weights, edge) * unit + step
-            if settled[target] == 0 and (distance[target] < 0 or candidate < distance[target]):
+            candidate = total + weights[edge] * unit + step
+            if distance[target] < 0 or candidate < distance[target]:
                 distance[target] = candidate
                 parent_edge[target] = edge
                 heap_size = heap_push(totals, vertices, heap_size, candidate, target)
-    return reached
+    return 0
 
 
 @inline

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any, Protocol
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -24,22 +23,6 @@ NO_STEP = 0xFFFFFFFF
 
 STUTTER = -1
 """The label of stuttering in a terminal state, in lassos."""
-
-
-class GraphArrays(Protocol):
-    """Any object with the four arrays of a ``Graph``, such as the explorer's graph."""
-
-    @property
-    def offsets(self) -> Any: ...
-
-    @property
-    def targets(self) -> Any: ...
-
-    @property
-    def labels(self) -> Any: ...
-
-    @property
-    def initial(self) -> Any: ...
 
 
 @dataclass(frozen=True)
@@ -70,13 +53,6 @@ class Graph:
             raise UsageError(f"an initial state is outside of the {states} states")
 
     @staticmethod
-    def wrap(graph: GraphArrays) -> Graph:
-        """Return ``graph`` as a ``Graph``, copying only the arrays whose type differs."""
-        if isinstance(graph, Graph):
-            return graph
-        return Graph.from_arrays(graph.offsets, graph.targets, graph.labels, graph.initial)
-
-    @staticmethod
     def from_arrays(offsets: ArrayLike, targets: ArrayLike, labels: ArrayLike, initial: ArrayLike) -> Graph:
         return Graph(
             np.ascontiguousarray(offsets, np.int64),
@@ -93,11 +69,37 @@ class Graph:
     def transitions(self) -> int:
         return int(self.targets.size)
 
+    @property
+    def label_count(self) -> int:
+        """One more than the highest label."""
+        return int(self.labels.max()) + 1 if self.transitions else 0
+
+    def source(self, edge: int) -> int:
+        return int(np.searchsorted(self.offsets, edge, side="right")) - 1
+
+    def step(self, edge: int) -> tuple[int, int]:
+        """Return the label and target of a transition."""
+        return int(self.labels[edge]), int(self.targets[edge])
+
     def successors(self, state: int) -> Iterator[tuple[int, int]]:
         """Yield the label and target of each transition out of ``state``."""
-        first, last = int(self.offsets[state]), int(self.offsets[state + 1])
-        for label, target in zip(self.labels[first:last], self.targets[first:last], strict=True):
-            yield int(label), int(target)
+        return map(self.step, range(self.offsets[state], self.offsets[state + 1]))
+
+    def with_edges(self, sources: Int64Array, targets: ArrayLike, labels: ArrayLike, states: int) -> Graph:
+        """Append a transition to each of the ascending ``sources``, and terminal states up to a total of ``states``."""
+        slots = self.offsets[sources + 1]
+        offsets = np.pad(self.offsets, (0, states - self.states), "edge")
+        offsets[1:] += np.bincount(sources, minlength=states).cumsum()
+        return Graph(
+            offsets, np.insert(self.targets, slots, targets), np.insert(self.labels, slots, labels), self.initial
+        )
+
+    def restricted(self, kept: BoolArray) -> Graph:
+        """Return the graph with only the transitions in the mask ``kept``."""
+        if kept.all():
+            return self
+        offsets = np.concatenate([[0], np.cumsum(kept)])[self.offsets]
+        return Graph(offsets, self.targets[kept], self.labels[kept], self.initial)
 
     @cached_property
     def terminal(self) -> BoolArray:
@@ -106,13 +108,12 @@ class Graph:
     @cached_property
     def transposed(self) -> tuple[Int64Array, UInt32Array]:
         """The offsets and sources of the incoming transitions of each state."""
-        return transpose(self.offsets, self.targets)
+        offsets, cursor = np.zeros(self.states + 1, np.int64), np.empty(self.states, np.int64)
+        sources = np.empty(self.transitions, np.uint32)
+        call(reverse_edges, self.offsets, self.targets, self.states, offsets, sources, cursor)
+        return offsets, sources
 
 
-def transpose(offsets: Int64Array, targets: UInt32Array) -> tuple[Int64Array, UInt32Array]:
-    """Return the offsets and sources of the reversed graph."""
-    states = int(offsets.size) - 1
-    reverse, cursor = np.zeros(states + 1, np.int64), np.empty(states, np.int64)
-    sources = np.empty(targets.size, np.uint32)
-    call(reverse_edges, offsets, targets, states, reverse, sources, cursor)
-    return reverse, sources
+def region_of(mask: BoolArray) -> Int32Array:
+    """Return the ``region`` argument that restricts a graph algorithm to the vertices in ``mask``."""
+    return np.subtract(mask, 1, dtype=np.int32)

@@ -10,7 +10,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from conclave.base.errors import UsageError
-from conclave.liveness.graph.csr import Graph, Int32Array
+from conclave.liveness.graph.csr import NO_STEP, STUTTER, BoolArray, Graph, Int32Array
 
 
 class FairnessKind(Enum):
@@ -42,11 +42,8 @@ class FairnessGroups:
     kinds: tuple[FairnessKind, ...] = ()
 
     def __post_init__(self) -> None:
-        if self.group_of_label.size and int(self.group_of_label.max()) >= len(self.kinds):
-            raise UsageError(
-                f"a label belongs to fairness group {int(self.group_of_label.max())}; "
-                f"kinds are given for {len(self.kinds)} groups"
-            )
+        if (last := int(self.group_of_label.max(initial=-1))) >= self.groups:
+            raise UsageError(f"a label belongs to fairness group {last}; kinds are given for {self.groups} groups")
 
     @staticmethod
     def from_array(group_of_label: ArrayLike, kinds: Sequence[FairnessKind]) -> FairnessGroups:
@@ -61,9 +58,13 @@ class FairnessGroups:
     def groups(self) -> int:
         return len(self.kinds)
 
+    @property
+    def is_strong(self) -> BoolArray:
+        return np.array([kind is STRONG for kind in self.kinds], np.bool_)
+
     def group(self, label: int) -> int:
-        """Return the group of ``label``, or -1 if it has none or is ``STUTTER``."""
-        return int(self.group_of_label[label]) if label >= 0 else -1
+        """Return the group of ``label``, or -1 if it has none or stands for stuttering."""
+        return int(self.group_of_label[label]) if label not in (STUTTER, NO_STEP) else -1
 
     def enabled(self, graph: Graph, state: int) -> frozenset[int]:
         """Return the groups that are enabled in ``state``."""
@@ -71,8 +72,5 @@ class FairnessGroups:
 
     def validate(self, graph: Graph) -> None:
         """Raise ``UsageError`` unless every label of the graph has an entry."""
-        if graph.transitions and int(graph.labels.max()) >= self.group_of_label.size:
-            raise UsageError(
-                f"fairness is given for {self.group_of_label.size} labels; "
-                f"the graph has a label {int(graph.labels.max())}"
-            )
+        if graph.label_count > (given := self.group_of_label.size):
+            raise UsageError(f"fairness is given for {given} labels; the graph has a label {graph.label_count - 1}")

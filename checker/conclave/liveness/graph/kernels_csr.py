@@ -1,4 +1,4 @@
-"""Kernels that scan, trim, transpose and extend a graph in compressed sparse rows."""
+"""Kernels that scan, trim and transpose a graph in compressed sparse rows."""
 
 from __future__ import annotations
 
@@ -8,24 +8,17 @@ SETTLED = 255
 
 
 @export
-def find_idle_states(offsets: Longs, labels: Halves, groups: Ints, states: int, idle: Longs, capacity: int) -> int:
-    """Count the non-terminal states that enable no fairness group, and store up to ``capacity`` of them in ``idle``."""
-    count = 0
-    edge = 0
+def mark_idle_states(offsets: Longs, labels: Halves, groups: Ints, states: int, is_idle: Bytes) -> int:
+    """Mark the non-terminal states that enable no fairness group."""
     for state in range(states):
+        edge = offsets[state]
         end = offsets[state + 1]
-        is_excluded = edge == end
         while edge < end:
             if groups[labels[edge]] >= 0:
-                is_excluded = True
                 break
             edge += 1
-        edge = end
-        if not is_excluded:
-            if count < capacity:
-                idle[count] = state
-            count += 1
-    return count
+        is_idle[state] = int(edge == end and end > offsets[state])
+    return states
 
 
 @export
@@ -97,41 +90,3 @@ def reverse_edges(offsets: Longs, targets: Halves, states: int, reverse: Longs, 
             sources[cursor[target]] = state
             cursor[target] += 1
     return transitions
-
-
-@export
-def insert_edges(
-    offsets: Longs,
-    states: int,
-    targets: Halves,
-    labels: Halves,
-    sources: Longs,
-    count: int,
-    new_targets: Halves,
-    label: int,
-    out_states: int,
-    out_offsets: Longs,
-    out_targets: Halves,
-    out_labels: Halves,
-) -> int:
-    """Copy a graph, appending an edge to each of the ``count`` ascending ``sources``. Return the number of edges.
-
-    The copy has ``out_states`` states, of which the additional ones are terminal.
-    """
-    out_offsets[0] = 0
-    total = 0
-    i = 0
-    for state in range(states):
-        for edge in range(offsets[state], offsets[state + 1]):
-            out_targets[total] = targets[edge]
-            out_labels[total] = labels[edge]
-            total += 1
-        if i < count and sources[i] == state:
-            out_targets[total] = new_targets[i]
-            out_labels[total] = label
-            total += 1
-            i += 1
-        out_offsets[state + 1] = total
-    for state in range(states, out_states):
-        out_offsets[state + 1] = total
-    return total

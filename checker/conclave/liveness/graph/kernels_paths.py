@@ -223,9 +223,7 @@ def walk_to_nearest(
         head += 1
         for edge in range(offsets[vertex], offsets[vertex + 1]):
             target = targets[edge]
-            is_new = target != start
-            if is_new:
-                is_new = parent_edge[target] < 0
+            is_new = target != start and parent_edge[target] < 0
             is_goal = target == goal
             if has_edge_acceptance != 0:
                 is_goal = is_goal or edge_acceptance[edge] & acceptance != 0

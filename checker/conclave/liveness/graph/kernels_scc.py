@@ -133,10 +133,10 @@ def classify_components(
     fair_sizes: Longs,
     counts: Longs,
 ) -> int:
-    """The kernel of ``classify_sccs``. Return the total number of vertices in fair SCCs.
+    """Classify each SCC as fair, unfair or undecided. Return the total number of vertices in fair SCCs.
 
     enabled, enabled_at, taken: buffers indexed by group, initially 0, -1 and 0.
-    next_region: output indexed by vertex, initially -1.
+    next_region: output, initially -1; the undecided SCCs without the states that enable a starved, strong group.
     counts: receives the number of next roots and the number of fair SCCs.
     """
     roots = 0

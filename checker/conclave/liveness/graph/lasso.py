@@ -1,9 +1,12 @@
 """Finite paths and lassos. A lasso is an infinite run made of a prefix and a loop that repeats forever."""
 
 from dataclasses import dataclass
+from itertools import pairwise
 from random import Random
 
 from conclave.liveness.graph.csr import STUTTER, Graph
+
+MAX_RANDOM_STEPS = 200
 
 Steps = tuple[tuple[int, int], ...]
 """The label and the target state of each step."""
@@ -45,13 +48,19 @@ class Lasso:
         return self.loop[0][0] == STUTTER
 
 
-def random_lasso(graph: Graph, max_steps: int = 200) -> Lasso | None:
-    """Walk at random, with a fixed seed, until a state repeats. Return None if that takes over ``max_steps``."""
+def path_along(graph: Graph, states: list[int]) -> Path:
+    """Return the run that visits the given states in order."""
+    steps = (next(step for step in graph.successors(a) if step[1] == b) for a, b in pairwise(states))
+    return Path(states[0], tuple(steps))
+
+
+def random_lasso(graph: Graph) -> Lasso | None:
+    """Walk at random, with a fixed seed, until a state repeats. Return None if that takes too many steps."""
     if not graph.initial.size:
         return None
     random, state = Random(0), int(graph.initial[0])
     position_of, steps = {state: 0}, list[tuple[int, int]]()
-    while len(steps) < max_steps:
+    while len(steps) < MAX_RANDOM_STEPS:
         steps.append(random.choice(list(graph.successors(state)) or [(STUTTER, state)]))
         state = steps[-1][1]
         if state in position_of:
@@ -69,7 +78,7 @@ def fold_lasso(lasso: Lasso) -> Lasso:
             break
     while prefix and prefix[-1] == loop[-1]:
         before = prefix[-2][1] if len(prefix) > 1 else lasso.initial
-        if before != (loop[-2][1] if len(loop) > 1 else loop[-1][1]):
+        if before != loop[-2 % len(loop)][1]:
             break
         loop.insert(0, loop.pop())
         prefix.pop()

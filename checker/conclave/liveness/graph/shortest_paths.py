@@ -1,10 +1,12 @@
 """Unweighted shortest paths, by breadth-first search from several sources."""
 
+from __future__ import annotations
+
 from dataclasses import dataclass
 
 import numpy as np
 
-from conclave.liveness.graph.csr import Int32Array, Int64Array, UInt32Array
+from conclave.liveness.graph.csr import Graph, Int32Array, Int64Array, UInt32Array
 from conclave.liveness.graph.kernel_calls import call
 from conclave.liveness.graph.kernels_paths import search_breadth_first
 
@@ -13,33 +15,35 @@ from conclave.liveness.graph.kernels_paths import search_breadth_first
 class PathTree:
     """A breadth-first search tree.
 
-    depth: the distance of each vertex from the nearest source, plus that source's start depth; -1 if unreached.
+    depth: the distance of each vertex from the nearest source, plus that source's depth in ``before``; -1 if unreached.
     parent: the predecessor on a shortest path; -1 for a source, and undefined if unreached.
+    before: the tree whose paths lead to the sources, if any.
     """
 
     depth: Int32Array
     parent: Int32Array
+    before: PathTree | None = None
 
     def path(self, vertex: int) -> list[int]:
-        """Return the vertices of a shortest path from a source to ``vertex``, both included."""
+        """Return the vertices of a shortest path to ``vertex``, both ends included."""
         path = [vertex]
         while (parent := int(self.parent[path[-1]])) >= 0:
             path.append(parent)
-        return path[::-1]
+        return path[::-1] if self.before is None else self.before.path(path.pop()) + path[::-1]
 
 
 def breadth_first(
-    offsets: Int64Array, targets: UInt32Array, region: Int32Array, sources: Int64Array, start: Int32Array | None = None
+    offsets: Int64Array, targets: UInt32Array, region: Int32Array, sources: Int64Array, before: PathTree | None = None
 ) -> PathTree:
-    """Search from ``sources``, each within its region. ``start`` gives their initial depths, 0 by default."""
-    if start is None:
-        start = np.zeros(sources.size, np.int32)
-    else:
-        by_depth = np.argsort(start, kind="stable")
-        sources, start = sources[by_depth], start[by_depth]
-    vertices = offsets.size - 1
-    depth = np.full(vertices, -1, np.int32)
-    parent, queue = np.empty((2, vertices), np.int32)
-    graph = (offsets, targets, region)
-    call(search_breadth_first, *graph, sources, start, sources.size, depth, parent, queue)
-    return PathTree(depth, parent)
+    """Search from ``sources``, each within its region. The paths continue those of ``before``, if given."""
+    if before is not None:
+        sources = sources[np.argsort(before.depth[sources], kind="stable")]
+    start = np.zeros(sources.size, np.int32) if before is None else before.depth[sources]
+    depth = np.full(offsets.size - 1, -1, np.int32)
+    parent, queue = np.empty((2, depth.size), np.int32)
+    call(search_breadth_first, offsets, targets, region, sources, start, sources.size, depth, parent, queue)
+    return PathTree(depth, parent, before)
+
+
+def paths_from(graph: Graph, sources: Int64Array) -> PathTree:
+    return breadth_first(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), sources)

@@ -1,7 +1,7 @@
 """The truth values of atoms on a state graph, and of non-temporal formulas in its states and steps."""
 
 import difflib
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -41,7 +41,7 @@ class Valuation:
 
     def validate(self, graph: Graph, formula: Formula) -> None:
         """Raise ``UsageError`` unless every atom of the formula is known and of the right length."""
-        labels = int(graph.labels.max()) + 1 if graph.transitions else 0
+        labels = graph.label_count
         for name in atoms_of(formula):
             _require_name("predicate", name, self.atoms)
             if self.atoms[name].size != graph.states:
@@ -53,21 +53,26 @@ class Valuation:
 
     def states(self, formula: Formula, count: int) -> BoolArray:
         """Evaluate a propositional state formula in each of ``count`` states."""
-        match formula:
-            case Constant(value):
-                return np.full(count, value)
-            case Atom(name=name):
-                return np.asarray(self.atoms[name], np.bool_)
-            case Not(operand):
-                return ~self.states(operand, count)
-            case And(left, right):
-                return self.states(left, count) & self.states(right, count)
-            case Or(left, right):
-                return self.states(left, count) | self.states(right, count)
-            case Implies(left, right):
-                return ~self.states(left, count) | self.states(right, count)
-            case _:
-                raise UsageError(f"{formula} does not speak of one state alone")
+
+        def leaf(part: Formula) -> BoolArray:
+            if not isinstance(part, Atom):
+                raise UsageError(f"{part} does not speak of one state alone")
+            return np.asarray(self.atoms[part.name], np.bool_)
+
+        return evaluate_connectives(formula, count, leaf)
+
+
+def evaluate_connectives(formula: Formula, count: int, leaf: Callable[[Formula], BoolArray]) -> BoolArray:
+    """Evaluate ``formula`` at ``count`` positions. ``leaf`` evaluates the operands of its Boolean connectives."""
+    match formula:
+        case Constant(value):
+            return np.full(count, value)
+        case Not(operand):
+            return ~evaluate_connectives(operand, count, leaf)
+        case And(left, right) | Or(left, right) | Implies(left, right):
+            lhs, rhs = evaluate_connectives(left, count, leaf), evaluate_connectives(right, count, leaf)
+            return lhs & rhs if isinstance(formula, And) else lhs | rhs if isinstance(formula, Or) else ~lhs | rhs
+    return leaf(formula)
 
 
 def _require_name(kind: str, name: str, defined: Mapping[str, BoolArray]) -> None:
@@ -101,7 +106,7 @@ def initially_met_goal(graph: Graph, formula: Formula, valuation: Valuation) -> 
         case Implies(right=goal):
             return initially_met_goal(graph, goal, valuation)
         case Or(left, right):
-            goals = [initially_met_goal(graph, part, valuation) for part in (left, right)]
+            goals = (initially_met_goal(graph, part, valuation) for part in (left, right))
             return next((met for met in goals if met is not None), None)
         case And(left, right):
             lhs, rhs = (initially_met_goal(graph, part, valuation) for part in (left, right))
@@ -111,19 +116,12 @@ def initially_met_goal(graph: Graph, formula: Formula, valuation: Valuation) -> 
 
 def evaluate_at(formula: Formula, valuation: Valuation, states: NDArray[Any], labels: NDArray[Any] | None) -> BoolArray:
     """Evaluate ``formula`` at the given positions, or raise ``UsageError``. ``labels`` is None if no step is taken."""
-    match formula:
-        case Constant(value):
-            return np.full(states.size, value)
-        case Atom(name=name):
-            return np.take(valuation.atoms[name], states)
-        case StepAtom(name=name):
-            return np.zeros(states.size, np.bool_) if labels is None else np.asarray(valuation.steps[name])[labels]
-        case Not(operand):
-            return ~evaluate_at(operand, valuation, states, labels)
-        case And(left, right):
-            return evaluate_at(left, valuation, states, labels) & evaluate_at(right, valuation, states, labels)
-        case Or(left, right):
-            return evaluate_at(left, valuation, states, labels) | evaluate_at(right, valuation, states, labels)
-        case Implies(left, right):
-            return ~evaluate_at(left, valuation, states, labels) | evaluate_at(right, valuation, states, labels)
-    raise UsageError(f"{formula} does not speak of one moment alone")
+
+    def leaf(part: Formula) -> BoolArray:
+        if isinstance(part, Atom):
+            return np.take(valuation.atoms[part.name], states)
+        if not isinstance(part, StepAtom):
+            raise UsageError(f"{part} does not speak of one moment alone")
+        return np.zeros(states.size, np.bool_) if labels is None else np.asarray(valuation.steps[part.name])[labels]
+
+    return evaluate_connectives(formula, states.size, leaf)

@@ -20,13 +20,12 @@ import numpy as np
 
 from conclave.language.formula import Formula, StepAtom
 from conclave.language.rules import RuleKind
-from conclave.liveness.ctl import CtlChecker, has_successor
-from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array
-from conclave.liveness.graph.lasso import Path
-from conclave.liveness.graph.shortest_paths import breadth_first
+from conclave.liveness.ctl import exists_next, exists_until
+from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, region_of
+from conclave.liveness.graph.lasso import Path, path_along
+from conclave.liveness.graph.shortest_paths import PathTree, breadth_first, paths_from
 from conclave.liveness.graph.valuation import Valuation
 from conclave.liveness.horizon.obligations import ProgressObligation
-from conclave.liveness.ltl.short_lassos import PathStages, path_along
 from conclave.liveness.run_graph import RunGraph
 
 
@@ -46,9 +45,9 @@ class NoProgressCandidates:
         self._runs, self._valuation, self._obligation = runs, valuation, obligation
         self._full_graph = graph = runs.sink.graph
         self._all_steps = all_steps
-        usable = graph if all_steps else _subgraph(graph, (runs.fairness.group_of_label >= 0)[graph.labels])
-        is_hopeless = ~_reaches(usable, self._goal_states(obligation.goals, usable))
-        self._hopeless = _subgraph(usable, np.repeat(is_hopeless, np.diff(usable.offsets)))
+        usable = graph if all_steps else graph.restricted((runs.fairness.group_of_label >= 0)[graph.labels])
+        is_hopeless = ~exists_until(usable, self._goal_states(obligation.goals, usable))
+        self._hopeless = usable.restricted(np.repeat(is_hopeless, np.diff(usable.offsets)))
         """The subgraph of the states that cannot reach a goal. It is closed under successors."""
         self._is_cut = np.arange(runs.labels.count) >= runs.labels.steps
         self._is_sink = np.arange(graph.states) == graph.states - 1
@@ -60,8 +59,8 @@ class NoProgressCandidates:
             return AttemptMasks(empty, empty, empty)
         rules = self._runs.exploration.system.rules
         is_fault = np.array([rule.kind is RuleKind.FAULT for rule in rules])[self._rule_of]
-        is_cut, masks = self._count_attempts(_subgraph(hopeless, ~is_fault[hopeless.labels]))
-        if self._all_steps and (_reaches(hopeless, self._is_sink) & ~is_cut).any():  # only faults continue
+        is_cut, masks = self._count_attempts(hopeless.restricted(~is_fault[hopeless.labels]))
+        if self._all_steps and (exists_until(hopeless, self._is_sink) & ~is_cut).any():  # only faults continue
             _, with_faults = self._count_attempts(hopeless)
             masks = AttemptMasks(*(np.where(is_cut, a, b) for a, b in zip(masks, with_faults, strict=True)))
         if not masks.once.any():
@@ -71,15 +70,15 @@ class NoProgressCandidates:
 
     def _count_attempts(self, graph: Graph) -> tuple[BoolArray, AttemptMasks]:
         """Return the states of ``graph`` that reach the sink, and the attempts that they make."""
-        reaches_sink = _reaches(graph, self._is_sink)
+        reaches_sink = exists_until(graph, self._is_sink)
         cut_rules = np.unique(self._rule_of[graph.labels[self._is_cut[graph.labels]]])
-        without_attempts = _subgraph(graph, (np.isin(self._rule_of, cut_rules) == self._is_cut)[graph.labels])
-        no_attempt = _reaches(without_attempts, self._is_sink)
+        without_attempts = graph.restricted((np.isin(self._rule_of, cut_rules) == self._is_cut)[graph.labels])
+        no_attempt = exists_until(without_attempts, self._is_sink)
         by_all = reaches_sink & ~no_attempt
         for rule in cut_rules if by_all.any() and cut_rules.size > 1 else ():
-            without_rule = _subgraph(graph, ((self._rule_of == rule) == self._is_cut)[graph.labels])
-            by_all &= ~_reaches(without_rule, self._is_sink)
-        one_attempt = _reaches(without_attempts, no_attempt | has_successor(graph.offsets, graph.targets, no_attempt))
+            without_rule = graph.restricted(((self._rule_of == rule) == self._is_cut)[graph.labels])
+            by_all &= ~exists_until(without_rule, self._is_sink)
+        one_attempt = exists_until(without_attempts, no_attempt | exists_next(graph, no_attempt))
         return reaches_sink, AttemptMasks(reaches_sink & ~no_attempt, by_all, reaches_sink & ~one_attempt)
 
     @cached_property
@@ -88,35 +87,31 @@ class NoProgressCandidates:
 
     def horizon_states_from(self, state: int) -> Int64Array:
         """Return the horizon states that are reachable from a candidate."""
-        return np.flatnonzero(self._descendants(state) & self._at_horizon)
+        return np.flatnonzero((paths_from(self._hopeless, np.array([state])).depth >= 0) & self._at_horizon)
+
+    @cached_property
+    def _at_horizon(self) -> BoolArray:
+        return np.asarray(exists_next(self._hopeless, self._is_sink) & ~self._is_sink)
 
     def cut_rules_from(self, state: int) -> list[str]:
         """Return the names of the rules that are cut off in runs from a candidate."""
         graph, rules = self._hopeless, self._runs.exploration.system.rules
-        labels = np.unique(graph.labels[np.repeat(self._descendants(state), np.diff(graph.offsets))])
+        is_reached = paths_from(graph, np.array([state])).depth >= 0
+        labels = np.unique(graph.labels[np.repeat(is_reached, np.diff(graph.offsets))])
         return [rules[rule].name for rule in np.unique(self._rule_of[labels[self._is_cut[labels]]])]
 
     def ancestors(self, state: int) -> BoolArray:
         """Return the states that can reach ``state`` but no goal."""
-        return _reaches(self._hopeless, np.arange(self._hopeless.states) == state)[:-1]
-
-    def _descendants(self, state: int) -> BoolArray:
-        graph = self._hopeless
-        region = np.zeros(graph.states, np.int32)
-        return breadth_first(graph.offsets, graph.targets, region, np.array([state])).depth >= 0
-
-    @cached_property
-    def _at_horizon(self) -> BoolArray:
-        return np.asarray(has_successor(self._hopeless.offsets, self._hopeless.targets, self._is_sink) & ~self._is_sink)
+        return exists_until(self._hopeless, np.arange(self._hopeless.states) == state)[:-1]
 
     @property
     def depth(self) -> Int32Array:
         """The length of a shortest run to each state that leaves the obligation pending, or -1."""
-        return self._stages.trees[-1].depth
+        return self._paths.depth
 
     def path(self, state: int) -> Path:
         """Return a shortest run to ``state`` that leaves the obligation pending."""
-        return path_along(self._runs.graph, self._stages.path(state))
+        return path_along(self._runs.graph, self._paths.path(state))
 
     @cached_property
     def _triggers(self) -> BoolArray:
@@ -127,17 +122,14 @@ class NoProgressCandidates:
         return triggers
 
     @cached_property
-    def _stages(self) -> PathStages:
+    def _paths(self) -> PathTree:
         graph = self._runs.graph
-        region = np.zeros(graph.states, np.int32)
-        to_trigger = breadth_first(graph.offsets, graph.targets, region, graph.initial)
+        to_trigger = paths_from(graph, graph.initial)
         if self._obligation.is_immediate:
-            return PathStages([to_trigger])
-        is_met = self._goal_states(self._obligation.met, self._full_graph)[:-1]
-        roots = np.flatnonzero(self._triggers & ~is_met)
-        region[is_met] = -1
-        from_trigger = breadth_first(graph.offsets, graph.targets, region, roots, to_trigger.depth[roots])
-        return PathStages([to_trigger, from_trigger])
+            return to_trigger
+        is_open = ~self._goal_states(self._obligation.met, self._full_graph)[:-1]
+        roots = np.flatnonzero(self._triggers & is_open)
+        return breadth_first(graph.offsets, graph.targets, region_of(is_open), roots, to_trigger)
 
     def _goal_states(self, goals: tuple[Formula, ...], graph: Graph) -> BoolArray:
         """Return the states that satisfy a goal predicate or enable a goal step."""
@@ -149,14 +141,3 @@ class NoProgressCandidates:
             else:
                 is_goal[:-1] |= self._valuation.states(goal, graph.states - 1)
         return is_goal
-
-
-def _subgraph(graph: Graph, kept: BoolArray) -> Graph:
-    if kept.all():
-        return graph
-    offsets = np.concatenate([[0], np.cumsum(kept)])[graph.offsets]
-    return Graph.from_arrays(offsets, graph.targets[kept], graph.labels[kept], graph.initial)
-
-
-def _reaches(graph: Graph, goal: BoolArray) -> BoolArray:
-    return CtlChecker(graph, Valuation({}, {})).exists_until(None, goal)

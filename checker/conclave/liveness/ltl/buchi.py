@@ -79,14 +79,13 @@ class Expansion:
     delayed: frozenset[NnfUntil]
 
 
-def to_buchi(formula: Formula, positive: bool = True) -> BuchiAutomaton:
-    """Build the automaton of an LTL formula, or of its negation. Raise ``UsageError`` if it is too large."""
-    start = _conjuncts(to_nnf(formula, positive))
+def to_buchi(formula: Formula) -> BuchiAutomaton:
+    """Build the automaton of an LTL formula. Raise ``UsageError`` if it is too large."""
+    start = _conjuncts(to_nnf(formula))
     numbers: dict[FormulaSet, int] = {start: 0}
     table: list[list[Expansion]] = []
     queue = [start]
-    while queue:
-        pending = queue.pop(0)
+    for pending in queue:  # the list grows during the loop
         expansions = list(islice(_expand(sorted(pending, key=repr)), MAX_EXPANSIONS + 1))
         if len(expansions) > MAX_EXPANSIONS or len(numbers) > MAX_STATES:
             raise UsageError(f"{formula} needs too large an automaton: split it into parts")

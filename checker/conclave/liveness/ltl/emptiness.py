@@ -11,18 +11,17 @@ Lichtenstein, A. Pnueli, *Checking that finite state concurrent programs satisfy
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import NamedTuple
 
 import numpy as np
 
 from conclave.base.errors import UsageError
 from conclave.language.formula import Atom
 from conclave.liveness.graph.csr import NO_STEP, BoolArray, Graph, Int32Array, Int64Array, UInt32Array
-from conclave.liveness.graph.fairness import FairnessGroups, FairnessKind
+from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.kernel_calls import call
 from conclave.liveness.graph.kernels_csr import SETTLED, trim_sources
 from conclave.liveness.graph.kernels_scc import classify_components
-from conclave.liveness.graph.scc import Sccs, find_sccs
+from conclave.liveness.graph.scc import find_sccs
 from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
 from conclave.liveness.graph.valuation import Valuation
 from conclave.liveness.ltl.buchi import BuchiAutomaton
@@ -123,15 +122,29 @@ def find_fair_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairS
 
 def _refine_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
     """Decompose and classify until no SCC is undecided."""
-    vertices: list[Int32Array] = []
-    sizes: list[Int64Array] = []
+    vertices, sizes = [EMPTY], [np.zeros(1, np.int64)]
+    weak, groups, group_of_label = ~arena.fairness.is_strong, arena.fairness.groups, arena.fairness.group_of_label
+    per_group = np.zeros(groups, np.int64), np.full(groups, -1, np.int64), np.zeros(groups, np.bool_)
     while roots.size:
-        classes = classify_sccs(arena, find_sccs(arena.offsets, arena.targets, region, roots))
-        region, roots = classes.next_region, classes.next_roots
-        vertices.append(classes.fair_vertices)
-        sizes.append(classes.fair_sizes)
-    all_sizes = np.concatenate([np.zeros(1, np.int64), *sizes])
-    return FairSccs(np.concatenate([EMPTY, *vertices]), np.cumsum(all_sizes))
+        component, order, bounds = find_sccs(arena.offsets, arena.targets, region, roots)
+        region = EMPTY if weak.all() else np.full(arena.vertices, -1, np.int32)
+        roots, counts = np.empty(order.size, np.int64), np.zeros(2, np.int64)
+        fair, fair_sizes = np.empty_like(order), np.empty(bounds.size, np.int64)
+        members = call(
+            classify_components,
+            *(arena.offsets, arena.targets, arena.labels),
+            *(arena.graph.offsets, arena.graph.labels, arena.state_of, arena.state_of.size),
+            *(group_of_label, group_of_label.size, weak),
+            *(arena.vertex_acceptance, arena.vertex_acceptance.size, arena.edge_acceptance, arena.edge_acceptance.size),
+            *(arena.required, arena.stutters),
+            *(component, order, bounds, bounds.size - 1),
+            *(*per_group, np.empty(groups, np.int32)),
+            *(region, roots, fair, fair_sizes, counts),
+        )
+        roots = roots[: counts[0]].copy()
+        vertices.append(fair[:members].copy())
+        sizes.append(fair_sizes[: counts[1]].copy())
+    return FairSccs(np.concatenate(vertices), np.cumsum(np.concatenate(sizes)))
 
 
 def trim_acyclic(arena: Arena, region: Int32Array) -> tuple[int, BoolArray]:
@@ -148,41 +161,6 @@ def accepting_terminals(arena: Arena, region: Int32Array) -> Int64Array:
     terminals = np.flatnonzero((arena.offsets[1:] == arena.offsets[:-1]) & (region >= 0))
     visited = arena.vertex_acceptance[terminals] if arena.vertex_acceptance.size else np.zeros(terminals.size, np.int32)
     return np.asarray(terminals[visited & arena.required == arena.required], np.int64)
-
-
-class SccClasses(NamedTuple):
-    """The fair SCCs of one decomposition, and the input of the next.
-
-    The next regions are the undecided SCCs without the states that enable a strongly fair group that is never taken.
-    """
-
-    next_region: Int32Array
-    next_roots: Int64Array
-    fair_vertices: Int32Array
-    fair_sizes: Int64Array
-
-
-def classify_sccs(arena: Arena, sccs: Sccs) -> SccClasses:
-    """Classify each SCC as fair, unfair or undecided."""
-    component, order, bounds = sccs
-    weak = np.array([kind is FairnessKind.WEAK for kind in arena.fairness.kinds], np.bool_)
-    groups, group_of_label = weak.size, arena.fairness.group_of_label
-    next_region = EMPTY if weak.all() else np.full(arena.vertices, -1, np.int32)
-    next_roots, fair, sizes = np.empty(order.size, np.int64), np.empty_like(order), np.empty(bounds.size, np.int64)
-    counts = np.zeros(2, np.int64)
-    per_group = np.zeros(groups, np.int64), np.full(groups, -1, np.int64), np.zeros(groups, np.bool_)
-    members = call(
-        classify_components,
-        *(arena.offsets, arena.targets, arena.labels),
-        *(arena.graph.offsets, arena.graph.labels, arena.state_of, arena.state_of.size),
-        *(group_of_label, group_of_label.size, weak),
-        *(arena.vertex_acceptance, arena.vertex_acceptance.size, arena.edge_acceptance, arena.edge_acceptance.size),
-        *(arena.required, arena.stutters),
-        *(component, order, bounds, bounds.size - 1),
-        *(*per_group, np.empty(groups, np.int32)),
-        *(next_region, next_roots, fair, sizes, counts),
-    )
-    return SccClasses(next_region, next_roots[: counts[0]].copy(), fair[:members].copy(), sizes[: counts[1]].copy())
 
 
 def build_product(
@@ -204,7 +182,7 @@ def build_product(
     if budget < 0:
         raise MemoryError(f"the product of {graph.states} states with an automaton of {automaton.states} has no room")
     state_atoms = np.zeros(graph.states, np.int64)
-    label_atoms = np.zeros(int(graph.labels.max()) + 1 if graph.transitions else 0, np.int64)
+    label_atoms = np.zeros(graph.label_count, np.int64)
     step_mask = 0
     for k, atom in enumerate(automaton.atoms):
         if isinstance(atom, Atom):

@@ -1,16 +1,15 @@
 """Turns fair SCCs into a short lasso, by heuristic choice of the SCC, the entry vertex and the prefix."""
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
-from itertools import pairwise
+from itertools import combinations, pairwise
 
 import numpy as np
 
-from conclave.liveness.graph.csr import NO_STEP, STUTTER, Graph, Int32Array, Int64Array
-from conclave.liveness.graph.lasso import Lasso, Path, Steps, fold_lasso
+from conclave.liveness.graph.csr import NO_STEP, STUTTER, Int32Array, Int64Array
+from conclave.liveness.graph.lasso import Lasso, Steps, fold_lasso
 from conclave.liveness.graph.shortest_paths import PathTree
 from conclave.liveness.ltl.emptiness import Arena, FairSccs
-from conclave.liveness.ltl.fair_loops import LoopFinder, SccGraph
+from conclave.liveness.ltl.fair_loops import LoopFinder
 
 MAX_SCCS_TRIED = 6
 MAX_STARTS_PER_SCC = 12
@@ -23,31 +22,13 @@ VERTEX_BUDGET = 400_000
 """Approximate limit on SCC size times number of starts, so that large SCCs get fewer starts."""
 
 
-@dataclass(frozen=True)
-class PathStages:
-    """A chain of shortest-path trees, each of which starts from vertices of the previous one."""
-
-    trees: Sequence[PathTree]
-
-    def depth(self, vertices: Int32Array) -> Int32Array:
-        """Return the distance of each vertex, or -1 if it is unreachable."""
-        return self.trees[-1].depth[vertices]
-
-    def path(self, vertex: int) -> list[int]:
-        """Return the vertices of a shortest path to ``vertex``."""
-        path = [vertex]
-        for tree in reversed(self.trees):
-            path = tree.path(path[0]) + path[1:]
-        return path
-
-
-def shortest_lasso(arena: Arena, fair: FairSccs, stages: PathStages, prefix_arena: Arena | None = None) -> Lasso:
-    """Return a short lasso into one of the fair SCCs, at least one of which ``stages`` must reach.
+def shortest_lasso(arena: Arena, fair: FairSccs, tree: PathTree, prefix_arena: Arena | None = None) -> Lasso:
+    """Return a short lasso into one of the fair SCCs, at least one of which ``tree`` must reach.
 
     The nearest and the smallest SCCs are tried, from several vertices each. ``prefix_arena`` is needed if the prefix
     may use edges that ``arena`` lacks.
     """
-    depth = stages.depth(fair.vertices).astype(np.int64)
+    depth = tree.depth[fair.vertices].astype(np.int64)
     depth[depth < 0] = np.iinfo(np.int64).max
     nearest = np.minimum.reduceat(depth, fair.bounds[:-1])
     sizes = np.diff(fair.bounds)
@@ -65,20 +46,17 @@ def shortest_lasso(arena: Arena, fair: FairSccs, stages: PathStages, prefix_aren
             if best is None or rank < best[0]:
                 best = (rank, int(members[entry]), loop)
     assert best is not None
-    return _assemble(prefix_arena or arena, stages, best[1], best[2])
+    return _assemble(prefix_arena or arena, tree, best[1], best[2])
 
 
-def chained_lasso(arenas: Sequence[Arena], fair: FairSccs, stages: PathStages, prefix_arena: Arena) -> Lasso:
+def chained_lasso(arenas: Sequence[Arena], fair: FairSccs, tree: PathTree, prefix_arena: Arena) -> Lasso:
     """Return a lasso into the nearest fair SCC that loops once per arena. The arenas differ only in acceptance."""
-    nearest = int(np.argmin(stages.depth(fair.vertices)))
+    nearest = int(np.argmin(tree.depth[fair.vertices]))
     scc = int(np.searchsorted(fair.bounds, nearest, side="right")) - 1
     members, start = fair.members(scc), nearest - int(fair.bounds[scc])
-    loop: list[tuple[int, int]] = []
-    for arena in arenas:
-        component = SccGraph.extract(arena, members)
-        edges = LoopFinder(arena, component).greedy(start)
-        loop += [(_label(component.labels[edge]), int(members[component.targets[edge]])) for edge in edges]
-    return _assemble(prefix_arena, stages, int(members[start]), tuple(loop))
+    finders = (LoopFinder(arena, members) for arena in arenas)
+    loop = (step for finder in finders for step in finder.steps(finder.greedy(start)))
+    return _assemble(prefix_arena, tree, int(members[start]), tuple(loop))
 
 
 def loops_in(arena: Arena, members: Int32Array, distance: Int64Array) -> list[tuple[int, Steps]]:
@@ -86,8 +64,7 @@ def loops_in(arena: Arena, members: Int32Array, distance: Int64Array) -> list[tu
     first = int(members[0])
     if members.size == 1 and arena.offsets[first] == arena.offsets[first + 1]:
         return [(0, ((STUTTER, first),))]
-    component = SccGraph.extract(arena, members)
-    finder = LoopFinder(arena, component)
+    finder = LoopFinder(arena, members)
     by_distance = np.argsort(distance, kind="stable")
     half = max(1, min(MAX_STARTS_PER_SCC, VERTEX_BUDGET // members.size) // 2)
     spread = by_distance[np.linspace(0, by_distance.size - 1, half, dtype=np.int64)]
@@ -96,41 +73,19 @@ def loops_in(arena: Arena, members: Int32Array, distance: Int64Array) -> list[tu
     for start in starts:
         loop = finder.loop(start)
         # Rotate the loop so that it starts at its nearest vertex.
-        entries = [component.source(edge) for edge in loop]
+        entries = [finder.source(edge) for edge in loop]
         shift = min(range(len(loop)), key=lambda k: int(distance[entries[k]]))
-        loop = loop[shift:] + loop[:shift]
-        steps = tuple((_label(component.labels[edge]), int(members[component.targets[edge]])) for edge in loop)
-        loops.append((entries[shift], steps))
+        loops.append((entries[shift], finder.steps(loop[shift:] + loop[:shift])))
     return loops
 
 
-def _label(label: int | np.uint32) -> int:
-    return STUTTER if int(label) == NO_STEP else int(label)
-
-
-def _assemble(arena: Arena, stages: PathStages, entry: int, loop: Steps) -> Lasso:
-    vertices = stages.path(entry)
-    prefix = _steps(arena, vertices)
-    run = Lasso(arena.state(vertices[0]), prefix, tuple((label, arena.state(vertex)) for label, vertex in loop))
-    return fold_lasso(run)
-
-
-def _steps(arena: Arena, vertices: list[int]) -> Steps:
-    """Return the label and target state of each edge along a path."""
-    steps = []
+def _assemble(arena: Arena, tree: PathTree, entry: int, loop: Steps) -> Lasso:
+    vertices, steps = tree.path(entry), []
     for vertex, successor in pairwise(vertices):
-        first, last = int(arena.offsets[vertex]), int(arena.offsets[vertex + 1])
-        edge = first + int(np.flatnonzero(arena.targets[first:last] == successor)[0])
-        steps.append((_label(arena.labels[edge]), arena.state(successor)))
-    return tuple(steps)
-
-
-def path_along(graph: Graph, vertices: list[int]) -> Path:
-    """Return the run that visits the given states in order."""
-    steps = []
-    for state, successor in pairwise(vertices):
-        steps.append(next((label, target) for label, target in graph.successors(state) if target == successor))
-    return Path(vertices[0], tuple(steps))
+        edges = slice(arena.offsets[vertex], arena.offsets[vertex + 1])
+        steps.append((int(arena.labels[edges][arena.targets[edges] == successor][0]), successor))
+    run = tuple((STUTTER if label == NO_STEP else label, arena.state(vertex)) for label, vertex in (*steps, *loop))
+    return fold_lasso(Lasso(arena.state(vertices[0]), run[: len(steps)], run[len(steps) :]))
 
 
 def shorten_lasso(lasso: Lasso, is_counterexample: Callable[[Lasso], bool]) -> Lasso:
@@ -140,10 +95,8 @@ def shorten_lasso(lasso: Lasso, is_counterexample: Callable[[Lasso], bool]) -> L
         return lasso
     states = (*lasso.states, lasso.loop_state)
     shorter: list[Lasso] = []
-    for i in range(len(steps)):
-        for j in range(i + 1, len(states)):
-            if states[i] != states[j]:
-                continue
+    for i, j in combinations(range(len(states)), 2):
+        if states[i] == states[j]:
             shorter.append(Lasso(lasso.initial, steps[:i], steps[i:j]))
             if j <= len(lasso.prefix):
                 shorter.append(Lasso(lasso.initial, steps[:i] + lasso.prefix[j:], lasso.loop))

@@ -33,11 +33,11 @@ from conclave.language.formula import (
 )
 from conclave.liveness.graph.csr import NO_STEP, BoolArray, Int64Array
 from conclave.liveness.graph.lasso import Lasso
-from conclave.liveness.graph.shortest_paths import breadth_first
+from conclave.liveness.graph.shortest_paths import PathTree, breadth_first
 from conclave.liveness.graph.valuation import Valuation, evaluate_at
 from conclave.liveness.ltl.emptiness import Arena, FairSccs, find_fair_sccs
 from conclave.liveness.ltl.shapes import MAX_ACCEPTANCE_SETS
-from conclave.liveness.ltl.short_lassos import PathStages, chained_lasso, shortest_lasso
+from conclave.liveness.ltl.short_lassos import chained_lasso, shortest_lasso
 
 _BYTES_PER_EDGE = 48
 """Memory that the Streett check needs for each edge of the product."""
@@ -145,7 +145,7 @@ def find_streett_lasso(
         arena = inside.restrict(is_kept)
         if is_kept.all():
             tree = breadth_first(product.offsets, product.targets, np.zeros(product.vertices, np.int32), roots)
-            return _build_lasso(pairs, inside, arena, PathStages([tree]), product)
+            return _build_lasso(pairs, inside, arena, tree, product)
         fair = find_fair_sccs(arena, inside.component, fair.vertices.astype(np.int64))
     return None
 
@@ -186,7 +186,7 @@ class _SccEdges:
 
 
 def _build_lasso(
-    pairs: Sequence[StreettPair], inside: _SccEdges, arena: Arena, stages: PathStages, product: Arena
+    pairs: Sequence[StreettPair], inside: _SccEdges, arena: Arena, tree: PathTree, product: Arena
 ) -> Lasso:
     """Build a lasso into SCCs that answer every request, treating each response as an acceptance set."""
     satisfied = (inside.holds(pair.response) | ~inside.any_in_scc(inside.holds(pair.request)) for pair in pairs)
@@ -200,5 +200,5 @@ def _build_lasso(
             accepts |= edges.astype(np.int32) << k
         arenas.append(replace(arena, edge_acceptance=accepts, required=(1 << first_bit + len(batch)) - 1))
     if len(arenas) == 1:
-        return shortest_lasso(arenas[0], inside.fair, stages, product)
-    return chained_lasso(arenas, inside.fair, stages, product)
+        return shortest_lasso(arenas[0], inside.fair, tree, product)
+    return chained_lasso(arenas, inside.fair, tree, product)

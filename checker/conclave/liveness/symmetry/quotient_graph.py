@@ -7,10 +7,10 @@ formulas need the full graph.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -41,8 +41,9 @@ from conclave.liveness.graph.valuation import Valuation
 from conclave.liveness.ltl.emptiness import Arena, FairSccs
 from conclave.liveness.ltl.shapes import FormulaShape, conjuncts, shape_of
 from conclave.liveness.run_graph import RunGraph
-from conclave.liveness.symmetry.quotient_lasso import QuotientLasso, TooLargeToUnfold, lift_lasso
+from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph, QuotientLasso, lift_lasso
 from conclave.liveness.symmetry.symmetric_fairness import AnnotatedFairSccs, Permutations, ThreadAnalysis, invert_rows
+from conclave.search.exploration import Exploration
 from conclave.search.memory.state_graph import weigh
 from conclave.search.symmetry.group import GroupAction, Permutation
 from conclave.search.symmetry.native_symmetry import pack_names, unpack_names
@@ -50,17 +51,10 @@ from conclave.search.symmetry.proof import SymmetryProver
 from conclave.search.symmetry.quotient_search import QuotientSearch
 from conclave.search.symmetry.renaming import Renaming
 
-if TYPE_CHECKING:
-    from conclave.search.exploration import Exploration
-
 MAX_PERMUTED_NODES = 8
 """Permutations of more nodes are not tracked."""
 
 AnyAtom = Atom | StepAtom
-
-
-class NeedsFullGraph(Exception):
-    """A formula cannot be decided on the quotient graph."""
 
 
 class QuotientGraph(RunGraph):
@@ -83,11 +77,12 @@ class QuotientGraph(RunGraph):
             raise NeedsFullGraph
 
     def decide(self, formula: Formula, valuation: Valuation) -> TemporalResult:
-        self.formulas.register(formula)
         if is_ctl(formula):
-            if not self.formulas.is_decided_by_representatives(formula):
-                raise NeedsFullGraph
+            # The operands of temporal operators are evaluated in further states.
+            operands = (part for outer in formula.walk() if isinstance(outer, CtlFormula) for part in outer.parts)
+            self.formulas.require_invariant(formula, *operands)
             return super().decide(formula, valuation)
+        self.formulas.register(formula)
         is_open = self.exploration.model.counting or self.sink is not None
         if not self.can_permute_labels or self.search.symmetry.group.nodes > MAX_PERMUTED_NODES or is_open:
             raise NeedsFullGraph  # growing counters change the fairness constraints
@@ -104,9 +99,7 @@ class QuotientGraph(RunGraph):
         return False
 
     def holds_somewhere(self, formula: Formula, valuation: Valuation) -> bool:
-        self.formulas.register(formula)
-        if not self.formulas.is_invariant(formula):
-            raise NeedsFullGraph
+        self.formulas.require_invariant(formula)
         return super().holds_somewhere(formula, valuation)
 
     def decode_path(self, initial: int, steps: Steps) -> tuple[State, list[Step]]:
@@ -166,28 +159,24 @@ class QuotientGraph(RunGraph):
         return images
 
 
-@dataclass
+@dataclass(kw_only=True)
 class _QuotientChecker(TemporalChecker):
     """A checker that finds the fair SCCs of the quotient graph by thread analysis."""
 
-    runs: QuotientGraph | None = None
-    action: GroupAction | None = None
+    runs: QuotientGraph
+    action: GroupAction = field(init=False)
     avoided: BoolArray | None = None
     """The labels that are assumed to be taken only finitely often. None of them is fair."""
-    threads: ThreadAnalysis | None = None
+    threads: ThreadAnalysis = field(init=False)
 
     def holds(self, formula: Formula) -> bool:
-        assert self.runs is not None
-        self.runs.formulas.register(formula)
-        if not self.runs.formulas.is_invariant(formula):
-            raise NeedsFullGraph
+        self.runs.formulas.require_invariant(formula)
         return super().holds(formula)
 
     def is_refuted_by_sample(self, formula: Formula) -> bool:
         return False  # a loop of representatives does not show whether the concrete run is fair
 
     def counterexample(self, formula: Formula) -> Lasso | None:
-        assert self.runs is not None
         finite_steps, formula = split_finiteness_premise(formula)
         if finite_steps is not None:
             self.avoided = self.valuation.steps[finite_steps.name]
@@ -201,16 +190,12 @@ class _QuotientChecker(TemporalChecker):
             self.action = self._group_action(shape, self.runs)
             violation = self.find_violating_sccs(shape)
             if violation is not None:
-                _, fair, stages = violation
-                assert isinstance(fair, AnnotatedFairSccs) and self.threads is not None
-                try:
-                    return lift_lasso(self.runs.search, self.runs.ltl_graph, self.threads, fair, stages)
-                except TooLargeToUnfold:
-                    raise NeedsFullGraph from None
+                _, fair, tree = violation
+                assert isinstance(fair, AnnotatedFairSccs)
+                return lift_lasso(self.runs.search, self.runs.ltl_graph, self.threads, fair, tree)
         return None
 
     def fair_sccs(self, arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
-        assert self.runs is not None and self.action is not None
         runs, tree, permutations = self.runs, None, self.runs.permutations
         if self.avoided is not None:  # the prefix may still take these steps
             tree = breadth_first(arena.offsets, arena.targets, region, roots)
@@ -272,21 +257,15 @@ class FormulaSymmetry:
     def images_of(self, formulas: Sequence[Formula]) -> list[list[int]] | None:
         """Return how each symmetry permutes ``formulas``, as indices, or None if an image is not among them."""
         originals = [_canonical_key(formula, None) for formula in formulas]
-        permutations = []
-        for images in self._images:
-            renamed = [_canonical_key(formula, images) for formula in formulas]
-            if not all(key in originals for key in renamed):
-                return None
-            permutations.append([originals.index(key) for key in renamed])
-        return permutations
+        renamed = [[_canonical_key(formula, images) for formula in formulas] for images in self._images]
+        is_closed = all(key in originals for keys in renamed for key in keys)
+        return [[originals.index(key) for key in keys] for keys in renamed] if is_closed else None
 
-    def is_decided_by_representatives(self, formula: Formula) -> bool:
-        """Return whether a CTL formula has the same value in a state and in its representative.
-
-        Every operand of a temporal operator must be invariant as well, since it is evaluated in further states.
-        """
-        operands = (part for outer in formula.walk() if isinstance(outer, CtlFormula) for part in outer.parts)
-        return self.is_invariant(formula) and all(map(self.is_invariant, operands))
+    def require_invariant(self, formula: Formula, *parts: Formula) -> None:
+        """Register ``formula``, and raise ``NeedsFullGraph`` unless it and its ``parts`` are invariant."""
+        self.register(formula)
+        if not all(map(self.is_invariant, (formula, *parts))):
+            raise NeedsFullGraph
 
     def _maps_to(self, atom: AnyAtom, image: AnyAtom, permutation: Sequence[int]) -> bool:
         if isinstance(atom, StepAtom):
@@ -299,8 +278,8 @@ class FormulaSymmetry:
 
     def _compile(self, atom: Atom) -> Predicate:
         if atom not in self._predicates:
-            compile_predicate: Callable[..., Predicate] = self._runs.exploration.system.compile_predicate
-            self._predicates[atom] = compile_predicate(atom.name, atom.predicate, atom.arguments)
+            system = self._runs.exploration.system
+            self._predicates[atom] = system.compile_predicate(atom.name, atom.predicate, atom.arguments)
         return self._predicates[atom]
 
     def _instances(self, atom: StepAtom) -> set[int] | None:

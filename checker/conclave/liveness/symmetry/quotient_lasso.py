@@ -13,9 +13,10 @@ from numpy.typing import NDArray
 from conclave.liveness.graph.csr import STUTTER, Graph, Int64Array
 from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.lasso import Lasso, Steps
+from conclave.liveness.graph.shortest_paths import PathTree
 from conclave.liveness.graph.stuttering import StutteringGraph
 from conclave.liveness.ltl.emptiness import Arena, find_fair_sccs
-from conclave.liveness.ltl.short_lassos import PathStages, loops_in
+from conclave.liveness.ltl.short_lassos import loops_in
 from conclave.liveness.symmetry.symmetric_fairness import (
     AnnotatedFairSccs,
     AnnotatedScc,
@@ -33,8 +34,8 @@ MAX_LOOPS_TRIED = 6
 """SCCs are unfolded, smallest first, until this many loops are found."""
 
 
-class TooLargeToUnfold(Exception):
-    """Every fair SCC exceeds ``MAX_UNFOLDED_VERTICES`` when unfolded."""
+class NeedsFullGraph(Exception):
+    """A formula cannot be decided on the quotient graph."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -112,27 +113,21 @@ def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
         for bit, is_accepting in enumerate(accepted):
             acceptance[k * size : (k + 1) * size] |= is_accepting << (action[to_root[:, groups + bit]] - groups)
     offsets = np.concatenate([[0], np.cumsum(np.tile(counts, len(perms))), [len(perms) * edges.size]])
-    initial = np.zeros(1, np.int64)
-    graph = Graph.from_arrays(offsets, np.concatenate(all_targets), np.concatenate(all_labels), initial)
+    graph = Graph.from_arrays(offsets, np.concatenate(all_targets), np.concatenate(all_labels), [0])
     fairness = FairnessGroups.from_array(np.arange(groups + 1) - 1, arena.fairness.kinds)
     return UnfoldedScc(scc, perms, Arena.from_graph(graph, fairness, acceptance, required=arena.required))
 
 
 def lift_lasso(
-    search: QuotientSearch,
-    ltl_graph: StutteringGraph,
-    threads: ThreadAnalysis,
-    fair: AnnotatedFairSccs,
-    stages: PathStages,
+    search: QuotientSearch, ltl_graph: StutteringGraph, threads: ThreadAnalysis, fair: AnnotatedFairSccs, tree: PathTree
 ) -> QuotientLasso:
-    """Return a short concrete lasso into one of the fair SCCs, or raise ``TooLargeToUnfold``.
+    """Return a short concrete lasso into one of the fair SCCs, or raise ``NeedsFullGraph`` if all are too large.
 
     ltl_graph: the quotient graph with stuttering edges.
     """
-    depth = stages.depth(np.arange(threads.arena.vertices, dtype=np.int32)).astype(np.int64)
+    depth = tree.depth.astype(np.int64)
     candidates: list[tuple[int, _Candidate]] = []
-    sizes = np.diff(fair.bounds)
-    for index in np.argsort(sizes, kind="stable").tolist():
+    for index in np.argsort(np.diff(fair.bounds), kind="stable").tolist():
         members, scc = fair.members(index), fair.annotations[index]
         if depth[members].max() < 0:
             continue
@@ -146,8 +141,8 @@ def lift_lasso(
         if unfolded is not None:
             candidates += _find_candidates(unfolded, depth)
     if not candidates:
-        raise TooLargeToUnfold
-    return _concretize(search, ltl_graph, threads, stages, min(candidates, key=lambda pair: pair[0])[1])
+        raise NeedsFullGraph
+    return _concretize(search, ltl_graph, threads, tree, min(candidates, key=lambda pair: pair[0])[1])
 
 
 def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> list[tuple[int, _Candidate]]:
@@ -166,10 +161,10 @@ def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> list[tuple[int
 
 
 def _concretize(
-    search: QuotientSearch, ltl_graph: StutteringGraph, threads: ThreadAnalysis, stages: PathStages, choice: _Candidate
+    search: QuotientSearch, ltl_graph: StutteringGraph, threads: ThreadAnalysis, tree: PathTree, choice: _Candidate
 ) -> QuotientLasso:
     """Replay a run of representatives as a run of the model."""
-    numbers = [ltl_graph.original(vertex) for vertex in stages.path(choice.entry)]
+    numbers = [ltl_graph.original(vertex) for vertex in tree.path(choice.entry)]
     if choice.unfolded is None and len(numbers) > 1 and numbers[-1] == numbers[-2]:
         numbers.pop()  # stuttering is not a step
     representatives = np.stack([search.quotient.state(number) for number in numbers])

@@ -29,15 +29,13 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array
-from conclave.liveness.graph.fairness import FairnessKind
 from conclave.liveness.graph.scc import Sccs, find_sccs
 from conclave.liveness.graph.shortest_paths import breadth_first
 from conclave.liveness.ltl.emptiness import Arena, FairSccs, accepting_terminals, trim_acyclic
+from conclave.search.symmetry.group import Permutation
 
 Permutations = NDArray[np.uint8]
 """One permutation per row, which maps node k to ``row[k]``."""
-
-Permutation = tuple[int, ...]
 
 CHUNK = 1 << 20
 """Number of transitions that are processed in one batch."""
@@ -134,8 +132,7 @@ class _CyclicSccs:
         for scc in np.flatnonzero(is_fair).tolist():
             members = self.members[scc]
             if is_undecided[scc]:
-                kept = members[~is_removed[members]]
-                region[kept] = scc
+                region[members[~is_removed[members]]] = scc
             else:
                 fair.append(AnnotatedScc(members, frames[members], tuple(generators.get(scc, ()))))
         return fair, region
@@ -201,8 +198,7 @@ class _CyclicSccs:
         # A starved weak thread makes the SCC unfair if every vertex enables all of its groups.
         thread_size = np.zeros_like(counts)
         np.add.at(thread_size, (np.arange(self.count)[:, None], thread_of), 1)
-        weak = np.zeros(size, np.bool_)
-        weak[:groups] = [kind is FairnessKind.WEAK for kind in fairness.kinds]
+        weak = np.pad(~fairness.is_strong, (0, size - groups))
         always_enabled = counts == thread_size * np.array([members.size for members in self.members])[:, None]
         is_fair = ~(is_starved & weak & always_enabled).any(axis=1)
         # Every thread of acceptance sets must be visited.
@@ -219,8 +215,7 @@ class _CyclicSccs:
 
 def _compose(first: Permutations, second: Permutations) -> Permutations:
     """Compose row by row: apply ``first``, then ``second``."""
-    composed: Permutations = np.take_along_axis(second, first, axis=1)
-    return composed
+    return np.take_along_axis(second, first, axis=1)
 
 
 def invert_rows(permutations: Permutations) -> Permutations:
