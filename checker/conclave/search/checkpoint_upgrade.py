@@ -8,7 +8,7 @@ long, the states are accepted provided that the model's source is unchanged and 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -23,6 +23,7 @@ from conclave.native.compiled import NativeSystem
 from conclave.native.successors import successors
 from conclave.runs.horizon import HORIZONS
 from conclave.search.disk.checkpoint import Checkpoint, Identity
+from conclave.search.disk.disk_search import unscrambled
 from conclave.search.disk.files import RowFile, Words
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.sleep_sets import LabelKinds
@@ -85,8 +86,7 @@ def _upgrade(
     if is_on_disk:  # pending successors are tagged with the old rule and group numbers
         for name in filter(None, (*saved["spilled"], saved["masks"])):
             checkpoint.store.drop(checkpoint.files[name])
-        counted = saved["position"]
-        saved.update(spilled=[], masks="", commuting=None, position=0, counted=counted)
+        saved.update(spilled=[], masks="", commuting=None, position=0, counted=saved["position"])
     if not is_same and "source" not in stored:
         checkpoint.notes.append(
             "the checkpoint is of an earlier Conclave, which did not save the model's text; it was taken over since "
@@ -155,23 +155,11 @@ def _passes_spot_check(levels: Sequence[RowFile], are_scrambled: bool, problem: 
 def _contains(level: RowFile, is_scrambled: bool, states: Words) -> NDArray[np.bool_]:
     wanted, places = np.unique(_hashes(states), return_inverse=True)
     is_present = np.zeros(len(wanted), np.bool_)
-    for block in _blocks(level, is_scrambled) if len(wanted) else ():
-        hashes = _hashes(block)
+    for block in level.blocks() if len(wanted) else ():
+        hashes = _hashes(unscrambled(block) if is_scrambled else block)
         near = np.searchsorted(wanted, hashes).clip(max=len(wanted) - 1)
         is_present[near[wanted[near] == hashes]] = True
     return is_present[places]
-
-
-def _blocks(level: RowFile, is_scrambled: bool) -> Iterator[Words]:
-    from conclave.native.kernels.load_kernels import load_kernels
-
-    for block in level.blocks():
-        if is_scrambled:
-            plain = np.empty_like(block)
-            load_kernels().unscramble_states(block, len(block), level.width, plain)
-            yield plain
-        else:
-            yield block
 
 
 def _hashes(states: Words) -> Words:

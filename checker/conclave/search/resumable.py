@@ -1,13 +1,11 @@
 """A search that starts in memory, moves to disk when memory runs out, and saves checkpoints periodically."""
 
-from __future__ import annotations
-
 import tempfile
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.search.disk.checkpoint import Checkpoint
@@ -17,10 +15,8 @@ from conclave.search.disk.level_start import LevelStart, level_start_of
 from conclave.search.handover import complete_levels, level_blocks, restore_levels
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
+from conclave.search.memory.sleep_sets import Footprint
 from conclave.search.search import Search, SearchStatus
-
-if TYPE_CHECKING:
-    from conclave.search.memory.sleep_sets import Footprint
 
 
 class ResumableSearch:
@@ -43,8 +39,12 @@ class ResumableSearch:
     ) -> None:
         self._problem, self._memory, self._threads, self._footprints = problem, memory, threads, footprints
         self._checkpoint, self._every, self._decided_after = checkpoint, every, decided_after
-        self._directory = disk
+        self.directory = disk if checkpoint is None else checkpoint.directory
         self._temporary = _temporary_directory(disk) if disk is not None else None
+        if self._temporary is not None:
+            self._store = FileStore(Path(self._temporary.name), durable=False)
+        elif checkpoint is not None:
+            self._store = checkpoint.store
         self._levels: list[RowFile] = []
         """The levels saved in the checkpoint, while the search is in memory."""
         self._saved_at = time.perf_counter()
@@ -55,7 +55,14 @@ class ResumableSearch:
         self.save_error = ""
         self._in_memory: MemorySearch | None = None
         self._on_disk: DiskSearch | None = None
-        self._begin()
+        if checkpoint is not None and checkpoint.content is not None:
+            self._resume(checkpoint.content, checkpoint.files)
+            return
+        try:
+            self._in_memory = self._memory_search()
+        except MemoryError:
+            self._on_disk = self._disk_search(memory)
+            self._on_disk.begin()
 
     @property
     def current(self) -> Search:
@@ -101,38 +108,17 @@ class ResumableSearch:
             self._checkpoint.close()
 
     @property
-    def directory(self) -> Path | None:
-        return self._checkpoint.directory if self._checkpoint is not None else self._directory
-
-    @property
     def has_checkpoint(self) -> bool:
         return self._checkpoint is not None and self._checkpoint.exists
 
     # Internals
-
-    def _begin(self) -> None:
-        content = self._checkpoint.content if self._checkpoint is not None else None
-        if content is not None:
-            self._resume(content)
-            return
-        try:
-            self._in_memory = self._memory_search()
-        except MemoryError:
-            self._on_disk = self._disk_search(self._memory)
-            self._on_disk.begin()
 
     def _memory_search(self) -> MemorySearch:
         memory = self._memory - _reserved_bytes(self._memory)
         return self._problem.search(memory, self._threads, self._footprints, self._decided_after)
 
     def _disk_search(self, memory: int) -> DiskSearch:
-        return DiskSearch(self._problem, memory, self._store(), self._footprints, self._decided_after is not None)
-
-    def _store(self) -> FileStore:
-        if self._temporary is not None:
-            return FileStore(Path(self._temporary.name), durable=False)
-        assert self._checkpoint is not None
-        return self._checkpoint.store
+        return DiskSearch(self._problem, memory, self._store, self._footprints, self._decided_after is not None)
 
     def _move_to_disk(self, search: MemorySearch) -> None:
         on_disk = self._disk_search(_reserved_bytes(self._memory))
@@ -147,9 +133,7 @@ class ResumableSearch:
                 self._checkpoint.store.drop(level)
         self._levels = []
 
-    def _resume(self, content: dict[str, Any]) -> None:
-        assert self._checkpoint is not None
-        files = self._checkpoint.files
+    def _resume(self, content: dict[str, Any], files: dict[str, RowFile]) -> None:
         if content["kind"] == "disk":
             self._on_disk = self._disk_search(self._memory)
             self._on_disk.restore(content["search"], files)

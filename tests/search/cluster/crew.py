@@ -12,8 +12,9 @@ from conclave.native.compiled import NativeSystem
 from conclave.runs.request import Request
 from conclave.search.cluster.cluster_search import WorkerLost
 from conclave.search.cluster.fault_tolerant_search import FaultTolerantSearch
-from conclave.search.cluster.partition import Partition, PartitionReport, Words
+from conclave.search.cluster.partition import Partition, PartitionReport
 from conclave.search.disk.checkpoint import Checkpoint
+from conclave.search.disk.files import Words
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.sleep_sets import Footprint
 

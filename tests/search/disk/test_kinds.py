@@ -83,7 +83,7 @@ def found(search: DiskSearch) -> dict[tuple[int, ...], int]:
     level: dict[tuple[int, ...], int] = {}
     for depth, file in enumerate(search._levels):
         for block in file.blocks():
-            for row in search._unscramble(block).tolist():
+            for row in module.unscrambled(block).tolist():
                 assert tuple(row[:-1]) not in level
                 level[tuple(row[:-1])] = depth
     return level

@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 from conclave.native.kernels.load_kernels import load_kernels
 from conclave.search.disk import files as module_of_files
 from conclave.search.disk.files import FileStore, RowFile, Words, rows_per_block
-from conclave.search.disk.sorted_files import VisitedFiles
+from conclave.search.disk.sorted_files import drop_visited
 from tests.random_cases import cases
 
 State = tuple[int, ...]
@@ -43,8 +43,8 @@ def dropped(rows: list[State], files: list[list[State]], words: int) -> list[int
         store = FileStore(Path(directory), durable=False)
         kept = [written(store, states, words) for states in files]
         room = np.empty((rows_per_block(words), words), np.uint64)
-        with VisitedFiles(load_kernels(), kept, room) as known:
-            for _ in known.drop_duplicates(table):
+        for file in kept:
+            for _ in drop_visited(load_kernels(), table, file, room):
                 pass
     assert np.array_equal(table[:, :words], before[:, :words])
     return [int(tag) for tag in table[:, words]]
@@ -83,11 +83,12 @@ def test_rows_and_states_of_any_density(many: int, few: int) -> None:
     assert dropped(states, [rows], 1) == [0 if row in set(rows) else k for k, row in enumerate(states, 1)]
 
 
-def test_files_are_closed_on_exit(tmp_path: Path) -> None:
+def test_the_file_is_closed_if_the_search_stops(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     file = written(FileStore(tmp_path, durable=False), [(1,), (2,)], 1)
-    room = np.empty((rows_per_block(1), 1), np.uint64)
-    with VisitedFiles(load_kernels(), [file], room) as known:
-        (reader, _), *_ = known._readers
-        assert len(reader.read(0, room)) == 2
-    with pytest.raises(ValueError, match="closed"):
-        reader.read(0, room)
+    stream = file.open()
+    monkeypatch.setattr(RowFile, "open", lambda _: stream)
+    work = drop_visited(load_kernels(), np.ones((1, 2), np.uint64), file, np.empty((rows_per_block(1), 1), np.uint64))
+    next(work)
+    assert not stream.closed
+    work.close()
+    assert stream.closed

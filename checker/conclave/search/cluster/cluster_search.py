@@ -10,8 +10,8 @@ from typing import Any, Protocol
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.search.cluster.partition import PartitionReport, Words
-from conclave.search.disk.files import RowFile
+from conclave.search.cluster.partition import PartitionReport
+from conclave.search.disk.files import RowFile, Words
 from conclave.search.disk.level_start import Counts, ExternalSearch, LevelStart, RecordedState
 from conclave.search.memory.memory_search import SHARDS
 from conclave.search.memory.search_problem import SearchProblem
@@ -58,16 +58,14 @@ class ClusterSearch(ExternalSearch):
         levels: Sequence[RowFile] = (),
         progress: LevelStart | None = None,
     ) -> None:
-        super().__init__(max(problem.always, problem.quiescent, problem.terminal).bit_length())
-        self.workers, self.words = workers, problem.words
-        mask = problem.always | problem.quiescent | problem.terminal if decided_after is not None else 0
-        self._to_decide, self._decided_after = {k for k in range(mask.bit_length()) if mask >> k & 1}, decided_after
+        properties = max(problem.always, problem.quiescent, problem.terminal).bit_length()
+        super().__init__(problem, properties, decided_after is not None)
+        self.workers, self.words, self._decided_after = workers, problem.words, decided_after or 0
         rules = len(problem.situation_of) + 1
         self._resumed_from = progress or LevelStart(0, Counts(0, 0, 0, *np.zeros((3, rules), np.int64)))
-        self._status = SearchStatus.RUNNING
         self._reports: list[PartitionReport] = []
         self._level_sizes: dict[int, int] = {}
-        self._paths: list[tuple[Words, NDArray[np.uint32]]] = []
+        self._paths: dict[int, tuple[Words, NDArray[np.uint32]]] = {}
         self._is_exploring = self._is_next_level = False
         for level in levels[1:]:
             workers.call_all("leave_level")
@@ -100,10 +98,6 @@ class ClusterSearch(ExternalSearch):
         return not self._is_exploring and self._status is SearchStatus.RUNNING
 
     @property
-    def status(self) -> SearchStatus:
-        return self._status
-
-    @property
     def states(self) -> int:
         return sum(report.states for report in self._reports)
 
@@ -112,37 +106,13 @@ class ClusterSearch(ExternalSearch):
         return [*self._level_sizes.values()]
 
     @property
-    def transitions(self) -> int:
-        return self._counts.transitions
-
-    @property
     def depth(self) -> int:
         level = self._reports[0].progress.depth
         return level if any(report.level_size for report in self._reports) else max(0, level - 1)
 
     @property
-    def terminal_states(self) -> int:
-        return self._counts.terminal
-
-    @property
-    def quiescent_states(self) -> int:
-        return self._counts.quiescent
-
-    @property
     def frontier(self) -> int:
         return sum(report.unexpanded + report.next_level_size for report in self._reports)
-
-    @property
-    def taken(self) -> NDArray[np.int64]:
-        return self._counts.taken[:-1]
-
-    @property
-    def enabled(self) -> NDArray[np.int64]:
-        return self._counts.enabled[:-1]
-
-    @property
-    def fresh(self) -> NDArray[np.int64]:
-        return self._counts.fresh[:-1]
 
     @property
     def memory(self) -> int:
@@ -172,12 +142,18 @@ class ClusterSearch(ExternalSearch):
 
     # Internals
 
+    def _counts(self) -> Counts:
+        return self._totals
+
+    def _parent(self, child: Words, level: int) -> tuple[Words, int] | None:
+        return next(filter(None, self.workers.call_all("parent", child, level)), None)
+
     def _merge_reports(self, reports: list[PartitionReport]) -> None:
         self._reports = reports
         if size := sum(report.level_size for report in reports):
             self._level_sizes[reports[0].progress.depth] = size
         progress = _combine([self._resumed_from, *(report.progress for report in reports)])
-        self._counts = progress.counts
+        self._totals = progress.counts
         for prop, state in progress.violations.items():
             previous = self._violations.get(prop)
             if previous is None or state.level < self.level(previous):
@@ -190,38 +166,27 @@ class ClusterSearch(ExternalSearch):
             self._status = SearchStatus.OUT_OF_MEMORY
         elif is_level_over and not any(report.next_level_size or report.sent for report in reports):
             self._status = SearchStatus.DONE
-        elif (
-            self._to_decide
-            and self._to_decide <= self._violations.keys()
-            and self.transitions >= (self._decided_after or 0)
-        ):
+        elif self._is_decided() and self.transitions >= self._decided_after:
             self._status = SearchStatus.DECIDED
         self._is_next_level = is_level_over
 
     def _record(self, state: RecordedState) -> int:
         """Number a state, and reconstruct its path immediately, while all partitions are still alive."""
-        states, labels = [np.array(state.words, np.uint64)], []
-        for level in range(state.level - 1, -1, -1):
-            parent = next(filter(None, self.workers.call_all("parent", states[-1], level)), None)
-            if parent is None:
-                raise RuntimeError("a state has no parent: the steps of the model are not repeatable")
-            states.append(parent[0])
-            labels.append(parent[1])
-        self._paths.append((np.stack(states[::-1]), np.array(labels[::-1], np.uint32)))
-        return super()._record(state)
+        number = super()._record(state)
+        self._paths[number] = super().path(number)
+        return number
 
 
 def _combine(snapshots: Sequence[LevelStart]) -> LevelStart:
     """Sum the counts of the partitions and keep the shallowest violation of each property."""
     counts = [snapshot.counts for snapshot in snapshots]
     sums: dict[str, Any] = {name: sum(getattr(count, name) for count in counts) for name in vars(counts[0])}
-    total = Counts(**sums)
     violations: dict[int, RecordedState] = {}
     for snapshot in snapshots:
         for k, state in snapshot.violations.items():
             if k not in violations or state.level < violations[k].level:
                 violations[k] = state
-    return LevelStart(max(snapshot.depth for snapshot in snapshots), total, violations)
+    return LevelStart(max(snapshot.depth for snapshot in snapshots), Counts(**sums), violations)
 
 
 def _coalesce(blocks: Iterable[Words]) -> Iterator[Words]:

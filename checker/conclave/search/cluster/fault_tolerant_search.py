@@ -7,7 +7,6 @@ levels as an ordinary checkpoint, which a single machine can also resume.
 import time
 from collections.abc import Callable
 from contextlib import ExitStack, suppress
-from pathlib import Path
 
 from conclave.base.deadline import NoProcessor
 from conclave.base.errors import UsageError
@@ -46,7 +45,7 @@ class FaultTolerantSearch:
         self._levels: list[RowFile] = []
         self._progress: LevelStart | None = None
         self._attempts = 0
-        self.notes = checkpoint.notes
+        self.directory, self.notes = checkpoint.directory, checkpoint.notes
         self._save_seconds = 0.0
         self.resources = ExitStack()
         self.save_error = ""
@@ -91,10 +90,6 @@ class FaultTolerantSearch:
             if is_done or not self._is_kept_for_user:
                 self._checkpoint.remove()
             self._checkpoint.close()
-
-    @property
-    def directory(self) -> Path:
-        return self._checkpoint.directory
 
     @property
     def has_checkpoint(self) -> bool:

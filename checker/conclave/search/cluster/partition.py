@@ -4,17 +4,22 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 import numpy as np
-from numpy.typing import NDArray
 
 from conclave.native.kernels import structs
-from conclave.search.disk.level_start import Counts, LevelStart, RecordedState, level_start_of
+from conclave.search.disk.files import Words
+from conclave.search.disk.level_start import (
+    Counts,
+    LevelStart,
+    RecordedState,
+    level_start_of,
+    recorded_state,
+    violations_of,
+)
 from conclave.search.memory.allocation import reserve
 from conclave.search.memory.memory_search import MAX_QUEUE, SHARDS, MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.sleep_sets import Footprint
 from conclave.search.search import SearchStatus
-
-Words = NDArray[np.uint64]
 
 TRANSITIONS_PER_EXCHANGE = 4_000_000
 """Maximum work between two exchanges: one or two seconds."""
@@ -132,22 +137,18 @@ class Partition(MemorySearch):
         return np.split(rows, ends[: self._partitions - 1])
 
     def report(self) -> PartitionReport:
-        violations = {prop: self._snapshot(number) for prop, number in enumerate(self.first_violation) if number >= 0}
         by_rule = np.sum([(shard.taken, shard.enabled, shard.fresh) for shard in self.shards], axis=0)
         counts = Counts(self.transitions, self.terminal_states, self.quiescent_states, *by_rule)
         error = self.error_state
         bounds = self.numbering().starts[self.depth : self.depth + 2]
         return PartitionReport(
             self.status,
-            LevelStart(self.depth, counts, violations),
+            LevelStart(self.depth, counts, violations_of(self)),
             self.states,
             int((bounds[1] - bounds[0]).sum()),
             sum(shard.fields.level_end - shard.fields.expanded for shard in self.shards),
             sum(shard.states - shard.fields.level_end for shard in self.shards),
             sum(shard.fields.row_count for shard in self.shards),
             self.memory,
-            None if error < 0 else self._snapshot(error),
+            None if error < 0 else recorded_state(self, error),
         )
-
-    def _snapshot(self, number: int) -> RecordedState:
-        return RecordedState(self.level(number), tuple(map(int, self.state(number))))

@@ -13,7 +13,8 @@ from conclave.base.ray_cluster import RayCluster, describe_broken_machine, requi
 from conclave.native.jit import JitModule
 from conclave.native.probes import read_records
 from conclave.search.cluster.cluster_search import WorkerLost
-from conclave.search.cluster.partition import Partition, PartitionReport, Words
+from conclave.search.cluster.partition import Partition, PartitionReport
+from conclave.search.disk.files import Words
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.sleep_sets import Footprint
 
@@ -53,10 +54,6 @@ class Worker:
         """Call ``Partition.explore`` and flatten the result, so that Ray can route each array separately."""
         report, rows = self._partition.explore(is_next_level, received)
         return report, *rows
-
-    def explore_relayed(self, is_next_level: bool, *received: Words) -> tuple[PartitionReport, list[Words]]:
-        """Call ``Partition.explore`` and return everything to the coordinator."""
-        return self._partition.explore(is_next_level, received)
 
     def call(self, name: str, *arguments: Any) -> Any:
         """Call ``records`` or a method of the partition."""
@@ -113,7 +110,7 @@ class RayWorkers:
         self._is_direct = self._frontier > _MAX_RELAYED_FRONTIER
         inputs = zip(self._workers, self._incoming, strict=True)
         if not self._is_direct:
-            self._pending = [worker.explore_relayed.remote(is_next_level, *rows) for worker, rows in inputs]
+            self._pending = [worker.explore.remote(is_next_level, *rows) for worker, rows in inputs]
             return
         outputs = self.size + 1  # the report, and the rows for each partition
         results = [worker.explore.options(num_returns=outputs).remote(is_next_level, *rows) for worker, rows in inputs]
@@ -121,12 +118,12 @@ class RayWorkers:
         self._incoming = [[result[index + 1] for result in results] for index in range(self.size)]
 
     def reports(self, seconds: float) -> list[PartitionReport] | None:
-        if not self._are_ready(seconds):
+        if len(self._ray.wait(self._pending, num_returns=self.size, timeout=seconds)[0]) < self.size:
             return None
         reports = self._results(self._pending)
         if not self._is_direct:
-            self._incoming = [[np.concatenate(rows)] for rows in zip(*(sent for _, sent in reports), strict=True)]
-            reports = [report for report, _ in reports]
+            reports, *outgoing = map(list, zip(*reports, strict=True))
+            self._incoming = [[np.concatenate(rows)] for rows in outgoing]
         self._frontier = sum(report.unexpanded + report.next_level_size + report.sent for report in reports)
         return reports
 
@@ -139,9 +136,6 @@ class RayWorkers:
 
     def close(self) -> None:
         self._machines.release(self._workers)
-
-    def _are_ready(self, seconds: float) -> bool:
-        return len(self._ray.wait(self._pending, num_returns=self.size, timeout=seconds)[0]) == self.size
 
     def _results(self, calls: list[Any]) -> list[Any]:
         from ray.exceptions import RayError, RayTaskError

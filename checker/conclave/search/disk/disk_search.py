@@ -10,28 +10,23 @@ Sleep sets work as in memory (see ``sleep_sets.py``). Each table row carries a m
 of the frontier are stored in a file beside it.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import numpy as np
-from numpy.typing import NDArray
 
+from conclave.native.kernels.load_kernels import load_kernels
 from conclave.native.kernels.structs import LANES
 from conclave.search.disk.files import FileStore, RowFile, Words, rows_per_block
 from conclave.search.disk.kernels_disk import BATCH, DiskControl
 from conclave.search.disk.level_start import Counts, ExternalSearch, LevelStart, RecordedState
-from conclave.search.disk.sorted_files import Candidates, VisitedFiles, merge_files
+from conclave.search.disk.sorted_files import Candidates, drop_visited, merge_files
 from conclave.search.memory.checks import FirstViolations, PropertyChecks
 from conclave.search.memory.memory_search import SLEEP_SETS_AFTER
 from conclave.search.memory.search_problem import SearchProblem
-from conclave.search.memory.sleep_sets import LabelKinds
+from conclave.search.memory.sleep_sets import Footprint, LabelKinds
 from conclave.search.search import SearchStatus
-
-if TYPE_CHECKING:
-    from conclave.search.memory.sleep_sets import Footprint
 
 MAX_FILES = 24
 """Number of spilled or visited files that triggers a merge."""
@@ -44,7 +39,6 @@ class DiskSearch(ExternalSearch):
 
     memory_limit: bytes for the table and buffers.
     footprints: as for ``MemorySearch``.
-    stop_when_decided: stop with DECIDED as soon as every property is violated.
     """
 
     def __init__(
@@ -55,20 +49,17 @@ class DiskSearch(ExternalSearch):
         footprints: Callable[[], Sequence[Footprint]] | None = None,
         stop_when_decided: bool = False,
     ) -> None:
-        from conclave.native.kernels.load_kernels import load_kernels
-
         self._kernels = load_kernels()
         self._problem, self._store, self._footprints = problem, store, footprints
         words, fanout, rules = problem.words, problem.fanout, len(problem.situation_of)
         self._words, self._rules = words, rules
         batch = fanout + BATCH
-        self._limit = memory_limit
         self._situation_of = np.ascontiguousarray(problem.situation_of, np.uint8)
         self._kinds = LabelKinds(problem.rule_start)
         self._taken, self._enabled, self._fresh = np.zeros((3, rules + 1), np.int64)
         self._checks = PropertyChecks(problem.check, problem.always, problem.quiescent, problem.terminal)
         self._violated = FirstViolations(self._checks.parts)
-        super().__init__(len(self._violated.first))
+        super().__init__(problem, len(self._violated.first), stop_when_decided)
         self._state = np.zeros(words + 1 + LANES, np.uint64)
         self._out = np.zeros(batch * words + LANES, np.uint64)
         self._labels, self._followed = np.zeros((2, batch), np.uint32)
@@ -94,18 +85,15 @@ class DiskSearch(ExternalSearch):
             error=-1,
         )
         self._buffer_bytes = 3 * self._block.nbytes + self._skips.nbytes + self._out.nbytes + 2 * self._labels.nbytes
-        table_bytes = max(0, memory_limit - self._buffer_bytes)
-        self._candidates = Candidates(self._kernels, self._fields, words, batch, table_bytes)
+        self._candidates = Candidates(self._kernels, self._fields, words, batch, 0)
+        self.set_memory_limit(memory_limit)
         self._levels: list[RowFile] = []
         self._visited: list[RowFile] = []
         self._spilled: list[RowFile] = []
         self._masks: RowFile | None = None
         """Sleep sets of the current level, by state. Without this file, no edge is skipped."""
         self._position = 0
-        self._status = SearchStatus.RUNNING
-        mask = problem.always | problem.quiescent | problem.terminal if stop_when_decided else 0
-        self._to_decide = {k for k in range(mask.bit_length()) if mask >> k & 1}
-        self._work: Generator[None, None, None] | None = None
+        self._work = self._search()
         self._can_save = False
 
     # Starting
@@ -114,14 +102,12 @@ class DiskSearch(ExternalSearch):
         """Start from the initial states."""
         initial = np.ascontiguousarray(self._problem.initial, np.uint64).reshape(-1, self._words)
         self._add_level([initial], is_new=True)
-        self._work = self._search()
 
     def take_over(self, levels: Iterable[Iterable[Words]], progress: LevelStart) -> None:
         """Start from the levels of another search, given as unscrambled states."""
         for level in levels:
             self._add_level(level, is_new=False)
         self._resume_from(progress)
-        self._work = self._search()
 
     def restore(self, saved: dict[str, Any], files: dict[str, RowFile]) -> None:
         """Start from a ``snapshot`` taken in another process. ``files`` maps names to verified files."""
@@ -133,7 +119,6 @@ class DiskSearch(ExternalSearch):
         self._position = saved["position"]
         progress = LevelStart.from_dict(saved["progress"])
         self._resume_from(progress)
-        self._work = self._search()
         if counted := saved.get("counted"):  # these states are counted, but their successors were lost
             while self._position < counted and self._status is SearchStatus.RUNNING:
                 next(self._work, None)
@@ -142,7 +127,6 @@ class DiskSearch(ExternalSearch):
     def snapshot(self) -> dict[str, Any]:
         """Return the data needed, besides ``files``, to resume from here. Requires ``can_save``."""
         self._spill()
-        counts = Counts(self.transitions, self.terminal_states, self.quiescent_states, *self._rule_counts())
         violations = {prop: self._recorded[number] for prop, number in self._violations.items()}
         return {
             "levels": [file.path.name for file in self._levels],
@@ -151,13 +135,12 @@ class DiskSearch(ExternalSearch):
             "masks": self._masks.path.name if self._masks is not None else "",
             "commuting": self._kinds.as_dict(),
             "position": self._position,
-            "progress": LevelStart(self.depth, counts, violations).as_dict(),
+            "progress": LevelStart(self.depth, self._counts(), violations).as_dict(),
         }
 
     def close(self) -> None:
         """Stop the search and discard partly written files."""
-        if self._work is not None:
-            self._work.close()
+        self._work.close()
         self._candidates.free()
 
     @property
@@ -178,7 +161,6 @@ class DiskSearch(ExternalSearch):
 
     def advance(self, seconds: float) -> SearchStatus:
         """Explore for about ``seconds``. Raises ``OSError`` if the disk fails or is full."""
-        assert self._work is not None
         end = time.perf_counter() + seconds
         while self._status is SearchStatus.RUNNING and time.perf_counter() < end:
             next(self._work, None)
@@ -187,10 +169,6 @@ class DiskSearch(ExternalSearch):
     def replace_code(self, step: int, check: int) -> None:
         self._fields.step = step
         self._checks.fields.check = check
-
-    @property
-    def status(self) -> SearchStatus:
-        return self._status
 
     @property
     def states(self) -> int:
@@ -202,37 +180,13 @@ class DiskSearch(ExternalSearch):
         return [level.rows for level in self._levels]
 
     @property
-    def transitions(self) -> int:
-        return self._fields.transitions
-
-    @property
     def depth(self) -> int:
         return len(self._levels) - 1
-
-    @property
-    def terminal_states(self) -> int:
-        return self._fields.terminal
-
-    @property
-    def quiescent_states(self) -> int:
-        return self._fields.quiescent
 
     @property
     def frontier(self) -> int:
         """Number of unexpanded states in the current level."""
         return self._levels[-1].rows - self._position if self._levels else 0
-
-    @property
-    def taken(self) -> NDArray[np.int64]:
-        return self._taken[:-1]
-
-    @property
-    def enabled(self) -> NDArray[np.int64]:
-        return self._enabled[:-1]
-
-    @property
-    def fresh(self) -> NDArray[np.int64]:
-        return self._fresh[:-1]
 
     @property
     def memory(self) -> int:
@@ -242,23 +196,19 @@ class DiskSearch(ExternalSearch):
     def on_disk(self) -> int:
         return self._store.size
 
-    # Counterexamples
-
-    def path(self, index: int) -> tuple[Words, NDArray[np.uint32]]:
-        states, labels = [self.state(index)], []
-        for level in range(self.level(index) - 1, -1, -1):
-            label = np.zeros(1, np.int64)
-            for block in self._levels[level].blocks():
-                row = self._kernels.find_scrambled_parent(self._fields, block, len(block), states[-1], label)
-                if row >= 0:
-                    states.append(self._unscramble(block[row : row + 1])[0])
-                    labels.append(int(label[0]))
-                    break
-            else:
-                raise RuntimeError("a state has no parent: the steps of the model are not repeatable")
-        return np.stack(states[::-1]), np.array(labels[::-1], np.uint32)
-
     # Internals
+
+    def _counts(self) -> Counts:
+        fields = self._fields
+        return Counts(fields.transitions, fields.terminal, fields.quiescent, self._taken, self._enabled, self._fresh)
+
+    def _parent(self, child: Words, level: int) -> tuple[Words, int] | None:
+        label = np.zeros(1, np.int64)
+        for block in self._levels[level].blocks():
+            row = self._kernels.find_scrambled_parent(self._fields, block, len(block), child, label)
+            if row >= 0:
+                return unscrambled(block[row : row + 1])[0], int(label[0])
+        return None
 
     def _search(self) -> Generator[None, None, None]:
         """Expand level by level, yielding often so that ``advance`` can pause."""
@@ -324,8 +274,7 @@ class DiskSearch(ExternalSearch):
             begin = 0
             while begin < len(block):
                 rest = np.ascontiguousarray(block[begin:])
-                inserted = self._kernels.collect_states(self._fields, rest, len(rest), self._rules + 1)
-                begin += inserted
+                begin += self._kernels.collect_states(self._fields, rest, len(rest), self._rules + 1)
                 if begin < len(block) and not self._candidates.grow():
                     self._spill()
         for _ in self._finish_level(is_new):
@@ -345,19 +294,19 @@ class DiskSearch(ExternalSearch):
         states, masks = self._store.writer(self._words), self._store.writer(1)
         total = 0
         try:
-            with VisitedFiles(self._kernels, self._visited if is_new else [], self._block) as visited:
-                for block in blocks:
-                    yield from visited.drop_duplicates(block)
-                    for begin in range(0, len(block), len(self._skips)):
-                        new, skips = self._compact_new(block[begin : begin + len(self._skips)])
-                        if is_new and self._problem.always:
-                            self._kernels.check_states(self._fields, new, len(new))
-                            self._record_violations(new, depth)
-                        states.append(new)
-                        if self._kinds.has_groups:
-                            masks.append(skips)
-                        total += len(new)
-                        yield
+            for block in blocks:
+                for file in self._visited if is_new else ():
+                    yield from drop_visited(self._kernels, block, file, self._block)
+                for begin in range(0, len(block), len(self._skips)):
+                    new, skips = self._compact_new(block[begin : begin + len(self._skips)])
+                    if is_new and self._problem.always:
+                        self._kernels.check_states(self._fields, new, len(new))
+                        self._record_violations(new, depth)
+                    states.append(new)
+                    if self._kinds.has_groups:
+                        masks.append(skips)
+                    total += len(new)
+                    yield
         except BaseException:
             states.abandon()
             masks.abandon()
@@ -394,26 +343,23 @@ class DiskSearch(ExternalSearch):
         for prop in np.flatnonzero(first >= 0).tolist():
             if prop not in self._violations:
                 self._violations[prop] = self._record(self._recorded_state(block[int(first[prop])], level))
-        if self._to_decide and self._to_decide <= self._violations.keys():
+        if self._is_decided():
             self._status = SearchStatus.DECIDED
 
     def _recorded_state(self, row: Words, level: int) -> RecordedState:
-        return RecordedState(level, tuple(map(int, self._unscramble(row.reshape(1, -1))[0])))
-
-    def _unscramble(self, rows: Words) -> Words:
-        out = np.empty_like(rows)
-        self._kernels.unscramble_states(rows, len(rows), self._words, out)
-        return out
-
-    def _rule_counts(self) -> tuple[NDArray[np.int64], NDArray[np.int64], NDArray[np.int64]]:
-        return self._taken, self._enabled, self._fresh
+        return RecordedState(level, tuple(map(int, unscrambled(row.reshape(1, -1))[0])))
 
     def _resume_from(self, progress: LevelStart) -> None:
         counts = progress.counts
         self._fields.set(transitions=counts.transitions, terminal=counts.terminal, quiescent=counts.quiescent)
-        for table, saved in zip(self._rule_counts(), (counts.taken, counts.enabled, counts.fresh), strict=True):
-            table[:] = saved
+        self._taken[:], self._enabled[:], self._fresh[:] = counts.taken, counts.enabled, counts.fresh
         for prop, state in progress.violations.items():
             self._violations[prop] = self._record(state)
             self._violated.record(prop, 0)
         self._can_save = True
+
+
+def unscrambled(rows: Words) -> Words:
+    states = np.empty_like(rows)
+    load_kernels().unscramble_states(rows, len(rows), rows.shape[1], states)
+    return states

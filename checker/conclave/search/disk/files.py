@@ -1,13 +1,13 @@
 """Files of sorted rows of 64-bit words, which are written once and read in blocks."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from io import FileIO
 from pathlib import Path
-from typing import Any, Self
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -47,60 +47,37 @@ class RowFile:
 
     def read(self, begin: int, target: Words) -> Words:
         """Read rows from ``begin`` on into ``target``, and return the part that was filled."""
-        with self.open() as reader:
-            return reader.read(begin, target)
+        with self.open() as stream:
+            return self.read_from(stream, begin, target)
 
-    def open(self) -> RowReader:
-        return RowReader(self)
+    def open(self) -> FileIO:
+        return FileIO(self.path)
+
+    def read_from(self, stream: FileIO, begin: int, target: Words) -> Words:
+        """Like ``read``, if the file is open already."""
+        rows = target[: self.rows - begin]
+        stream.seek(8 * self.width * begin)
+        view = _bytes(rows)
+        while view:
+            if not (count := stream.readinto(view)):
+                raise OSError(f"{self.path} is shorter than it was")
+            view = view[count:]
+        return rows
 
     def blocks(self) -> Iterator[Words]:
         """Yield all rows in blocks, which share one buffer."""
         buffer = np.empty((rows_per_block(self.width), self.width), np.uint64)
-        begin = 0
-        with self.open() as reader:
-            while begin < self.rows:
-                block = reader.read(begin, buffer)
-                yield block
-                begin += len(block)
+        with self.open() as stream:
+            for begin in range(0, self.rows, len(buffer)):
+                yield self.read_from(stream, begin, buffer)
 
     def as_dict(self) -> dict[str, Any]:
         """Return its entry in the manifest of a checkpoint."""
         return {"name": self.path.name, "rows": self.rows, "width": self.width, "digest": self.digest}
 
 
-class RowReader:
-    """A context manager for repeated reads from a ``RowFile``."""
-
-    def __init__(self, file: RowFile) -> None:
-        self._info = file
-        self._file = file.path.open("rb", buffering=0)
-
-    def __enter__(self) -> Self:
-        return self
-
-    def __exit__(self, *exc_info: object) -> None:
-        self._file.close()
-
-    def read(self, begin: int, target: Words) -> Words:
-        rows = target[: self._info.rows - begin]
-        self._file.seek(8 * self._info.width * begin)
-        if _read_into(self._file, rows) != rows.nbytes:
-            raise OSError(f"{self._info.path} is shorter than it was")
-        return rows
-
-
 def _bytes(rows: Words) -> memoryview:
     return rows.reshape(-1).view(np.uint8).data
-
-
-def _read_into(file: Any, rows: Words) -> int:
-    view, total = _bytes(rows), 0
-    while total < len(view):
-        count = file.readinto(view[total:])
-        if not count:
-            break
-        total += count
-    return total
 
 
 class RowWriter:
@@ -141,23 +118,15 @@ class RowWriter:
 
 def load_verified(directory: Path, entry: dict[str, Any]) -> RowFile:
     """Index the file of a manifest entry. Raises ``UsageError`` if it is missing or damaged."""
-    path, width = directory / entry["name"], int(entry["width"])
-    error = UsageError(f"the checkpoint in {directory} is damaged: {path.name} is not as it was written")
-    digest = hashlib.blake2b(digest_size=16)
-    index, rows, buffer = [], 0, np.empty((rows_per_block(width), width), np.uint64)
-    try:
-        if path.stat().st_size != 8 * width * int(entry["rows"]):
-            raise error
-        with path.open("rb", buffering=0) as file:
-            while size := _read_into(file, buffer):
-                digest.update(_bytes(buffer)[:size])
-                index.append(buffer[0, 0])
-                rows += size // (8 * width)
-    except OSError:
-        raise error from None
-    if digest.hexdigest() != entry["digest"]:
-        raise error
-    return RowFile(path, rows, width, np.array(index, np.uint64), entry["digest"])
+    file = RowFile(directory / entry["name"], entry["rows"], entry["width"], np.zeros(0, np.uint64), entry["digest"])
+    digest, index = hashlib.blake2b(digest_size=16), []
+    with suppress(OSError):
+        for block in file.blocks():
+            digest.update(_bytes(block))
+            index.append(block[0, 0])
+        if digest.hexdigest() == file.digest and file.path.stat().st_size == file.size:
+            return replace(file, index=np.array(index, np.uint64))
+    raise UsageError(f"the checkpoint in {directory} is damaged: {file.path.name} is not as it was written")
 
 
 class FileStore:
@@ -194,16 +163,13 @@ class FileStore:
         return self.register(writer.finish())
 
     def drop(self, file: RowFile) -> None:
-        if self.durable:
-            self._dropped.append(file)
-        else:
-            self._remove(file)
+        self._dropped.append(file)
+        if not self.durable:
+            self.sweep()
 
     def sweep(self) -> None:
         """Delete the dropped files."""
         while self._dropped:
-            self._remove(self._dropped.pop())
-
-    def _remove(self, file: RowFile) -> None:
-        file.path.unlink(missing_ok=True)
-        self._sizes.pop(file.path, None)
+            path = self._dropped.pop().path
+            path.unlink(missing_ok=True)
+            self._sizes.pop(path, None)

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+from abc import abstractmethod
 from dataclasses import dataclass, field
 from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.search.disk.files import Words
 from conclave.search.memory.memory_search import MemorySearch
-from conclave.search.search import Search
+from conclave.search.memory.search_problem import SearchProblem
+from conclave.search.search import Search, SearchStatus
 
 
 @dataclass(frozen=True)
@@ -31,14 +34,6 @@ class Counts:
     enabled: NDArray[np.int64]
     fresh: NDArray[np.int64]
 
-    def as_dict(self) -> dict[str, Any]:
-        return {name: value if isinstance(value, int) else value.tolist() for name, value in vars(self).items()}
-
-    @classmethod
-    def from_dict(cls, content: dict[str, Any]) -> Counts:
-        taken, enabled, fresh = (np.array(content[name], np.int64) for name in ("taken", "enabled", "fresh"))
-        return cls(content["transitions"], content["terminal"], content["quiescent"], taken, enabled, fresh)
-
 
 @dataclass
 class LevelStart:
@@ -53,12 +48,25 @@ class LevelStart:
 
     def as_dict(self) -> dict[str, Any]:
         violations = [[prop, state.level, list(state.words)] for prop, state in sorted(self.violations.items())]
-        return {"depth": self.depth, "counts": self.counts.as_dict(), "violations": violations}
+        counts = {name: np.asarray(value).tolist() for name, value in vars(self.counts).items()}
+        return {"depth": self.depth, "counts": counts, "violations": violations}
 
     @classmethod
     def from_dict(cls, content: dict[str, Any]) -> LevelStart:
         violations = {prop: RecordedState(level, tuple(words)) for prop, level, words in content["violations"]}
-        return cls(content["depth"], Counts.from_dict(content["counts"]), violations)
+        counts: dict[str, Any] = {
+            name: value if isinstance(value, int) else np.array(value, np.int64)
+            for name, value in content["counts"].items()
+        }
+        return cls(content["depth"], Counts(**counts), violations)
+
+
+def recorded_state(search: MemorySearch, number: int) -> RecordedState:
+    return RecordedState(search.level(number), tuple(map(int, search.state(number))))
+
+
+def violations_of(search: MemorySearch) -> dict[int, RecordedState]:
+    return {prop: recorded_state(search, number) for prop, number in enumerate(search.first_violation) if number >= 0}
 
 
 def level_start_of(search: MemorySearch) -> LevelStart:
@@ -66,10 +74,7 @@ def level_start_of(search: MemorySearch) -> LevelStart:
     totals = np.sum([shard.snapshot for shard in search.shards], axis=0)
     transitions, terminal, quiescent = map(int, totals[:3])
     counts = Counts(transitions, terminal, quiescent, *totals[3:].reshape(3, -1))
-    violations = {}
-    for prop, number in enumerate(search.first_violation):
-        if number >= 0 and search.level(number) <= search.depth:
-            violations[prop] = RecordedState(search.level(number), tuple(map(int, search.state(number))))
+    violations = {prop: state for prop, state in violations_of(search).items() if state.level <= search.depth}
     return LevelStart(search.depth, counts, violations)
 
 
@@ -77,14 +82,53 @@ class ExternalSearch(Search):
     """A search that numbers only the states with a violation or a model error.
 
     properties: an upper bound on the number of properties.
+    stop_when_decided: stop with DECIDED as soon as every property is violated.
     """
 
-    def __init__(self, properties: int) -> None:
-        self._properties = properties
+    def __init__(self, problem: SearchProblem, properties: int, stop_when_decided: bool) -> None:
+        self._properties, self._status = properties, SearchStatus.RUNNING
+        mask = problem.always | problem.quiescent | problem.terminal if stop_when_decided else 0
+        self._to_decide = {k for k in range(mask.bit_length()) if mask >> k & 1}
         self._recorded: list[RecordedState] = []
         self._violations: dict[int, int] = {}
         """By violated property, the number of the first violating state."""
         self._error = -1
+
+    @abstractmethod
+    def _counts(self) -> Counts:
+        """Return the statistics so far."""
+
+    @abstractmethod
+    def _parent(self, child: Words, level: int) -> tuple[Words, int] | None:
+        """Return a predecessor of ``child`` in ``level``, and the label of the step."""
+
+    @property
+    def status(self) -> SearchStatus:
+        return self._status
+
+    @property
+    def transitions(self) -> int:
+        return self._counts().transitions
+
+    @property
+    def terminal_states(self) -> int:
+        return self._counts().terminal
+
+    @property
+    def quiescent_states(self) -> int:
+        return self._counts().quiescent
+
+    @property
+    def taken(self) -> NDArray[np.int64]:
+        return self._counts().taken[:-1]
+
+    @property
+    def enabled(self) -> NDArray[np.int64]:
+        return self._counts().enabled[:-1]
+
+    @property
+    def fresh(self) -> NDArray[np.int64]:
+        return self._counts().fresh[:-1]
 
     @property
     def first_violation(self) -> list[int]:
@@ -99,6 +143,19 @@ class ExternalSearch(Search):
 
     def level(self, index: int) -> int:
         return self._recorded[index].level
+
+    def path(self, index: int) -> tuple[Words, NDArray[np.uint32]]:
+        states, labels = [self.state(index)], []
+        for level in reversed(range(self.level(index))):
+            parent = self._parent(states[-1], level)
+            if parent is None:
+                raise RuntimeError("a state has no parent: the steps of the model are not repeatable")
+            states.append(parent[0])
+            labels.append(parent[1])
+        return np.stack(states[::-1]), np.array(labels[::-1], np.uint32)
+
+    def _is_decided(self) -> bool:
+        return bool(self._to_decide) and self._to_decide <= self._violations.keys()
 
     def _record(self, state: RecordedState) -> int:
         """Store a state and return its number."""

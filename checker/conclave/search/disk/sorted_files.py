@@ -2,13 +2,11 @@
 
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack
-from typing import Self
 
 import numpy as np
 
 from conclave.native.kernels.load_kernels import Kernels
-from conclave.search.disk.files import RowFile, RowReader, Words
+from conclave.search.disk.files import RowFile, Words
 from conclave.search.disk.kernels_disk import DiskControl
 from conclave.search.memory.allocation import reserve
 
@@ -30,6 +28,8 @@ class Candidates:
     def __init__(self, kernels: Kernels, fields: DiskControl, words: int, batch: int, limit: int) -> None:
         self._kernels, self._fields = kernels, fields
         self._width, self._batch, self.limit = words + 1, batch, limit
+        self._overflow_rows = batch + 1
+        """Rows after the last slot, which guarantee that any batch fits in an empty table."""
         self._min_slots = int(2 * batch / _MAX_LOAD)
         self._table: Words = np.zeros((0, self._width), np.uint64)
 
@@ -75,15 +75,10 @@ class Candidates:
     def _slots_fitting(self, size: int) -> int:
         return min(_MAX_SLOTS, size // (8 * self._width) - self._overflow_rows)
 
-    @property
-    def _overflow_rows(self) -> int:
-        """Rows after the last slot, which guarantee that any batch fits in an empty table."""
-        return self._batch + 1
-
     def _allocate(self, count: int) -> None:
         count = max(count, self._min_slots)
         rows = count + self._overflow_rows
-        self._table = reserve(rows * self._width, np.uint64).reshape(rows, self._width)
+        self._table = _new_buffer(rows, self._width)
         self._fields.set(table=self._table, slots=count, rows=rows, count=0, limit=int(_MAX_LOAD * count) - self._batch)
 
 
@@ -146,40 +141,17 @@ def _new_buffer(rows: int, width: int) -> Words:
     return reserve(rows * width, np.uint64).reshape(rows, width)
 
 
-class VisitedFiles:
-    """The visited set, as a context manager that keeps its files open. ``buffer`` holds one block."""
-
-    def __init__(self, kernels: Kernels, files: Sequence[RowFile], buffer: Words) -> None:
-        self._kernels, self._buffer = kernels, buffer
-        self._words = buffer.shape[1]
-        self._row_files = files
-        self._open = ExitStack()
-        self._readers: list[tuple[RowReader, list[int]]] = []
-
-    def __enter__(self) -> Self:
-        with self._open as opened:
-            self._readers = [(opened.enter_context(file.open()), file.index.tolist()) for file in self._row_files]
-            self._open = opened.pop_all()
-        return self
-
-    def __exit__(self, *exc_info: object) -> None:
-        self._open.close()
-
-    def drop_duplicates(self, rows: Words) -> Iterator[None]:
-        """Clear the tags of the sorted ``rows`` that are visited, yielding after each block read."""
-        for file, index in self._readers:
-            yield from self._drop(rows, file, index)
-
-    def _drop(self, rows: Words, file: RowReader, index: list[int]) -> Iterator[None]:
-        address = rows.ctypes.data
-        row = block = 0
+def drop_visited(kernels: Kernels, rows: Words, file: RowFile, buffer: Words) -> Iterator[None]:
+    """Clear the tags of the sorted ``rows`` that occur in ``file``. Yield after each block read into ``buffer``."""
+    address, row, block = rows.ctypes.data, 0, 0
+    with file.open() as stream:
         while row < len(rows):
             # A match is in the block before the first one that starts with this word, or later.
-            block = max(block, bisect_left(index, int(rows[row, 0])) - 1)
-            if block >= len(index):
+            block = max(block, int(file.index.searchsorted(rows[row, 0])) - 1)
+            if block >= len(file.index):
                 return
-            visited = file.read(block * len(self._buffer), self._buffer)
-            after = self._kernels.drop_visited(address, row, len(rows), visited, len(visited), self._words)
-            row = (after - address) // (8 * (self._words + 1))
+            visited = file.read_from(stream, block * len(buffer), buffer)
+            after = kernels.drop_visited(address, row, len(rows), visited, len(visited), file.width)
+            row = (after - address) // (8 * (file.width + 1))
             block += 1
             yield
