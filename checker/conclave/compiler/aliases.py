@@ -8,7 +8,6 @@ misses.
 import re
 from collections.abc import Iterator
 
-from conclave.base.errors import ModelMistake
 from conclave.compiler.context import Change, Context
 from conclave.compiler.expr import Expr
 from conclave.compiler.symbolic_values import Alias, Box, Place, Value, truth
@@ -34,23 +33,17 @@ class Aliases:
         return Alias(place, copy, len(self.context.history), None if is_live else whole)
 
     def make_live(self, alias: Alias) -> None:
-        if self.is_live(alias) is not self.terms.true:
-            box = self._live.setdefault(alias, Box(truth(self.terms.false), self.terms.true))
-            self.context.heap = {**self.context.heap, box: truth(self._with_current_path(box))}
-
-    def _with_current_path(self, box: Box) -> Expr:
-        context = self.context
-        is_whole = context.path is context.base
-        return self.terms.true if is_whole else self.terms.or_(context.path, self._live_condition(box))
-
-    def _live_condition(self, box: Box) -> Expr:
-        value: Value = self.context.heap.get(box, box.first)
-        return value.leaf
+        terms, context = self.terms, self.context
+        if self.is_live(alias) is not terms.true:
+            box = self._live.setdefault(alias, Box(truth(terms.false), terms.true))
+            before = context.heap.get(box, box.first).leaf
+            live = terms.true if context.path is context.base else terms.or_(context.path, before)
+            context.heap = {**context.heap, box: truth(live)}
 
     def is_live(self, alias: Alias) -> Expr:
         """Return the condition under which the alias is live, simplified by the path condition."""
         terms, box = self.terms, self._live.get(alias)
-        live = terms.false if box is None else self._live_condition(box)
+        live: Expr = terms.false if box is None else self.context.heap.get(box, box.first).leaf
         if live.is_const or self.context.are_disjoint(self.context.path, live):
             return terms.bool(live is terms.true)
         return terms.true if self.context.are_disjoint(self.context.path, terms.not_(live)) else live
@@ -93,7 +86,7 @@ class Aliases:
             if replaces and not self.context.are_disjoint(self.context.path, change.path):
                 text = alias.place.text
                 problem = f"{node.text} uses a name for {text} after an assignment may have replaced that"
-                raise ModelMistake(problem, "read the part through self again after the assignment", node.position)
+                raise node.refuse(problem, "read the part through self again after the assignment")
         return alias.place
 
     def share(self, target: Place, value: Alias | Box) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable
 from functools import partial
-from typing import Any, NamedTuple
+from typing import Any
 
 from conclave.compiler import consumers, dicts, lists, operators, sequences, sets, subscripts
 from conclave.compiler.attributes import assign_attribute, attribute
@@ -44,14 +44,12 @@ def assign(evaluator: Evaluator, target: Target, value: Any, node: Node, frame: 
         for part, item in zip(target.targets, _unpack(evaluator, target, value), strict=True):
             assign(evaluator, part, item, node, frame)
     else:
-        _accessors(evaluator, target, frame).write(value, False)
+        _, write = _accessors(evaluator, target, frame)
+        write(value, False)
 
 
-class _Accessors(NamedTuple):
-    """The getter of a target, and its setter, which takes the value and whether the change is in place."""
-
-    read: Callable[[], Any]
-    write: Callable[[Any, bool], Any]
+_Accessors = tuple[Callable[[], Any], Callable[[Any, bool], Any]]
+"""The getter of a target, and its setter, which takes the value and whether the change is in place."""
 
 
 def _accessors(evaluator: Evaluator, target: Target, frame: Frame) -> _Accessors:
@@ -65,7 +63,7 @@ def _accessors(evaluator: Evaluator, target: Target, frame: Frame) -> _Accessors
         def write_cases(value: Any, in_place: bool) -> None:
             evaluator.map_objects(base, lambda case: write(evaluator, case, key, value, target), target)
 
-        return _Accessors(lambda: read(evaluator, base, key, target), write_cases)
+        return lambda: read(evaluator, base, key, target), write_cases
 
     if isinstance(target, core.Slice):
         return of_part(subscripts.get_slice, _assign_slice, subscripts.bounds_of(evaluator, target, frame))
@@ -81,15 +79,13 @@ def _accessors(evaluator: Evaluator, target: Target, frame: Frame) -> _Accessors
         if not isinstance(record, types.RecordType) or is_instance_type(record) or target.name not in record.names:
             return of_part(attribute, assign_attribute, target.name)
         place = attribute(evaluator, base, target.name, target)
-    return _Accessors(lambda: place, lambda new, in_place: subscripts.store(evaluator, place, new, target, in_place))
+    return lambda: place, lambda new, in_place: subscripts.store(evaluator, place, new, target, in_place)
 
 
 def _assign_slice(evaluator: Evaluator, base: Any, bounds: sequences.SliceBounds, value: Any, node: core.Slice) -> None:
     base = evaluator.not_none(base, "None cannot be indexed", node)
     if not is_sequence(evaluator.peek(base)) and not has_type(base, types.FifoType):
-        raise evaluator.refuse(
-            f"an assignment to a slice of {describe(base)}", "assign element by element in a loop", node
-        )
+        raise node.refuse(f"an assignment to a slice of {describe(base)}", "assign element by element in a loop")
     lists.assign_slice(evaluator, base, bounds, value, node)
 
 
@@ -99,13 +95,13 @@ def _state_variable(evaluator: Evaluator, model: SelfReference, node: core.Attri
         return member
     if node.name in evaluator.model.parameters:
         remedy = f"declare a variable: {node.name} = Var(Range(...), initial=...)"
-        raise evaluator.refuse(f"{node.text} is a parameter and never changes", remedy, node)
+        raise node.refuse(f"{node.text} is a parameter and never changes", remedy)
     if isinstance(member, NetworkReference):
         remedy = f"send a message: {node.text}.send(source, target, message)"
-        raise evaluator.refuse(f"an assignment to {describe(member)}", remedy, node)
+        raise node.refuse(f"an assignment to {describe(member)}", remedy)
     if isinstance(member, Method):
-        raise evaluator.refuse(f"an assignment to {describe(member)}", "give the variable another name", node)
-    raise evaluator.refuse(f"{node.text} is not a variable", f"declare it in the class: {node.name} = Var(...)", node)
+        raise node.refuse(f"an assignment to {describe(member)}", "give the variable another name")
+    raise node.refuse(f"{node.text} is not a variable", f"declare it in the class: {node.name} = Var(...)")
 
 
 def _unpack(evaluator: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
@@ -120,7 +116,7 @@ def _unpack(evaluator: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
     fits = terms.eq(length, terms.int(count)) if star is None else terms.le(terms.int(count - 1), length)
     if fits is terms.false and type(value) is Aggregate and value.presence is None:
         problem = f"{describe(value)} of {len(value.items)} cannot be taken apart into {count} names"
-        raise evaluator.refuse(problem, "write a name for each element", target)
+        raise target.refuse(problem, "write a name for each element")
     evaluator.check(fits, f"not as many elements as {target.text} has names", target)
     if count == 1 and star is None:
         elements = Aggregate(elements.items, "list", elements.presence)  # one element has an order
@@ -173,7 +169,7 @@ def _reject_custom_update(evaluator: Evaluator, node: core.Update, old: Any) -> 
     name = f"__i{ARITHMETIC[node.operator]}__"
     for cls in classes_of(evaluator, old):
         if hasattr(cls, name):
-            raise unsupported(evaluator, f"{cls.__name__}.{name}", node)
+            raise unsupported(f"{cls.__name__}.{name}", node)
 
 
 _COMMUTATION_CLASSES = {"+": "+", "-": "-", "|": "|", "&": "&"}
@@ -200,7 +196,7 @@ def _apply_operator(evaluator: Evaluator, node: core.Update, old: Any, value: An
         if is_mutable and isinstance(case, (Box, Alias)):
             return evaluator.map_cases(value, partial(_update_in_place, evaluator, node, case, is_list=is_list), node)
         if is_mutable and evaluator.in_pure_call:
-            raise evaluator.refuse("a change in place", "", node)
+            raise node.refuse("a change in place", "")
         return evaluator.to_object(operators.binary(evaluator, symbol, case, value, node), node)
 
     return evaluator.map_objects(old, combine, node)
@@ -227,9 +223,7 @@ def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, 
         consumers.fill(evaluator, old, value, lambda pairs: evaluator.apply(method, [pairs], {}, node), node)
     elif isinstance(old, Alias) and evaluator.aliases.is_live(old) is not terms.true:
         if evaluator.aliases.is_live(old) is not terms.false:
-            raise evaluator.refuse(
-                f"{name} is a copy on some paths only", "use the methods of sets, such as update", node
-            )
+            raise node.refuse(f"{name} is a copy on some paths only", "use the methods of sets, such as update")
         remedy = f"to change the variable, write {name}.update(...) and the like; to keep it, take a .copy() first"
         evaluator.warn(
             "alias", f"{node.text} changes a copy; Python would change {old.place.text.partition('[')[0]}", remedy, node

@@ -75,10 +75,10 @@ def attribute(evaluator: Evaluator, base: Any, name: str, node: Node) -> Any:
     if cls is not None and (name not in methods_of(content) or name in user_attributes(cls)):
         member = inspect.getattr_static(cls, name, _ABSENT)
         if member is _ABSENT:
-            raise missing_field(evaluator, cls.__name__, name, field_names(cls), node)
+            raise missing_field(cls.__name__, name, field_names(cls), node)
         return _read_member(evaluator, member, name, evaluator.to_object(base, node), cls, node)
     if has_type(content, types.RecordType) and name != "copy":
-        raise missing_field(evaluator, "a record", name, content.type.names, node)
+        raise missing_field("a record", name, content.type.names, node)
     return method_of(evaluator, evaluator.rvalue(base, node) if has_type(base, types.ScalarType) else base, name, node)
 
 
@@ -113,7 +113,7 @@ def _opaque_attribute(evaluator: Evaluator, constant: Opaque, name: str, node: N
         if name not in user_attributes(cls) and name in methods_of(constant.base):
             return attribute(evaluator, as_builtin(evaluator, constant, (), node), name, node)
     if not hasattr(value, name):
-        raise evaluator.would_raise(f"{describe(constant)} has no {name}", "use one of its attributes", node)
+        raise node.would_raise(f"{describe(constant)} has no {name}", "use one of its attributes")
     part = getattr(value, name)
     return Method(name, constant) if getattr(part, "__self__", None) is value else evaluator.from_python(part, node)
 
@@ -122,14 +122,14 @@ def _static_attribute(evaluator: Evaluator, base: Static, name: str, node: Node)
     namespace = base.value
     if isinstance(namespace, Model) and (parameters := evaluator.call_stack[0].function.parameters):
         problem = f"{node.text} reads the model from outside of the predicate, where it has no state"
-        raise evaluator.refuse(problem, f"use the predicate's own parameter: write {parameters[0]}.{name}", node)
+        raise node.refuse(problem, f"use the predicate's own parameter: write {parameters[0]}.{name}")
     is_fixed = inspect.ismodule(namespace) or isinstance(namespace, type) or type(namespace).__module__ == "logging"
     if not is_fixed or not hasattr(namespace, name):
         names = [name for name in dir(namespace) if not name.startswith("_")] if isinstance(namespace, type) else []
         remedy = (
             f"it has {', '.join(names[:9])}" if names else "a model uses the language alone (conclave help language)"
         )
-        raise evaluator.refuse(f"{describe(base)} has no {name}", remedy, node)
+        raise node.refuse(f"{describe(base)} has no {name}", remedy)
     member = inspect.getattr_static(namespace, name, None)
     if isinstance(member, classmethod):
         return Method(name, base, member.__func__)
@@ -171,12 +171,12 @@ def _resolve_member(evaluator: Evaluator, base: SelfReference, name: str, node: 
                 value_type = model._resolve(value)
                 if counters_in(value_type) and not isinstance(value_type, types.RecordType):
                     problem = f"{name} holds unbounded counters, which cannot be listed"
-                    raise evaluator.refuse(problem, "compare the values that nodes have", node)
+                    raise node.refuse(problem, "compare the values that nodes have")
                 return Static(value_type)
             if isinstance(value, (Domain, Parameter)):
                 break
             if owner in Model.__mro__[:-1] and name not in _MODEL_API:
-                raise evaluator.refuse(f"self.{name} belongs to the tool", "a model has its own variables only", node)
+                raise node.refuse(f"self.{name} belongs to the tool", "a model has its own variables only")
             return _bind_descriptor(evaluator, value, name, SelfReference(), type(model), node)
     if name in model.networks:
         return NetworkReference(name)
@@ -194,7 +194,7 @@ def _bind_descriptor(evaluator: Evaluator, value: Any, name: str, instance: Any,
     if isinstance(value, classmethod):
         return Method(name, Static(cls), value.__func__)
     if isinstance(value, cached_property):
-        raise evaluator.refuse(f"{name} is cached, but states change", "write @property", node)
+        raise node.refuse(f"{name} is cached, but states change", "write @property")
     if isinstance(value, property) and isinstance(value.fget, FunctionType):
         return BoundProperty(Method(name, instance, value.fget))
     if isinstance(value, FunctionType):
@@ -211,13 +211,13 @@ def assign_attribute(evaluator: Evaluator, base: Any, name: str, value: Any, nod
     base = evaluator.not_none(base, f"None has no {name}", node)
     content = evaluator.peek(base)
     if not has_type(content, types.RecordType) and _class_of(content) is None:
-        raise evaluator.refuse(
-            f"an assignment to {node.text}, which is not part of the state", "assign to a variable through self", node
+        raise node.refuse(
+            f"an assignment to {node.text}, which is not part of the state", "assign to a variable through self"
         )
     target = evaluator.lvalue(base, node)
     names = field_names(content.cls) if isinstance(content, Aggregate) else content.type.names
     if name not in names:
-        raise missing_field(evaluator, describe(base), name, names, node)
+        raise missing_field(describe(base), name, names, node)
     k = names.index(name)
     if isinstance(target, Place):
         evaluator.write(parts.field(evaluator, target, k, node), value, node, in_place=False)

@@ -6,7 +6,7 @@ The trees are built from execution logs (``execution_log.py``). ``native/probes.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import cache
 from typing import NamedTuple
@@ -169,15 +169,11 @@ def _build_groups(occurrences: Sequence[tuple[int, Path, Sequence[Branch]]]) -> 
     by_sites: defaultdict[frozenset[tuple[int, Path]], list[Branch]] = defaultdict(list)
     for branch, sites in sites_of.items():
         by_sites[frozenset(sites)].append(branch)
-    groups = []
-    for members in _batches(list(by_sites.values())):
+    groups, classes = [], list(by_sites.values())
+    for members in (classes[start : start + BITS] for start in range(0, len(classes), BITS)):
         trees: defaultdict[int, DecisionTree] = defaultdict(DecisionTree)
         for bit, branches in enumerate(members):
             for index, path in sorted(sites_of[branches[0]], key=lambda site: len(site[1])):
                 trees[index].add(path, 1 << bit)
         groups.append(BranchGroup(members, dict(trees)))
     return groups
-
-
-def _batches(classes: list[list[Branch]]) -> Iterator[list[list[Branch]]]:
-    return (classes[start : start + BITS] for start in range(0, len(classes), BITS))

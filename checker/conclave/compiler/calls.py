@@ -56,40 +56,36 @@ def apply(evaluator: Evaluator, callee: Any, arguments: Sequence[Any], keywords:
         return evaluator.call(callee, arguments, keywords, node.position)
     if isinstance(callee, Cases):
         return evaluator.map_cases(callee, lambda case: evaluator.apply(case, arguments, keywords, node), node)
-    raise evaluator.would_raise(
-        f"a call of {describe(callee)}, which is no function", "leave the parentheses out", node
-    )
+    raise node.would_raise(f"a call of {describe(callee)}, which is no function", "leave the parentheses out")
 
 
 def _call_method(
     evaluator: Evaluator, method: Method, arguments: Sequence[Any], keywords: dict[str, Any], node: Node
 ) -> Any:
     if isinstance(method.receiver, NetworkReference):
-        values = _positional(evaluator, method.name, arguments, keywords, node)
+        values = _positional(method.name, arguments, keywords, node)
         return networks.operation(evaluator, method, values, node)
     if method.function is None:
         return call_method(evaluator, method, arguments, keywords, node)
     if method.function is Model.disconnect:
-        return networks.disconnect(evaluator, _positional(evaluator, method.name, arguments, keywords, node), node)
+        return networks.disconnect(evaluator, _positional(method.name, arguments, keywords, node), node)
     if method.function is Model.is_up:
-        values = _positional(evaluator, method.name, arguments, keywords, node)
-        networks.check_arity(evaluator, "self.is_up", values, 1, 1, node)
+        values = _positional(method.name, arguments, keywords, node)
+        networks.check_arity("self.is_up", values, 1, 1, node)
         process = values[0]
         if evaluator.model.party_type is not None and isinstance(process, Value):
             process = evaluator.not_none(process, "None is not a node that could be up", node)
         if not isinstance(process, Value):
-            raise evaluator.refuse("is_up of nobody", "name a node or a party: self.is_up(self.store)", node)
+            raise node.refuse("is_up of nobody", "name a node or a party: self.is_up(self.store)")
         return truth(is_up(evaluator, process, node))
     return evaluator.call(method.function, [method.receiver, *arguments], keywords, node.position)
 
 
-def _positional(
-    evaluator: Evaluator, name: str, arguments: Sequence[Any], keywords: dict[str, Any], node: Node
-) -> Sequence[Any]:
+def _positional(name: str, arguments: Sequence[Any], keywords: dict[str, Any], node: Node) -> Sequence[Any]:
     """Return the arguments of a network operation, with keyword arguments moved to their positions."""
     rest = _NETWORK_PARAMETERS.get(name, ("source", "target"))[len(arguments) :][: len(keywords)]
     if keywords and keywords.keys() != set(rest):
-        raise evaluator.refuse(f"{name} with arguments named {', '.join(keywords)}", "give them without names", node)
+        raise node.refuse(f"{name} with arguments named {', '.join(keywords)}", "give them without names")
     return [*arguments, *(keywords[parameter] for parameter in rest)]
 
 
@@ -101,7 +97,7 @@ def _call_static(
     if isinstance(function, types.RecordType):
         return records.make_record(evaluator, function, arguments, keywords, node)
     if isinstance(function, Record):
-        raise evaluator.refuse("a record made outside of the model", "write self.Message(...)", node)
+        raise node.refuse("a record made outside of the model", "write self.Message(...)")
     if is_record_class(function):
         return records.make_instance(evaluator, function, arguments, keywords, node)
     if evaluator.enum_of(Static(function)) is not None:
@@ -114,7 +110,6 @@ def _call_static(
     if is_tabulated(function):
         if function in (str, repr) and not all(is_enumerable(evaluator.snapshot(arg, node)) for arg in arguments):
             return Text()
-
         return tabulate(evaluator, *positional_call(function, arguments, keywords), node)
     return _call_library(evaluator, function, arguments, keywords, node)
 
@@ -166,12 +161,8 @@ def count_down(evaluator: Evaluator, arguments: Sequence[Any]) -> Static:
 
 def _timer_cells(evaluator: Evaluator, arguments: Sequence[Any]) -> list[int]:
     """Return the cells of all timers, or of the timers that follow the clock in ``arguments``."""
-    clocks = [_constant_node(argument) for argument in arguments[1:]]
+    # A clock is a constant, since it comes from a rule parameter or a loop.
+    clocks = [arg.type.join((arg.leaf.data,)) if isinstance(arg, Value) else arg.value for arg in arguments[1:]]
     places = evaluator.context.cells.places
     timers = (timer for timer in evaluator.model._timers if not clocks or timer.clock == clocks[0])
     return [places[timer.variable].rows[0][timer.leaf] for timer in timers]
-
-
-def _constant_node(value: Any) -> Any:
-    """Return the node that a value denotes. It is a constant, since it comes from a rule parameter or a loop."""
-    return value.type.join((value.leaf.data,)) if isinstance(value, Value) else value.value

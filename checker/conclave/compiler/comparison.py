@@ -15,12 +15,19 @@ from conclave.compiler.conversion import (
     possible_ordinals,
     set_type,
 )
-from conclave.compiler.counters import comparable_pair, is_counter
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.hashing import AS_KEY, lookup_key, require_consistent_hash, require_hashable
 from conclave.compiler.sequences import dense, select_entries
-from conclave.compiler.special_methods import ORDER, as_builtin, classes_of, dispatch
+from conclave.compiler.special_methods import (
+    AS_KEY,
+    ORDER,
+    as_builtin,
+    classes_of,
+    dispatch,
+    lookup_key,
+    require_consistent_hash,
+    require_hashable,
+)
 from conclave.compiler.symbolic_values import (
     NOTHING,
     Aggregate,
@@ -66,9 +73,7 @@ def compare(evaluator: Evaluator, relation: str, a: Any, b: Any, node: Node) -> 
         )
         if result is not None:
             if result is not NOTHING and not has_type(result, types.BoolType):
-                raise evaluator.refuse(
-                    f"{node.text} gives {describe(result)}", "return a truth value from the method", node
-                )
+                raise node.refuse(f"{node.text} gives {describe(result)}", "return a truth value from the method")
             return evaluator.truth(result, node)
     if relation in ("==", "!="):
         return equal(evaluator, a, b, node) if relation == "==" else evaluator.terms.not_(equal(evaluator, a, b, node))
@@ -97,7 +102,7 @@ def _identical(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
         return equal(evaluator, a, b, node)
     if types.BoolType() in (type_a, type_b):
         return evaluator.terms.false
-    raise evaluator.refuse("is between values", "write ==", node)
+    raise node.refuse("is between values", "write ==")
 
 
 def _base_type(value: Any) -> types.Type | None:
@@ -111,6 +116,22 @@ def is_string(value: Any) -> bool:
         return isinstance(value.value, str)
     is_str_enum = isinstance(value_type, types.EnumType) and issubclass(value_type.element_type, str)
     return is_str_enum or isinstance(value_type, LiteralType)
+
+
+def is_counter(value: Any) -> bool:
+    return isinstance(_base_type(value), types.CounterType)
+
+
+def comparable_pair(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[Expr, Expr]:
+    """Return the expressions of two counters of the same kind. Only their difference is meaningful."""
+    a, b = (evaluator.not_none(value, "None where a number is needed", node) for value in (a, b))
+    if not (is_counter(a) and is_counter(b) and a.type.is_comparable_to(b.type)):
+        kind = a.type if is_counter(a) else b.type
+        raise node.refuse(
+            f"{describe(b if is_counter(a) else a)} beside a {kind}, which is known by its distance from others only",
+            f"compare two of {kind}; where there may be none yet, declare Optional({kind})",
+        )
+    return a.leaf, b.leaf
 
 
 # Order.
@@ -151,18 +172,16 @@ def _less_non_integer(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: 
     a, b = (to_instance(terms, arg) if has_type(arg, ClassType) else arg for arg in (a, b))
     are_records = all(isinstance(arg, Aggregate) and arg.kind == "record" for arg in (a, b))
     if are_records and (a.cls is not b.cls or not a.cls.__dataclass_params__.order):
-        raise evaluator.would_raise(
-            f"{describe(a)} and {describe(b)} have no order", "compare fields, or declare @dataclass(order=True)", node
+        raise node.would_raise(
+            f"{describe(a)} and {describe(b)} have no order", "compare fields, or declare @dataclass(order=True)"
         )
     if are_records or (is_sequence(a) and is_sequence(b)):
         if isinstance(a, Aggregate) and isinstance(b, Aggregate) and a.kind != b.kind:
-            raise evaluator.would_raise("a list and a tuple have no order", "make both tuples: tuple(...)", node)
+            raise node.would_raise("a list and a tuple have no order", "make both tuples: tuple(...)")
         x, y = _dense_entries(evaluator, a, node), _dense_entries(evaluator, b, node)
         return _less_sequence(evaluator, x, y, strict, node)
     if any(isinstance(value_type := _base_type(arg), types.EnumType) and not is_int_enum(value_type) for arg in (a, b)):
-        raise evaluator.refuse(
-            "enum members have no order", "derive the enum from IntEnum, or compare their .value", node
-        )
+        raise node.refuse("enum members have no order", "derive the enum from IntEnum, or compare their .value")
     return None
 
 
@@ -266,7 +285,7 @@ def equal(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
         return terms.and_(less(evaluator, a, b, False, node), less(evaluator, b, a, False, node))
     if is_string(a) and is_string(b):
         return _equal_strings(evaluator, a, b, node)
-    raise _incomparable(evaluator, a, b, node)
+    raise _incomparable(a, b, node)
 
 
 def _same_leaves(evaluator: Evaluator, a: Value, b: Value) -> Expr:
@@ -276,7 +295,7 @@ def _same_leaves(evaluator: Evaluator, a: Value, b: Value) -> Expr:
 def _equal_strings(evaluator: Evaluator, a: Value, b: Any, node: Node) -> Expr:
     if isinstance(b, Static) and not any(string == b.value for string in a.type.values()):
         choices = ", ".join(repr(str.__str__(string)) for string in a.type.values())
-        raise evaluator.refuse(f"{describe(a)} is never equal to {describe(b)}", f"its strings are {choices}", node)
+        raise node.refuse(f"{describe(a)} is never equal to {describe(b)}", f"its strings are {choices}")
     values_a, values_b = possible_values(evaluator, a, node), possible_values(evaluator, b, node)
     matches = (evaluator.terms.and_(is_x, is_y) for x, is_x in values_a for y, is_y in values_b if x == y)
     return evaluator.terms.or_(*matches)
@@ -299,7 +318,7 @@ def _equal_aggregate(evaluator: Evaluator, a: Any, b: Aggregate, node: Node) -> 
     if has_type(a, (types.BagType, types.MapType)) and not is_set_literal(b):
         converted, fits = evaluator.try_convert(b, a.type, node)
         return terms.false if converted is None else terms.and_(fits, _equal_values(evaluator, a, converted, node))
-    raise _incomparable(evaluator, a, b, node)
+    raise _incomparable(a, b, node)
 
 
 def _without_zeros(evaluator: Evaluator, counter: Aggregate, node: Node) -> Aggregate:
@@ -342,7 +361,7 @@ def _equal_values(evaluator: Evaluator, a: Value, b: Value, node: Node) -> Expr:
         return terms.eq(evaluator.number(a, node), evaluator.number(b, node))
     if is_string(a) and is_string(b):
         return _equal_strings(evaluator, a, b, node)
-    raise evaluator.refuse(f"{describe(a)} is never equal to {describe(b)}", _remedy(a, b), node)
+    raise node.refuse(f"{describe(a)} is never equal to {describe(b)}", _remedy(a, b))
 
 
 def _remedy(*values: Any) -> str:
@@ -352,8 +371,8 @@ def _remedy(*values: Any) -> str:
     return "compare values of one type"
 
 
-def _incomparable(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Exception:
-    return evaluator.refuse(f"{describe(a)} compared with {describe(b)}", _remedy(a, b), node)
+def _incomparable(a: Any, b: Any, node: Node) -> Exception:
+    return node.refuse(f"{describe(a)} compared with {describe(b)}", _remedy(a, b))
 
 
 # Membership.
@@ -406,7 +425,7 @@ def contains(evaluator: Evaluator, container: Any, element: Any, node: Node) -> 
         with terms.quantifying():
             entries = entries_of(evaluator, container)
         return equals_any(evaluator, element, entries, node)
-    raise evaluator.refuse(f"in {describe(container)}", "use in with a collection, a range or a domain", node)
+    raise node.refuse(f"in {describe(container)}", "use in with a collection, a range or a domain")
 
 
 def _has_same_enum(evaluator: Evaluator, container: Any, domain: Any, element: Any) -> bool:
@@ -421,7 +440,7 @@ def to_map_key(evaluator: Evaluator, domain: types.Type, key: Any, node: Node) -
     """Convert ``key`` to a map's key type. Also return the condition under which it is in the domain."""
     converted, fits = evaluator.try_convert(key, domain, node)
     if converted is None and not is_none(key):
-        raise evaluator.refuse(f"{describe(key)} is never a key of this map", f"keys of this map are of {domain}", node)
+        raise node.refuse(f"{describe(key)} is never a key of this map", f"keys of this map are of {domain}")
     return converted, fits
 
 
@@ -432,8 +451,8 @@ def _in_set(evaluator: Evaluator, container: Value, element: Any, node: Node) ->
     if converted is None and (is_none(element) or isinstance(declared, LocalSetType)):
         return equals_any(evaluator, element, entries_of(evaluator, container), node)
     if converted is None:
-        raise evaluator.refuse(
-            f"{describe(element)} in a set of {declared.element_type}", f"elements are of {declared.element_type}", node
+        raise node.refuse(
+            f"{describe(element)} in a set of {declared.element_type}", f"elements are of {declared.element_type}"
         )
     if isinstance(declared, WideSetType):
         hits = (terms.and_(matches, container.leaves[k]) for k, matches in possible_ordinals(terms, converted))

@@ -72,7 +72,7 @@ def call_consuming(evaluator: Evaluator, callee: Any, name: str, arguments: Sequ
         collections.append(argument)
     if content() != before:
         problem = f"in {node.text}, a generator changes the set whose method consumes it"
-        raise evaluator.refuse(problem, "make a list of the generator on a line of its own: list(...)", node)
+        raise node.refuse(problem, "make a list of the generator on a line of its own: list(...)")
     return call(name, *collections)
 
 
@@ -132,9 +132,7 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
         return
     pairs = permutations([*iterations, (footprint, {})], 2)
     if any(interferes(added, produced) for (_, added), (produced, _) in pairs):
-        raise evaluator.refuse(
-            f"in {node.text}, a generator over a set reads the collection that it fills", SORT_REMEDY, node
-        )
+        raise node.refuse(f"in {node.text}, a generator over a set reads the collection that it fills", SORT_REMEDY)
     elements = LIST.with_entries(entries, False)
     evaluator.map_objects(receiver, lambda case: _forget_order(evaluator, case, elements, node), node)
 
@@ -145,7 +143,7 @@ def _forget_order(evaluator: Evaluator, receiver: Any, added: Aggregate, node: N
     if dicts.is_mapping(content):
         dicts.with_pairs(evaluator, added, node)  # rejects duplicate keys
     elif not isinstance(content, Aggregate) and not is_set(evaluator.rvalue(receiver, node)):
-        raise evaluator.refuse(NO_ORDER, SORT_REMEDY, node)
+        raise node.refuse(NO_ORDER, SORT_REMEDY)
     if isinstance(content, Aggregate):
         evaluator.write(receiver, content.with_entries(content.entries(evaluator.terms), False), node)
     return NONE

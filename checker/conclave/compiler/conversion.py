@@ -129,11 +129,9 @@ def _are_local_sets(*values: Any) -> bool:
 
 def common_type(a: Any, b: Any) -> Type:
     """Return the smallest type that includes both values. Raise ``ConversionError`` if there is none."""
-    none_a, none_b = is_none(a), is_none(b)
-    if none_a or none_b:
-        non_none = b if none_a else a
-        if isinstance(non_none, Value):
-            return non_none.type if isinstance(non_none.type, types.OptionalType) else types.OptionalType(non_none.type)
+    a, b = (b, a) if is_none(a) and isinstance(b, Value) else (a, b)
+    if isinstance(a, Value) and is_none(b):
+        return a.type if isinstance(a.type, types.OptionalType) else types.OptionalType(a.type)
     if isinstance(a, Value) and isinstance(b, Value):
         return _join_types(a.type, b.type)
     if is_set(a) and is_set(b):
@@ -202,47 +200,44 @@ def as_set(terms: Terms, value: Any) -> Value:
     return to_bit_set(terms, value.entries(terms)) if is_set_literal(value) else value
 
 
-def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback | None = None) -> Value:
+def _always(holds: Expr, problem: str) -> None:
+    """The ``CheckCallback`` of a conversion that must succeed in every state."""
+    if not holds.low:
+        raise ConversionError(problem)
+
+
+def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback = _always) -> Value:
     """Convert ``value`` to a type, or raise ``ConversionError`` if it can never have that type.
 
     Conditions that the conversion depends on are passed to ``check(holds, problem)``.
     """
-
     if isinstance(value, Value):
         if value.type is to_type or value.type == to_type:
             return value
         leaf = value.leaves[0] if type(value.type) is type(to_type) is types.IntType else None
         if leaf and isinstance(to_type, types.IntType) and to_type.least <= leaf.low and leaf.high <= to_type.most:
             return Value(to_type, value.leaves)
-
-    def require(holds: Expr, problem: str) -> None:
-        if holds is terms.true:
-            return
-        if check is None:
-            raise ConversionError(problem)
-        check(holds, problem)
-
     if isinstance(value, Opaque) and not user_attributes(type(value.value)) & {"__iter__", "__len__", "__getitem__"}:
         value = value.base or value
     elif isinstance(value, Opaque) and isinstance(value.value, int | str):
         value = value.base
     if isinstance(value, Cases):
-        return _convert_cases(terms, value, to_type, check, require)
+        return _convert_cases(terms, value, to_type, check)
     if isinstance(to_type, types.OptionalType):
         return _convert_optional(terms, value, to_type, check)
     if isinstance(to_type, UnionType) and not (isinstance(value, Value) and isinstance(value.type, types.OptionalType)):
         return _convert_variant(terms, value, to_type, check)
     if isinstance(value, Aggregate):
-        return _convert_aggregate(terms, value, to_type, check, require)
+        return _convert_aggregate(terms, value, to_type, check)
     if isinstance(value, Static) and isinstance(to_type, LiteralType) and to_type.contains(value.value):
         return constant(terms, to_type, value.value)
     if not isinstance(value, Value):
         raise ConversionError(f"{describe(value)} is no value of {to_type}")
     if isinstance(value.type, types.SetType) and isinstance(to_type, types.SetType):
-        return _convert_set(terms, value, to_type, check, require)
+        return _convert_set(terms, value, to_type, check)
     if isinstance(value.type, types.OptionalType):
         inner, present = unwrap(terms, value)
-        require(present, f"None is no value of {to_type}")
+        check(present, f"None is no value of {to_type}")
         return convert(terms, inner, to_type, check)
     if isinstance(value.type, LiteralType) and isinstance(to_type, LiteralType):
         strings = [(Static(string), terms.eq(value.leaf, terms.int(k))) for k, string in enumerate(value.type.strings)]
@@ -255,16 +250,16 @@ def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback | None
         subject = (
             f"a number from {leaf.low} to {leaf.high} leaves" if leaf.low < leaf.high else f"{leaf.low} is outside"
         )
-        require(in_range, f"{subject} {to_type}")
+        check(in_range, f"{subject} {to_type}")
         return Value(to_type, (terms.narrow(leaf, to_type.least, to_type.most),))
     if isinstance(to_type, types.CounterType) and to_type.is_comparable_to(value.type):
         truncated = terms.narrow(value.leaf, 0, to_type.spread)
-        require(terms.le(value.leaf, terms.int(to_type.spread)), SpreadExceeded(to_type, truncated))
+        check(terms.le(value.leaf, terms.int(to_type.spread)), SpreadExceeded(to_type, truncated))
         return Value(to_type, value.leaves)
     old, new = value.type, to_type
     if isinstance(old, types.FifoType) and isinstance(new, types.FifoType) and old.element_type == new.element_type:
         fits = terms.le(terms.length(value.leaf), terms.int(new.capacity))
-        require(fits, f"a queue of capacity {new.capacity} is full")
+        check(fits, f"a queue of capacity {new.capacity} is full")
         entries = queue_elements(terms, value.leaf, old.capacity)
         return Value(new, (queue_of(terms, new.element_type.bits, new.capacity, entries),))
     if isinstance(value.type, types.FifoType | types.BagType) and isinstance(to_type, types.FifoType | types.BagType):
@@ -312,16 +307,14 @@ def singleton(terms: Terms, value_type: Type, plain: Any) -> Any:
     return from_plain(terms, plain) if is_simple else constant(terms, value_type, plain)
 
 
-def _guarded(terms: Terms, condition: Expr, check: CheckCallback | None) -> CheckCallback | None:
+def _guarded(terms: Terms, condition: Expr, check: CheckCallback) -> CheckCallback:
     """Return ``check`` restricted to the states in which ``condition`` holds."""
-    if check is None or condition is terms.true:
+    if check is _always or condition is terms.true:
         return check
-    return lambda holds, problem: check(terms.or_(terms.not_(condition), holds), problem)
+    return lambda holds, problem: None if holds is terms.true else check(terms.implies(condition, holds), problem)
 
 
-def _convert_cases(
-    terms: Terms, value: Cases, to_type: Type, check: CheckCallback | None, require: CheckCallback
-) -> Value:
+def _convert_cases(terms: Terms, value: Cases, to_type: Type, check: CheckCallback) -> Value:
     """Convert each case. An inconvertible case is a model error, provided that some other case converts."""
     result: Value | None = None
     problems = []
@@ -336,11 +329,11 @@ def _convert_cases(
     if result is None and any(not is_none(case) for case, _ in value.cases):
         raise problems[-1][1]
     for guard, failure in problems:
-        require(terms.not_(guard), str(failure))
+        check(terms.not_(guard), str(failure))
     return result or first_value(terms, to_type)
 
 
-def _convert_variant(terms: Terms, value: Any, to_type: UnionType, check: CheckCallback | None) -> Value:
+def _convert_variant(terms: Terms, value: Any, to_type: UnionType, check: CheckCallback) -> Value:
     cls = value.cls if isinstance(value, Aggregate) else getattr(getattr(value, "type", None), "cls", None)
     k = next((k for k, variant in enumerate(to_type.variants) if variant.cls is cls), None)
     if k is None:
@@ -352,9 +345,7 @@ def _convert_variant(terms: Terms, value: Any, to_type: UnionType, check: CheckC
     return Value(to_type, tuple(leaf for part in parts for leaf in part.leaves))
 
 
-def _convert_set(
-    terms: Terms, value: Value, to_type: types.SetType, check: CheckCallback | None, require: CheckCallback
-) -> Value:
+def _convert_set(terms: Terms, value: Value, to_type: types.SetType, check: CheckCallback) -> Value:
     old, new = value.type.element_type, to_type.element_type  # type: ignore[attr-defined]
     if old == new:
         return Value(to_type, value.leaves)
@@ -369,20 +360,16 @@ def _convert_set(
         if new.contains(element):
             moved[new.index(element)] = is_in
         else:
-            require(terms.not_(is_in), f"{old.show(element)} is outside {new}")
+            check(terms.not_(is_in), f"{old.show(element)} is outside {new}")
     return Value(to_type, (terms.concat([(terms.number(bit), 1) for bit in moved]),))
 
 
-def _convert_optional(terms: Terms, value: Any, to_type: types.OptionalType, check: CheckCallback | None) -> Value:
+def _convert_optional(terms: Terms, value: Any, to_type: types.OptionalType, check: CheckCallback) -> Value:
     if is_none(value):
         return first_value(terms, to_type)
-    present = terms.true
-    inner = value
-    if isinstance(value, Value) and isinstance(value.type, types.OptionalType):
-        inner, present = unwrap(terms, value)
-        converted = convert(terms, inner, to_type.element_type, _guarded(terms, present, check))
-    else:
-        converted = convert(terms, value, to_type.element_type, check)
+    is_optional = isinstance(value, Value) and isinstance(value.type, types.OptionalType)
+    inner, present = unwrap(terms, value) if is_optional else (value, terms.true)
+    converted = convert(terms, inner, to_type.element_type, _guarded(terms, present, check))
     if to_type.is_scalar:
         index = terms.add(scalar_index(terms, to_type.element_type, converted.leaf), terms.int(1))
         return Value(to_type, (terms.ite(present, index, terms.int(0)),))
@@ -391,9 +378,7 @@ def _convert_optional(terms: Terms, value: Any, to_type: types.OptionalType, che
     return Value(to_type, (present, *leaves))
 
 
-def _convert_aggregate(
-    terms: Terms, value: Aggregate, to_type: Type, check: CheckCallback | None, require: CheckCallback
-) -> Value:
+def _convert_aggregate(terms: Terms, value: Aggregate, to_type: Type, check: CheckCallback) -> Value:
     entries, is_listed = value.entries(terms), value.kind in ("tuple", "list")
 
     def elements(inner: Type) -> Iterator[tuple[Value, Expr]]:
@@ -409,7 +394,7 @@ def _convert_aggregate(
         for k, (element, present) in enumerate(elements(to_type.element_type)):
             grown, has_space = bag_add(terms, bag, element)
             if k >= to_type.most:
-                require(terms.or_(terms.not_(present), has_space), f"a bag of at most {to_type.most} elements is full")
+                check(terms.or_(terms.not_(present), has_space), f"a bag of at most {to_type.most} elements is full")
             bag = choose(terms, present, grown, bag)
         return bag
     if is_listed and not value.is_ordered:
@@ -419,10 +404,10 @@ def _convert_aggregate(
         queue = queue_of(terms, to_type.element_type.bits, to_type.capacity, packed)
         if len(entries) > to_type.capacity:
             fits = terms.le(count_present(terms, entries), terms.int(to_type.capacity))
-            require(fits, f"a queue of capacity {to_type.capacity} is full")
+            check(fits, f"a queue of capacity {to_type.capacity} is full")
         return Value(to_type, (queue,))
     if value.kind == "dict" and isinstance(to_type, types.MapType):
-        return _convert_dict(terms, value, to_type, check, require)
+        return _convert_dict(terms, value, to_type, check)
     parts: Sequence[Type] | None = None
     if is_listed and isinstance(to_type, types.MapType):
         parts = [to_type.element_type] * len(to_type.keys)
@@ -432,14 +417,12 @@ def _convert_aggregate(
         parts = to_type.types
     if parts is None or len(parts) != len(entries):
         raise ConversionError(f"{describe(value)} is no value of {to_type}")
-    require(terms.and_(*(present for _, present in entries)), f"too few elements for {to_type}")
+    check(terms.and_(*(present for _, present in entries)), f"too few elements for {to_type}")
     converted = [convert(terms, item, part, check) for item, part in zip(value.items, parts, strict=True)]
     return Value(to_type, tuple(leaf for field in converted for leaf in field.leaves))
 
 
-def _convert_dict(
-    terms: Terms, value: Aggregate, to_type: types.MapType, check: CheckCallback | None, require: CheckCallback
-) -> Value:
+def _convert_dict(terms: Terms, value: Aggregate, to_type: types.MapType, check: CheckCallback) -> Value:
     parts, has_key = [first_value(terms, to_type.element_type)] * len(to_type.keys), [terms.false] * len(to_type.keys)
     for pair, present in value.entries(terms):
         key = convert(terms, pair.items[0], to_type.domain, _guarded(terms, present, check))
@@ -448,7 +431,7 @@ def _convert_dict(
             hit = terms.and_(present, terms.eq(ordinal_of(terms, key), terms.int(k)))
             leaves = tuple(terms.ite(hit, x, y) for x, y in zip(item.leaves, parts[k].leaves, strict=True))
             parts[k], has_key[k] = Value(to_type.element_type, leaves), terms.or_(has_key[k], hit)
-    require(terms.and_(*has_key), f"a dict lacks a key of {to_type}")
+    check(terms.and_(*has_key), f"a dict lacks a key of {to_type}")
     return Value(to_type, tuple(leaf for part in parts for leaf in part.leaves))
 
 

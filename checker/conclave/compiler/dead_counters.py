@@ -66,26 +66,22 @@ class DeadCounters:
             literals = dict(self._literals(is_dead))
             revived = [cell for cell in self._cells_in(is_dead) if cell in changes]
             expressions = (*observed, guard, *changes.values())
-            if not revived and not any(self._reads([expr], node_cells) for expr in expressions):
+            if not revived and all(self._cells_in(expr).isdisjoint(node_cells) for expr in expressions):
                 continue
             dead_guard = self._substitute(guard, literals)
             for expr in (*observed, guard):
-                self._reject_reads([self._substitute(expr, literals)], node_cells)
+                self._reject_reads(self._substitute(expr, literals), node_cells)
             if dead_guard is self._terms.false:
                 continue
             if any(self._substitute(changes[cell], literals) is not literals.get(cell) for cell in revived):
                 raise DeadCounterRead(next(iter(node_cells.values())))
             for cell, value in changes.items():
-                if cell not in node_cells and self._reads([value], node_cells):
-                    self._reject_reads([self._substitute(value, literals)], node_cells)
+                if cell not in node_cells and not self._cells_in(value).isdisjoint(node_cells):
+                    self._reject_reads(self._substitute(value, literals), node_cells)
 
-    def _reject_reads(self, values: Iterable[Expr], node_cells: Mapping[int, str]) -> None:
-        cells = self._reads(values, node_cells)
-        if cells:
+    def _reject_reads(self, value: Expr, node_cells: Mapping[int, str]) -> None:
+        if cells := self._cells_in(value).intersection(node_cells):
             raise DeadCounterRead(node_cells[min(cells)])
-
-    def _reads(self, values: Iterable[Expr], node_cells: Mapping[int, str]) -> set[int]:
-        return {cell for value in values for cell in self._cells_in(value) if cell in node_cells}
 
     def _cells_in(self, root: Expr) -> frozenset[int]:
         cache = self._support

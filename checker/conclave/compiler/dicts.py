@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from conclave.compiler import parts
@@ -12,12 +13,11 @@ from conclave.compiler.comparison import equal, matches_of, to_map_key
 from conclave.compiler.conversion import SORT_REMEDY, ConversionError, convert, singleton
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.hashing import AS_KEY, require_consistent_hash, require_hashable
 from conclave.compiler.iteration import Visitor, WantsMore, reject_map, to_list, visit
 from conclave.compiler.lists import constant_key
 from conclave.compiler.sequences import select_entries, sliced
 from conclave.compiler.sorting import sort_elements
-from conclave.compiler.special_methods import SEQUENCE, as_builtin
+from conclave.compiler.special_methods import AS_KEY, SEQUENCE, as_builtin, require_consistent_hash, require_hashable
 from conclave.compiler.symbolic_values import (
     DICT,
     NONE,
@@ -115,15 +115,14 @@ def with_pairs(evaluator: Evaluator, source: Any, node: Node, table: Aggregate =
     keys = []
     for pair, present in pairs.entries(evaluator.terms):
         key_value = evaluator.rvalue(as_builtin(evaluator, pair, ["__iter__"], node), node)
-        if (
-            not (type(key_value) is Aggregate and is_sequence(key_value) and len(key_value.items) == 2)
-            or key_value.presence
-        ):
-            raise evaluator.refuse(f"a dict of {describe(key_value)}", "give it pairs: (key, value)", node)
-        table = with_entry(evaluator, table, *key_value.items, present, node)
-        keys.append(key_value.items[0])
+        is_pair = type(key_value) is Aggregate and is_sequence(key_value) and len(key_value.items) == 2
+        if not is_pair or key_value.presence:
+            raise node.refuse(f"a dict of {describe(key_value)}", "give it pairs: (key, value)")
+        key, value = key_value.items
+        table = with_entry(evaluator, table, key, value, present, node)
+        keys.append(key)
     if not pairs.is_ordered and any(equal(evaluator, a, b, node).high for k, a in enumerate(keys) for b in keys[:k]):
-        raise evaluator.refuse(f"in {node.text}, the order of a set decides which value a key gets", SORT_REMEDY, node)
+        raise node.refuse(f"in {node.text}, the order of a set decides which value a key gets", SORT_REMEDY)
     return table if pairs.is_ordered else replace(table, is_ordered=False)
 
 
@@ -131,7 +130,7 @@ def require_mapping(evaluator: Evaluator, source: Any, node: Node) -> Any:
     """Reject ``**source`` if Python would."""
     content = evaluator.peek(_as_dict(evaluator, source, node))
     if not is_dict(content) and not has_type(content, (types.MapType, types.OptionalType)):
-        raise evaluator.would_raise(f"** before {describe(content)}", "make a dict of it: dict(...)", node)
+        raise node.would_raise(f"** before {describe(content)}", "make a dict of it: dict(...)")
     return NONE
 
 
@@ -139,7 +138,7 @@ def make_counter(evaluator: Evaluator, collection: Any, node: Builtin) -> Aggreg
     terms, table = evaluator.terms, replace(DICT, cls=Counter)
     if is_dict(evaluator.peek(_as_dict(evaluator, collection, node))):
         return with_pairs(evaluator, collection, node, table)
-    reject_map(evaluator, collection, node.arguments[0])
+    reject_map(collection, node.arguments[0])
     elements = to_list(evaluator, collection, node)
     for item, present in elements.entries(terms):
         count = terms.add(evaluator.number(look_up(evaluator, table, item, node), node), terms.int(1))
@@ -162,7 +161,7 @@ def map_entry(evaluator: Evaluator, base: Any, key: Any, node: Node) -> Any:
     try:
         converted = convert(evaluator.terms, evaluator.rvalue(key, node), domain, require)
     except ConversionError as problem:
-        raise evaluator.refuse(str(problem), f"keys of this map are of {domain}", node) from None
+        raise node.refuse(str(problem), f"keys of this map are of {domain}") from None
     return parts.entry(evaluator, base, scalar_index(evaluator.terms, domain, converted.leaf), node)
 
 
@@ -235,7 +234,6 @@ def pop(evaluator: Evaluator, receiver: Any, node: Node, key: Any, default: Any 
     matches = _key_matches(evaluator, table, key, node)
     if default is None:
         evaluator.check(terms.or_(*matches), "the dict has no such key", node)
-
     evaluator.write(box, table.with_entries(select_entries(terms, table.entries(terms), matches, False)), node)
     return _select_value(evaluator, table, matches, NOTHING if default is None else default)
 
@@ -244,24 +242,19 @@ def _update(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> A
     target = evaluator.lvalue(receiver, node)
     if isinstance(target, Box):
         if evaluator.peek(target).cls is Counter:
-            raise evaluator.refuse("update on a Counter", "count in a loop: counts[key] += 1", node)
+            raise node.refuse("update on a Counter", "count in a loop: counts[key] += 1")
         if type(other) is Aggregate and len(other.items) == 1 and other.presence is None:
             key, value = with_pairs(evaluator, other, node).items[0].items
             assign(evaluator, target, key, value, node)  # keeps the entries in place for a loop over the dict
         else:
             evaluator.write(target, with_pairs(evaluator, other, node, evaluator.rvalue(target, node)), node)
         return NONE
+
+    def store(key: Any, value: Any) -> None:
+        evaluator.write(map_entry(evaluator, target, key, node), value, node, in_place=False)
+
     for pair, present in with_pairs(evaluator, other, node).entries(evaluator.terms):
-        key, value = pair.items
-        evaluator.eval_under(
-            present,
-            lambda: evaluator.write(map_entry(evaluator, target, key, node), value, node, in_place=False),  # noqa: B023
-        )
-    return NONE
-
-
-def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
-    evaluator.write(evaluator.lvalue(receiver, node), evaluator.peek(receiver).with_entries([]), node)
+        evaluator.eval_under(present, partial(store, *pair.items))
     return NONE
 
 
@@ -283,5 +276,5 @@ MAP_METHODS: dict[str, Callable[..., Any]] = {
     "update": _update,
 }
 
-METHODS: dict[str, Callable[..., Any]] = MAP_METHODS | {"setdefault": _setdefault, "pop": pop, "clear": _clear}
+METHODS: dict[str, Callable[..., Any]] = MAP_METHODS | {"setdefault": _setdefault, "pop": pop, "clear": Evaluator.clear}
 COUNTER_METHODS: dict[str, Callable[..., Any]] = METHODS | {"most_common": _most_common}

@@ -2,7 +2,6 @@
 
 from typing import Any
 
-from conclave.base.errors import ModelMistake
 from conclave.compiler import parts
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
@@ -35,8 +34,8 @@ def _party_is_up(evaluator: Evaluator, party_type: types.IntType, party: Expr) -
     place = evaluator.context.cells.places.get("party_is_up")
     if place is None:
         return evaluator.terms.true
-    up = evaluator.context.load(parts.element(evaluator, place, scalar_index(evaluator.terms, party_type, party)))  # type: ignore[arg-type]
-    return up.leaf
+    flag: Any = parts.element(evaluator, place, scalar_index(evaluator.terms, party_type, party))
+    return evaluator.context.load(flag).leaf
 
 
 def never_returns(evaluator: Evaluator, process: Value) -> Expr:
@@ -63,15 +62,10 @@ def _call_hook(evaluator: Evaluator, name: str, args: list[Value], node: Node | 
     position = None if node is None else node.position
     effects = evaluator.context.effects
     result = evaluator.call(function, [SelfReference(), *args], {}, position)
-    place = lower(function).position
     if evaluator.context.effects != effects:
-        raise ModelMistake(
-            f"{name} may change the state or disable the step",
-            "the environment calls it: compute without assigning",
-            place,
-        )
+        problem = f"{name} may change the state or disable the step"
+        raise lower(function).refuse(problem, "the environment calls it: compute without assigning")
     if not isinstance(result, Value) or not isinstance(result.type, types.BoolType):
-        raise ModelMistake(
-            f"{name} does not always return a truth value", "return a comparison, any(...) or all(...)", place
-        )
+        problem = f"{name} does not always return a truth value"
+        raise lower(function).refuse(problem, "return a comparison, any(...) or all(...)")
     return result.leaf

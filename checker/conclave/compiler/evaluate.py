@@ -42,16 +42,16 @@ def _outer(evaluator: Evaluator, node: core.Outer, frame: Frame) -> Any:
     try:
         return evaluator.from_python(frame.function.outer(node.name), node)
     except KeyError:
-        raise evaluator.refuse(f"{node.name} is not defined here", "define it at the top of the file", node) from None
+        raise node.refuse(f"{node.name} is not defined here", "define it at the top of the file") from None
 
 
 def _super(evaluator: Evaluator, node: core.Super, frame: Frame) -> SelfReference:
     if not isinstance(evaluator.evaluate(node.of, frame), SelfReference):
-        raise evaluator.refuse("super() outside of a method of the model", "call the method by its name", node)
+        raise node.refuse("super() outside of a method of the model", "call the method by its name")
     if node.after not in type(evaluator.model).__mro__:
         name = node.after.__name__
         problem = f"super() in a method of {name}, which is no base of {type(evaluator.model).__name__}"
-        raise evaluator.refuse(problem, f"inherit from {name}, or write the method anew", node)
+        raise node.refuse(problem, f"inherit from {name}, or write the method anew")
     return SelfReference(node.after)
 
 
@@ -84,9 +84,9 @@ def _collection_literal(evaluator: Evaluator, node: core.CollectionLiteral, fram
             source = evaluator.eval_object(item.value if isinstance(item, core.Spread) else item, frame)
             if isinstance(item, core.Spread):
                 evaluator.map_cases(source, partial(dicts.require_mapping, evaluator, node=item), item)
-            table = dicts.with_pairs(
-                evaluator, source if isinstance(item, core.Spread) else Aggregate((source,)), item, table
-            )
+            else:
+                source = Aggregate((source,))
+            table = dicts.with_pairs(evaluator, source, item, table)
         return evaluator.box(table)
     literal = _items(evaluator, node.items, node.kind, frame)
     if node.kind == "set":
@@ -197,7 +197,7 @@ def _call(evaluator: Evaluator, node: core.Call, frame: Frame) -> Any:
         arguments: Sequence[Any] = [evaluator.eval_pure(arg, "an argument that", frame) for arg in node.arguments]
     elif core.Spread in map(type, node.arguments):
         unpacked = _items(evaluator, node.arguments, "tuple", frame)
-        arguments = fixed_arguments(evaluator, unpacked, node)
+        arguments = fixed_arguments(unpacked, node)
     else:
         arguments = [evaluator.eval_object(arg, frame) for arg in node.arguments]
     keywords = {name: evaluator.eval_object(value, frame) for name, value in node.keywords} if node.keywords else {}
@@ -209,7 +209,7 @@ def _builtin(evaluator: Evaluator, node: core.Builtin, frame: Frame) -> Any:
 
 
 def _spread(evaluator: Evaluator, node: core.Spread, frame: Frame) -> Any:
-    raise evaluator.refuse(f"{node.text} in this place", "write the elements one by one", node)
+    raise node.refuse(f"{node.text} in this place", "write the elements one by one")
 
 
 def _refused(evaluator: Evaluator, node: core.Refused, frame: Frame) -> Any:
@@ -229,7 +229,7 @@ EXPRESSIONS: dict[type[core.Expression], Callable[[Evaluator, Any, Frame], Any]]
     core.Spread: _spread,
     core.CollectionLiteral: _collection_literal,
     core.Unary: lambda evaluator, node, frame: operators.unary(
-        evaluator, node.operator, evaluator.value(node.operand, frame), node
+        evaluator, node.operator, evaluator.rvalue(evaluator.evaluate(node.operand, frame), node.operand), node
     ),
     core.Binary: _binary,
     core.Compare: _compare,

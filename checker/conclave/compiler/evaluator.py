@@ -30,12 +30,15 @@ from conclave.compiler.conversion import (
 from conclave.compiler.expr import Expr
 from conclave.compiler.loop_limits import NestedLoops
 from conclave.compiler.symbolic_values import (
+    NONE,
     NOTHING,
+    SET,
     Aggregate,
     Alias,
     Box,
     Cases,
     Frame,
+    LocalSetType,
     Method,
     Opaque,
     Place,
@@ -44,6 +47,7 @@ from conclave.compiler.symbolic_values import (
     Value,
     as_rule_value,
     describe,
+    first_value,
     from_plain,
     has_type,
     integer,
@@ -53,7 +57,7 @@ from conclave.compiler.symbolic_values import (
     unwrap,
     without_optional,
 )
-from conclave.frontend.core import Expression, Node, Target
+from conclave.frontend.core import Expression, Node, Target, WouldRaise
 from conclave.language import types
 from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType
 from conclave.language.domains import Domain
@@ -62,10 +66,6 @@ from conclave.language.params import Parameter
 from conclave.language.warnings import ModelWarning, warn
 
 _SIMPLE_TYPES = frozenset({types.IntType, types.BoolType, types.EnumType})
-
-
-class WouldRaise(ModelMistake):
-    """Python would raise an exception here. If it does so for only some cases of a value, those are model errors."""
 
 
 class Evaluator(ABC):
@@ -112,14 +112,7 @@ class Evaluator(ABC):
     def custom_truth(self, obj: Any, node: Node) -> Any:
         """Return the truth value of an object whose class defines one, else None."""
 
-    # Messages.
-
-    def refuse(self, problem: str, remedy: str, node: Node) -> ModelMistake:
-        return ModelMistake(problem, remedy, node.position)
-
-    def would_raise(self, problem: str, remedy: str, node: Node) -> ModelMistake:
-        """Return a mistake for an operation on which Python also raises an exception."""
-        return WouldRaise(problem, remedy, node.position)
+    # Warnings and checks.
 
     def warn(self, kind: str, problem: str, remedy: str, node: Node) -> None:
         warn(self.model, ModelWarning(kind, problem, remedy, node.position))
@@ -181,9 +174,6 @@ class Evaluator(ABC):
     def eval_object(self, node: Expression, frame: Frame) -> Any:
         return self.to_object(self.evaluate(node, frame), node)
 
-    def value(self, node: Expression, frame: Frame) -> Any:
-        return self.rvalue(self.evaluate(node, frame), node)
-
     def condition(self, node: Expression, frame: Frame) -> Expr:
         """Evaluate a condition, and log it for branch coverage."""
         result: Value = self.evaluate(node, frame)
@@ -196,14 +186,14 @@ class Evaluator(ABC):
         value = self.eval_object(node, frame)
         if self.context.effects != effects:
             problem = f"{role} may change the state or disable the step"
-            raise self.refuse(problem, "compute it on a line of its own before", node)
+            raise node.refuse(problem, "compute it on a line of its own before")
         return value
 
     def from_python(self, value: Any, node: Node) -> Any:
         """Return the symbolic value of a Python object, such as a global constant."""
         if isinstance(value, (Parameter, Domain)):
             problem = f"{node.text} is a declaration, not its value in this model"
-            raise self.refuse(problem, _self_remedy(type(self.model), value, node.text), node)
+            raise node.refuse(problem, _self_remedy(type(self.model), value, node.text))
         return from_plain(self.terms, value, node.text)
 
     def box(self, content: Any) -> Box:
@@ -271,7 +261,7 @@ class Evaluator(ABC):
         """Convert a value to a type, with a check if the conversion may fail."""
 
         def require(holds: Expr, problem: str) -> None:
-            if isinstance(problem, SpreadExceeded):
+            if isinstance(problem, SpreadExceeded) and holds is not self.terms.true:
                 self.context.bound(holds, problem)
                 self.context.truncated.add(problem.truncated)
             else:
@@ -283,7 +273,7 @@ class Evaluator(ABC):
             return convert(self.terms, self.snapshot(value, node), value_type, require)
         except ConversionError as problem:
             remedy = SORT_REMEDY if str(problem) == NO_ORDER else self.type_remedy(value_type)
-            raise self.refuse(str(problem), remedy, node) from None
+            raise node.refuse(str(problem), remedy) from None
 
     def to_stored(self, obj: Any, value_type: types.Type, node: Node) -> Value:
         """Convert an object for storing it in the state. See ``Context.defer_range_checks``."""
@@ -309,7 +299,7 @@ class Evaluator(ABC):
     def _as_number(self, value: Any, value_type: types.Type, node: Node) -> Value:
         value = value.base or value if isinstance(value, Opaque) else value
         if not isinstance(value, Value) or isinstance(value.type, types.BoolType):
-            raise self.would_raise(f"{describe(value)} is no value of {value_type}", self.type_remedy(value_type), node)
+            raise node.would_raise(f"{describe(value)} is no value of {value_type}", self.type_remedy(value_type))
         return integer(self.number(value, node))
 
     def type_remedy(self, wanted: types.Type) -> str:
@@ -323,13 +313,10 @@ class Evaluator(ABC):
             names = [name for name in dir(type(self.model)) if self._declares(name, inner)]
             fields = ", ".join(f"{field}=..." for field in inner.names)
             return f"make one: self.{names[0] if names else '...'}({fields})"
+        needed = f"a value of {wanted} is needed here"
         if isinstance(inner, types.IntType):
-            return (
-                f"a value of {wanted} is needed here; // divides whole numbers, and int(...) makes one of a truth value"
-            )
-        if isinstance(inner, types.SetType):
-            return f"a value of {wanted} is needed here; the empty one is set()"
-        return f"a value of {wanted} is needed here"
+            return f"{needed}; // divides whole numbers, and int(...) makes one of a truth value"
+        return f"{needed}; the empty one is set()" if isinstance(inner, types.SetType) else needed
 
     def _declares(self, name: str, value_type: types.Type) -> bool:
         value = inspect.getattr_static(type(self.model), name, None)
@@ -341,7 +328,8 @@ class Evaluator(ABC):
         conditions: list[Expr] = []
 
         def require(holds: Expr, problem: str) -> None:
-            conditions.extend([] if isinstance(problem, SpreadExceeded) else [holds])
+            if holds is not self.terms.true and not isinstance(problem, SpreadExceeded):
+                conditions.append(holds)
 
         try:
             converted = convert(self.terms, self.snapshot(value, node), value_type, require)
@@ -352,7 +340,7 @@ class Evaluator(ABC):
     def not_none(self, base: Any, problem: str, node: Node) -> Any:
         """Unwrap an optional value or place, with a model error for None. Other objects are returned unchanged."""
         if is_none(base):
-            raise self.would_raise(problem, "ask for None before: if ... is not None", node)
+            raise node.would_raise(problem, "ask for None before: if ... is not None")
         if not has_type(base, types.OptionalType) or is_instance_type(base.type):
             return base
         inner: Any
@@ -390,15 +378,15 @@ class Evaluator(ABC):
             value = value.base
         remedy = "compute with numbers only"
         if isinstance(value, Value):
-            value_type = value.type.element_type if isinstance(value.type, types.OptionalType) else value.type
+            value_type = without_optional(value.type)
             if isinstance(value_type, (types.IntType, types.BoolType)) or is_int_enum(value_type):
                 if value_type is not value.type:
                     value = self.not_none(value, "None where a number is needed", node)
                 return member_number(self.terms, value) if is_int_enum(value.type) else self.terms.number(value.leaf)
             if isinstance(value_type, types.CounterType):
                 remedy = f"it is known by its distance from others only: compare two of {value.type}"
-        refuse = self.would_raise if is_none(value) else self.refuse
-        raise refuse(f"{describe(value)} where a number is needed", remedy, node)
+        refuse = node.would_raise if is_none(value) else node.refuse
+        raise refuse(f"{describe(value)} where a number is needed", remedy)
 
     def truth(self, obj: Any, node: Node) -> Expr:
         """Return the truth value of an object, with Python's semantics."""
@@ -422,7 +410,7 @@ class Evaluator(ABC):
         remedy = f"call it: {node.text}(...)" if isinstance(value, Method) else "write a condition"
         if isinstance(value, Stream):
             remedy = f"did you forget all(...) or any(...)? To test for elements, write len(list({node.text})) > 0"
-        raise self.refuse(f"{describe(value)} used as a truth value", remedy, node)
+        raise node.refuse(f"{describe(value)} used as a truth value", remedy)
 
     def _truth_of_value(self, value: Value, node: Node) -> Expr:
         terms, value_type = self.terms, value.type
@@ -443,12 +431,9 @@ class Evaluator(ABC):
                 return terms.and_(present or terms.true, terms.pick(inner.leaf, truths))
         elif present is not None:
             return terms.and_(present, self._truth_of_value(inner, node))
-        remedy = (
-            "compare it with a member"
-            if isinstance(value_type, types.EnumType)
-            else "compare it: with None, or with a value"
-        )
-        raise self.refuse(f"{describe(value)} used as a truth value", remedy, node)
+        is_enum = isinstance(value_type, types.EnumType)
+        remedy = "compare it with a member" if is_enum else "compare it: with None, or with a value"
+        raise node.refuse(f"{describe(value)} used as a truth value", remedy)
 
     # Writing.
 
@@ -462,15 +447,12 @@ class Evaluator(ABC):
             remedy = "change a copy, and assign that: new = copy.deepcopy(old)"
             if isinstance(obj, Aggregate) and obj.kind in ("tuple", "record"):
                 remedy = "make a new one" + (": dataclasses.replace(old, field=...)" if obj.kind == "record" else "")
-            raise self.refuse(f"{node.text} changes {describe(obj)} that cannot change", remedy, node)
+            raise node.refuse(f"{node.text} changes {describe(obj)} that cannot change", remedy)
         if obj.constant is not None:
-            remedy = (
-                f"declare a variable: {obj.constant.removeprefix('self.').lower()} = Map(...), Set(...) or Fifo(...)"
-            )
-            raise self.refuse(f"{obj.constant} is a constant, which no rule changes", remedy, node)
+            raise constant_changed(obj.constant, node)
         if obj in self.context.stored:
             problem = f"{node.text} changes {describe(obj)} that a variable has been given a copy of"
-            raise self.refuse(problem, "assign it to the variable after the last change, or assign a .copy()", node)
+            raise node.refuse(problem, "assign it to the variable after the last change, or assign a .copy()")
         return obj
 
     def _record(self, change: Change, node: Node) -> None:
@@ -497,6 +479,15 @@ class Evaluator(ABC):
         else:
             value_type, leaves = context.load_box(target)
             context.store_box(target, Value(value_type, (*leaves[:k], change(leaves[k]), *leaves[k + 1 :])))
+
+    def clear(self, collection: Any, node: Node) -> Static:
+        """The method ``clear`` of every collection."""
+        target, content = self.lvalue(collection, node), self.peek(collection)
+        if isinstance(content, Aggregate):
+            self.write(target, content.with_entries([]), node)
+        else:
+            self.write(target, SET if has_type(content, LocalSetType) else first_value(self.terms, content.type), node)
+        return NONE
 
     def store_item(self, box: Box, content: Any, part: Any) -> None:
         """Store a list or dict that differs only at the index or key ``part``. See ``Context.load_box``."""
@@ -537,6 +528,11 @@ class Evaluator(ABC):
     def peek(self, obj: Any) -> Any:
         """Return the content of a box without recording a read, for type tests. Other objects are unchanged."""
         return self.context.heap.get(obj, obj.first) if type(obj) is Box else obj
+
+
+def constant_changed(name: str, node: Node) -> ModelMistake:
+    remedy = f"declare a variable: {name.removeprefix('self.').lower()} = Map(...), Set(...) or Fifo(...)"
+    return node.refuse(f"{name} is a constant, which no rule changes", remedy)
 
 
 def _self_remedy(cls: type, declaration: Parameter | Domain[Any], written: str) -> str:

@@ -73,11 +73,8 @@ def execute_function(
     evaluator.call_stack.append(frame)
     try:
         writes = evaluator.context.writes
-        if len(evaluator.call_stack) > 1:
+        with nullcontext() if len(evaluator.call_stack) > 1 else deep_stack():
             result = Executor(evaluator, frame).result()
-        else:
-            with deep_stack():
-                result = Executor(evaluator, frame).result()
         if evaluator.mistakes is not None and function.refusals:
             return NOTHING  # the result is unknown, and must not cause further mistakes
         if not has_type(result, BoolType) and is_predicate(evaluator, callee):
@@ -132,9 +129,7 @@ class Executor:
                     return
             except (TooLarge, ModelMistake, Disabled) as problem:
                 if isinstance(problem, TooLarge):
-                    problem = evaluator.refuse(
-                        "a number here may pass 2^62", "bound it: give variables smaller ranges", statement
-                    )
+                    problem = statement.refuse("a number here may pass 2^62", "bound it: give variables smaller ranges")
                 if evaluator.mistakes is None:
                     raise problem from None
                 context.path, context.base, context.enabled = path, base, self.terms.true
@@ -194,14 +189,8 @@ class Executor:
         self.context.branch(condition, lambda: side(then), lambda: side(otherwise))
         frame.names = merge_names(self.evaluator, condition, *live) if len(live) == 2 else live[0] if live else before
 
-    def _evaluate(self, node: core.Evaluate) -> None:
-        self.evaluator.evaluate(node.value, self.frame)
-
     def _assign(self, node: core.Assign) -> None:
         self.evaluator.assign(node.target, self.evaluator.eval_object(node.value, self.frame), node, self.frame)
-
-    def _update(self, node: core.Update) -> None:
-        assignments.update(self.evaluator, node, self.frame)
 
     def _delete(self, node: core.Delete) -> None:
         evaluator, frame, target = self.evaluator, self.frame, node.target
@@ -229,12 +218,6 @@ class Executor:
     def _fail(self, node: core.Fail) -> None:
         self.context.check(self.terms.false, node.problem, node.position)
         self._end_path()
-
-    def _break(self, node: core.Break) -> None:
-        self._jump(self.loops[-1].broken)
-
-    def _continue(self, node: core.Continue) -> None:
-        self._jump(self.loops[-1].continued)
 
     def _jump(self, jumps: Jumps) -> None:
         """End the current path, to be resumed by ``_rejoin``."""
@@ -295,7 +278,7 @@ class Executor:
                 evaluator, collection, node.over, iterate, lambda: terms.bool(context.path is not terms.false)
             )
             if order_check is None:
-                require_order(evaluator, in_order, node.over)
+                require_order(in_order, node.over)
             else:
                 order_check.finish()
 
@@ -339,13 +322,13 @@ class Executor:
 
 _STATEMENTS: dict[type[core.Statement], Callable[[Executor, Any], None]] = {
     core.Assign: Executor._assign,
-    core.Update: Executor._update,
+    core.Update: lambda self, node: assignments.update(self.evaluator, node, self.frame),
     core.Delete: Executor._delete,
-    core.Evaluate: Executor._evaluate,
+    core.Evaluate: lambda self, node: self.evaluator.evaluate(node.value, self.frame),
     core.For: Executor._for,
     core.While: Executor._while,
-    core.Break: Executor._break,
-    core.Continue: Executor._continue,
+    core.Break: lambda self, node: self._jump(self.loops[-1].broken),
+    core.Continue: lambda self, node: self._jump(self.loops[-1].continued),
     core.Return: Executor._return,
     core.Assert: Executor._assert,
     core.Fail: Executor._fail,

@@ -62,10 +62,6 @@ def format_values(evaluator: Evaluator, apply: Callable[..., str], values: Seque
     return Text()
 
 
-def percent_format(evaluator: Evaluator, template: Any, value: Any, node: Node) -> Text:
-    return format_values(evaluator, lambda a, b: a % b, [template, value], node)
-
-
 def _rows(evaluator: Evaluator, values: Sequence[Any]) -> Rows:
     columns = [_stand_ins(evaluator, value) for value in values]
     if math.prod(map(len, columns)) > MAX_ROWS:

@@ -65,7 +65,7 @@ def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
 
 def _require_rule(evaluator: Evaluator, node: Builtin) -> None:
     if not evaluator.context.writable:
-        raise evaluator.refuse(f"{node.name} in a property", "properties return a truth value: use if, and, or", node)
+        raise node.refuse(f"{node.name} in a property", "properties return a truth value: use if, and, or")
 
 
 def _len(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
@@ -94,7 +94,7 @@ def _len(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
     remedy = (
         "count its elements: sum(1 for ...)" if isinstance(value, Stream) else "use len with a collection or a domain"
     )
-    raise evaluator.would_raise(f"len of {describe(value)}", remedy, node)
+    raise node.would_raise(f"len of {describe(value)}", remedy)
 
 
 def _abs(evaluator: Evaluator, node: Builtin, value: Any) -> Any:
@@ -129,9 +129,7 @@ def _is_sequence(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
 def _match_argument(evaluator: Evaluator, node: Builtin, obj: Any, cls: Static, index: Value) -> Any:
     names = getattr(cls.value, "__match_args__", ())
     if index.leaf.data >= len(names):
-        raise evaluator.refuse(
-            f"a pattern with more fields than {describe(cls)} has", "name the fields: Class(field=...)", node
-        )
+        raise node.refuse(f"a pattern with more fields than {describe(cls)} has", "name the fields: Class(field=...)")
     return attribute(evaluator, obj, names[index.leaf.data], node)
 
 
@@ -145,7 +143,7 @@ def _fold(evaluator: Evaluator, node: Builtin, function: Any, collection: Any, i
         total = evaluator.choose(present, evaluator.choose(has_total, combined, item), total)
         has_total = terms.or_(has_total, present)
 
-    require_order(evaluator, visit(evaluator, collection, node, take), node)
+    require_order(visit(evaluator, collection, node, take), node)
     evaluator.check(has_total, "reduce of nothing", node)
     return total
 

@@ -88,14 +88,16 @@ def visit(
     if isinstance(collection, Stream):
         if not collection.is_view and any(not context.are_disjoint(context.path, path) for path in collection.used):
             problem = f"{node.text} uses an iterator that has been used before"
-            raise evaluator.refuse(problem, "make a list of it where it is created: list(...)", node)
+            raise node.refuse(problem, "make a list of it where it is created: list(...)")
         collection.used.append(context.path)
         return collection.produce(on_item, wants_more, is_all)
     if is_iterator(collection):
-        have_order = [
-            _visit_case(evaluator, case, guard, node, on_item, wants_more) for case, guard in collection.cases
-        ]
-        return all(have_order)
+
+        def visit_case(case: Any, guard: Expr) -> bool:
+            return visit(evaluator, case, node, lambda item, has: on_item(item, terms.and_(guard, has)), wants_more)
+
+        orders = [evaluator.eval_under(guard, partial(visit_case, case, guard)) for case, guard in collection.cases]
+        return False not in orders
     elements = to_list(evaluator, collection, node)
     since, entries = len(context.history), elements.entries(terms)
     evaluator.loop_limits.enter(len(entries))
@@ -106,9 +108,7 @@ def visit(
             if len(context.history) > since and has_item_writes(evaluator, collection, since, node):
                 current = to_list(evaluator, collection, node)
                 if len(current.items) != len(entries) and not is_dict(evaluator.peek(collection)):
-                    raise evaluator.refuse(
-                        f"{node.text} changes while a loop goes through it", f"write list({node.text})", node
-                    )
+                    raise node.refuse(f"{node.text} changes while a loop goes through it", f"write list({node.text})")
                 item = current.items[k]
             evaluator.loop_limits.count_iteration(node)
             on_item(item, present)
@@ -142,16 +142,6 @@ def _assigns_user_name(node: Node) -> bool:
     return any(name[0] != "%" for name in core.assigned(node))
 
 
-def _visit_case(
-    evaluator: Evaluator, collection: Any, guard: Expr, node: Node, on_item: Visitor, wants_more: WantsMore
-) -> bool:
-    def on_case_item(item: Any, is_present: Expr) -> None:
-        on_item(item, evaluator.terms.and_(guard, is_present))
-
-    has_order = evaluator.eval_under(guard, lambda: visit(evaluator, collection, node, on_case_item, wants_more))
-    return has_order is not False
-
-
 def size_check(evaluator: Evaluator, collection: Any, node: Node) -> Callable[[], None]:
     """Return a check that a set or dict keeps its size from an iterator's creation to its first element."""
     before = evaluator.peek(collection)
@@ -159,9 +149,7 @@ def size_check(evaluator: Evaluator, collection: Any, node: Node) -> Callable[[]
 
     def check() -> None:
         if any(evaluator.peek(box) is not content for box, content in contents if is_deque(content)):
-            raise evaluator.refuse(
-                "a deque changes while an iterator refers to it", "iterate over a copy: list(...)", node
-            )
+            raise node.refuse("a deque changes while an iterator refers to it", "iterate over a copy: list(...)")
         if evaluator.peek(collection) is not before and (is_dict(before) or is_set(before)):
             old, new = (to_list(evaluator, version, node).length(evaluator.terms) for version in (before, collection))
             evaluator.check(
@@ -186,7 +174,7 @@ def has_item_writes(evaluator: Evaluator, collection: Any, since: int, node: Nod
                 continue
             elif place is change.target and isinstance(place, Box):
                 problem = f"{node.text} grows or shrinks while a loop goes through it"
-                raise evaluator.refuse(problem, f"loop over a copy: list({node.text})", node)
+                raise node.refuse(problem, f"loop over a copy: list({node.text})")
             elif isinstance(place, Place) and isinstance(change.target, Place) and place.rows == change.target.rows:
                 problem = f"{node.text} changes while a loop goes through a copy of it; Python would see the change"
                 evaluator.warn("alias", problem, f"to loop over the old value, write {node.text}.copy()", node)
@@ -241,8 +229,8 @@ def to_list(evaluator: Evaluator, collection: Any, node: Node) -> Aggregate:
     if has_type(value, (types.SetType, types.BagType, types.FifoType)):
         objects = [(evaluator.to_object(item, node), present) for item, present in entries_of(evaluator, value)]
         return LIST.with_entries(objects, not isinstance(value.type, LocalSetType) or _is_singleton(evaluator, value))
-    refuse = evaluator.refuse if is_string(value) else evaluator.would_raise
-    raise refuse(f"a loop over {describe(value)}, which is no finite collection", _LOOP_REMEDY, node)
+    refuse = node.refuse if is_string(value) else node.would_raise
+    raise refuse(f"a loop over {describe(value)}, which is no finite collection", _LOOP_REMEDY)
 
 
 def _is_singleton(evaluator: Evaluator, mask: Value) -> bool:
@@ -293,10 +281,10 @@ def _static_elements(evaluator: Evaluator, container: Static, node: Node) -> Agg
     if members is not None:
         domain = types.EnumType(members)
     if not isinstance(domain, types.Type | range | str):
-        raise evaluator.refuse(f"a loop over {describe(container)}, which is no finite collection", _LOOP_REMEDY, node)
+        raise node.refuse(f"a loop over {describe(container)}, which is no finite collection", _LOOP_REMEDY)
     if isinstance(domain, types.Type) and counters_in(domain):
-        raise evaluator.refuse(f"a loop over all of {domain}, which is unbounded", "loop over nodes", node)
-    require_unrollable(evaluator, domain.size if isinstance(domain, types.Type) else len(domain), node)
+        raise node.refuse(f"a loop over all of {domain}, which is unbounded", "loop over nodes")
+    require_unrollable(domain.size if isinstance(domain, types.Type) else len(domain), node)
     if isinstance(domain, types.Type):
         cache = evaluator.context.cells.listings if type(domain) in (types.IntType, types.EnumType) else {}
         if (result := cache.get(domain)) is None:
@@ -306,18 +294,18 @@ def _static_elements(evaluator: Evaluator, container: Static, node: Node) -> Agg
     return Aggregate(tuple(from_plain(terms, k) for k in domain), "list")
 
 
-def require_unrollable(evaluator: Evaluator, iterations: int, node: Node) -> None:
+def require_unrollable(iterations: int, node: Node) -> None:
     if iterations > MAX_ITERATIONS:
-        raise evaluator.refuse(
-            f"a loop of {iterations} turns; at most {MAX_ITERATIONS} are possible", "use a smaller domain", node
+        raise node.refuse(
+            f"a loop of {iterations} turns; at most {MAX_ITERATIONS} are possible", "use a smaller domain"
         )
 
 
-def reject_map(evaluator: Evaluator, collection: Any, node: Node) -> None:
+def reject_map(collection: Any, node: Node) -> None:
     """Reject iteration over a map: the author may mean its values, but Python takes its keys."""
     if has_type(collection, types.MapType):
         problem = f"{node.text} is a map: its keys or its values may be meant"
-        raise evaluator.refuse(problem, f"write {node.text}.values() or {node.text}.keys()", node)
+        raise node.refuse(problem, f"write {node.text}.values() or {node.text}.keys()")
 
 
 def generator(evaluator: Evaluator, node: core.Generator, frame: Frame) -> Stream:
@@ -395,7 +383,7 @@ class _GeneratorUnroller:
             self.in_order = False
             if not has_order and not self._is_order_free(before, first_box):
                 problem = "what is computed here may go wrong or changes the state, and a set made here has no order"
-                raise evaluator.refuse(problem, SORT_REMEDY, clause.over)
+                raise clause.over.refuse(problem, SORT_REMEDY)
         return self.in_order
 
     def _is_order_free(self, before: tuple[Any, ...], first_box: int) -> bool:

@@ -51,9 +51,7 @@ def constant_int(evaluator: Evaluator, value: Any, role: str, node: Node) -> int
     """Return an integer that must not depend on the state. ``role`` names it in the message."""
     number = evaluator.number(value, node)
     if not number.is_const:
-        raise evaluator.refuse(
-            f"{role} that depends on the state", "use a constant or a parameter, and if for the cases", node
-        )
+        raise node.refuse(f"{role} that depends on the state", "use a constant or a parameter, and if for the cases")
     return int(number.data)
 
 
@@ -71,12 +69,12 @@ def _range(evaluator: Evaluator, node: Builtin, *bounds: Any) -> Any:
     terms, start, stop = evaluator.terms, evaluator.number(bounds[0], node), evaluator.number(bounds[1], node)
     step = constant_int(evaluator, bounds[2], "a step of a range", node)
     if step == 0:
-        raise evaluator.refuse("range with a step of 0", "use another step", node)
+        raise node.refuse("range with a step of 0", "use another step")
     if start.is_const and stop.is_const:
         return Static(range(start.data, stop.data, step))
     sign = 1 if step > 0 else -1
     numbers = range(start.low, stop.high) if step > 0 else range(start.high, stop.low, -1)
-    require_unrollable(evaluator, len(numbers), node)
+    require_unrollable(len(numbers), node)
     entries = []
     for k in map(terms.int, numbers):
         in_range = (terms.le(start, k), terms.lt(k, stop)) if step > 0 else (terms.le(k, start), terms.lt(stop, k))
@@ -89,7 +87,7 @@ def _range(evaluator: Evaluator, node: Builtin, *bounds: Any) -> Any:
 
 def _enumerate(evaluator: Evaluator, node: Builtin, collection: Any, start: Any) -> Stream:
     terms, first, over = evaluator.terms, evaluator.number(start, node), node.arguments[0]
-    reject_map(evaluator, collection, over)
+    reject_map(collection, over)
     check_size = size_check(evaluator, collection, node)
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
@@ -100,7 +98,7 @@ def _enumerate(evaluator: Evaluator, node: Builtin, collection: Any, start: Any)
             pair, index[0] = Aggregate((integer(index[0]), item)), terms.add(index[0], terms.number(present))
             on_item(pair, present)
 
-        require_order(evaluator, visit(evaluator, collection, over, numbered, wants_more), node)
+        require_order(visit(evaluator, collection, over, numbered, wants_more), node)
         return True
 
     return Stream(produce)
@@ -128,7 +126,7 @@ def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Ite
         outer_names += names_read
     changed = (change.target for change in context.history[since:])
     if effects() != before or any(isinstance(box, Box) and box.number < first_box for box in changed):
-        raise evaluator.refuse(f"a generator in {node.text} may go wrong or change the state", remedy, node)
+        raise node.refuse(f"a generator in {node.text} may go wrong or change the state", remedy)
     if not any(map(is_iterator, sources)):  # a view of a map reads a copy
         produced = {location: uses for location, uses in produced.items() if isinstance(location, tuple)}
     names = [(frame, name, frame.names.get(name)) for frame, name in names_read if not frame.is_generator]
@@ -136,9 +134,9 @@ def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Ite
         consumed = stack.enter_context(recording(context)) if produced else {}
         yield elements
     if interferes(consumed, produced) or any(frame.names.get(name) is not value for frame, name, value in names):
-        raise evaluator.refuse(f"an iterator in {node.text} reads something that changes meanwhile", remedy, node)
+        raise node.refuse(f"an iterator in {node.text} reads something that changes meanwhile", remedy)
     if any(has_item_writes(evaluator, source, since, node) for source in sources):
-        raise evaluator.refuse(f"a list changes while {node.text} goes through it", f"write list({node.text})", node)
+        raise node.refuse(f"a list changes while {node.text} goes through it", f"write list({node.text})")
 
 
 def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: Any) -> Stream:
@@ -148,9 +146,9 @@ def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: An
     is_fixed = collections.presence is None and collections.is_ordered
     if not is_fixed and all(is_sequence(case) or is_none(case) for case in cases):
         return _transpose(evaluator, collections, is_strict, node)
-    sources = fixed_arguments(evaluator, collections, node)
+    sources = fixed_arguments(collections, node)
     for source in sources:
-        reject_map(evaluator, source, node)
+        reject_map(source, node)
     streams = [k for k, source in enumerate(sources) if isinstance(source, Stream) or is_iterator(source)]
     lazy = next((k for k in streams if is_iterator(sources[k])), streams[0] if streams else None)
     size_checks = [size_check(evaluator, source, node) for source in sources]
@@ -191,7 +189,7 @@ def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: An
             if has_row is not terms.false:
                 on_item(Aggregate((*row[:position], item, *row[position:])), has_row)
 
-        require_order(evaluator, visit(evaluator, sources[position], node, take, is_advanced), node)
+        require_order(visit(evaluator, sources[position], node, take, is_advanced), node)
         return count
 
     return Stream(produce)
@@ -208,7 +206,6 @@ def _transpose(evaluator: Evaluator, rows: Aggregate, is_strict: Expr, node: Nod
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         since, columns, fits, uneven = len(evaluator.context.history), [], terms.true, terms.false
-
         table = [[] if row is NOTHING else dense(evaluator, row, node) for row in read_rows()]
         for column in itertools.zip_longest(*table, fillvalue=(NOTHING, terms.false)):
             pairs = [(present, has_item) for present, (_, has_item) in zip(presence, column, strict=True)]
@@ -218,9 +215,7 @@ def _transpose(evaluator: Evaluator, rows: Aggregate, is_strict: Expr, node: Nod
             columns.append((replace(rows, items=tuple(item for item, _ in column)), fits))
         visit(evaluator, LIST.with_entries(columns), node, on_item, wants_more)
         if any(has_item_writes(evaluator, row, since, node) for row in rows.items):
-            raise evaluator.refuse(
-                f"a list changes while {node.text} goes through it", f"write list({node.text})", node
-            )
+            raise node.refuse(f"a list changes while {node.text} goes through it", f"write list({node.text})")
         fails = terms.and_(is_strict, uneven, terms.true if wants_more is None else wants_more())
         evaluator.check(terms.not_(fails), "zip of collections of different lengths", node)
         return True
@@ -228,13 +223,11 @@ def _transpose(evaluator: Evaluator, rows: Aggregate, is_strict: Expr, node: Nod
     return Stream(produce)
 
 
-def fixed_arguments(evaluator: Evaluator, arguments: Aggregate, node: Node) -> Sequence[Any]:
+def fixed_arguments(arguments: Aggregate, node: Node) -> Sequence[Any]:
     """Return the items of an argument list, whose length must not depend on the state."""
     if arguments.presence is not None:
-        raise evaluator.refuse(
-            f"in {node.text}, the number of arguments depends on the state", "pass the list itself", node
-        )
-    require_order(evaluator, arguments.is_ordered, node)
+        raise node.refuse(f"in {node.text}, the number of arguments depends on the state", "pass the list itself")
+    require_order(arguments.is_ordered, node)
     return arguments.items
 
 
@@ -246,18 +239,15 @@ def _reversed(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
     collection = as_builtin(evaluator, collection, [*SEQUENCE, "__reversed__"], node)
     value = evaluator.operand(collection, node)
     if is_set(value) or is_iterator(collection):
-        raise evaluator.refuse(
-            f"{node.arguments[0].text} cannot be reversed",
-            "write sorted(..., reverse=True), or make a list of it",
-            node,
+        raise node.refuse(
+            f"{node.arguments[0].text} cannot be reversed", "write sorted(..., reverse=True), or make a list of it"
         )
-
     created = len(evaluator.context.history)
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         has_item_writes(evaluator, collection, created, node)  # rejects a list whose length has changed
         with _prefetched(evaluator, [collection], node) as (elements,):
-            require_order(evaluator, elements.is_ordered, node)
+            require_order(elements.is_ordered, node)
             backward = LIST.with_entries(elements.entries(evaluator.terms)[::-1])
             return visit(evaluator, backward, node, on_item, wants_more)
 
@@ -266,7 +256,7 @@ def _reversed(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
 
 def _pairwise(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
     terms = evaluator.terms
-    reject_map(evaluator, collection, node)
+    reject_map(collection, node)
     check_size = size_check(evaluator, collection, node)
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
@@ -280,37 +270,31 @@ def _pairwise(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
             if has_pair is not terms.false:
                 on_item(pair, has_pair)
 
-        require_order(evaluator, visit(evaluator, collection, node, take, wants_more), node)
+        require_order(visit(evaluator, collection, node, take, wants_more), node)
         return True
 
     return Stream(produce)
 
 
 def _product(evaluator: Evaluator, node: Builtin, collections: Aggregate, repeat: Any) -> Stream:
-    columns = [to_list(evaluator, column, node) for column in fixed_arguments(evaluator, collections, node)]
+    columns = [to_list(evaluator, column, node) for column in fixed_arguments(collections, node)]
     columns *= constant_int(evaluator, repeat, "a number of repetitions", node)
-    require_unrollable(evaluator, math.prod(len(column.items) for column in columns), node)
+    require_unrollable(math.prod(len(column.items) for column in columns), node)
     rows = _rows(evaluator, itertools.product(*(column.entries(evaluator.terms) for column in columns)))
     return _stream_of(evaluator, LIST.with_entries(rows, all(column.is_ordered for column in columns)), node)
 
 
-def _combinations(evaluator: Evaluator, node: Builtin, collection: Any, length: Any) -> Stream:
-    elements, count = to_list(evaluator, collection, node), constant_int(evaluator, length, "a length", node)
-    require_unrollable(evaluator, math.comb(len(elements.items), max(count, 0)), node)
-    evaluator.check(evaluator.terms.bool(count >= 0), "a negative length", node)
-    rows = _rows(evaluator, itertools.combinations(elements.entries(evaluator.terms), max(count, 0)))
-    if not elements.is_ordered and count > 1:  # the order within each tuple is then unknown, too
-        rows = [(replace(row, is_ordered=False), present) for row, present in rows]
-    return _stream_of(evaluator, LIST.with_entries(rows, elements.is_ordered), node)
-
-
-def _permutations(evaluator: Evaluator, node: Builtin, collection: Any, length: Any) -> Stream:
-    elements = to_list(evaluator, collection, node)
-    length = integer(elements.length(evaluator.terms)) if is_none(length) else length
+def _selections(evaluator: Evaluator, node: Builtin, collection: Any, length: Any) -> Stream:
+    """Evaluate ``combinations`` or ``permutations``."""
+    terms, elements = evaluator.terms, to_list(evaluator, collection, node)
+    keeps_order = node.name == "combinations"
+    length = integer(elements.length(terms)) if is_none(length) and not keeps_order else length
     count = constant_int(evaluator, length, "a length", node)
-    require_unrollable(evaluator, math.perm(len(elements.items), max(count, 0)), node)
-    evaluator.check(evaluator.terms.bool(count >= 0), "a negative length", node)
-    rows = _rows(evaluator, itertools.permutations(elements.entries(evaluator.terms), max(count, 0)))
+    require_unrollable((math.comb if keeps_order else math.perm)(len(elements.items), max(count, 0)), node)
+    evaluator.check(terms.bool(count >= 0), "a negative length", node)
+    rows = _rows(evaluator, getattr(itertools, node.name)(elements.entries(terms), max(count, 0)))
+    if keeps_order and not elements.is_ordered and count > 1:  # the order within each tuple is then unknown, too
+        rows = [(replace(row, is_ordered=False), present) for row, present in rows]
     return _stream_of(evaluator, LIST.with_entries(rows, elements.is_ordered), node)
 
 
@@ -326,6 +310,6 @@ BUILTINS: dict[str, Callable[..., Any]] = {
     "reversed": _reversed,
     "pairwise": _pairwise,
     "product": _product,
-    "combinations": _combinations,
-    "permutations": _permutations,
+    "combinations": _selections,
+    "permutations": _selections,
 }

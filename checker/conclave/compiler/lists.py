@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import replace
-from itertools import pairwise
+from itertools import accumulate, pairwise
 from typing import Any, TypeGuard
 
 from conclave.compiler import sequences
@@ -58,7 +58,7 @@ def _insert(evaluator: Evaluator, receiver: Any, node: Node, index: Any, item: A
 def assign_slice(evaluator: Evaluator, receiver: Any, bounds: SliceBounds, value: Any, node: Node) -> Any:
     terms, (lower, _, step), new = evaluator.terms, bounds, to_list(evaluator, value, node)
     if step != 1:
-        raise evaluator.refuse("an assignment to a slice with a step", "assign element by element in a loop", node)
+        raise node.refuse("an assignment to a slice with a step", "assign element by element in a loop")
     target, old = _read(evaluator, receiver, node)
     indices, length = ranks(evaluator, old, node), old.length(terms)
     ahead = sequences.in_slice(evaluator, (None, lower or terms.int(0), 1), length, indices)
@@ -115,24 +115,18 @@ def pop(evaluator: Evaluator, receiver: Any, node: Node, index: Any = None, /) -
     return taken
 
 
-def first_matches(evaluator: Evaluator, matches: list[Expr]) -> list[Expr]:
-    terms, firsts, before = evaluator.terms, [], evaluator.terms.false
-    for hit in matches:
-        firsts.append(terms.and_(terms.not_(before), hit))
-        before = terms.or_(before, hit)
-    return firsts
-
-
 def _find(evaluator: Evaluator, elements: Aggregate, item: Any, node: Node) -> list[Expr]:
-    matches = matches_of(evaluator, item, elements.entries(evaluator.terms), node)
-    evaluator.check(evaluator.terms.or_(*matches), "the element is not in the list", node)
-    return first_matches(evaluator, matches)
+    """Return, for each entry, the condition that it is the first that equals ``item``."""
+    terms = evaluator.terms
+    matches = matches_of(evaluator, item, elements.entries(terms), node)
+    evaluator.check(terms.or_(*matches), "the element is not in the list", node)
+    found = accumulate(matches, terms.or_, initial=terms.false)
+    return [terms.and_(terms.not_(before), hit) for before, hit in zip(found, matches, strict=False)]
 
 
 def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     terms = evaluator.terms
     target, old = _read(evaluator, receiver, node)
-
     rest = old.with_entries(select_entries(terms, old.entries(terms), _find(evaluator, old, item, node), False))
     if rest.is_ordered and len(rest.items) == len(old.items):
         rest = LIST.with_entries(dense(evaluator, rest, node)[:-1])
@@ -149,10 +143,6 @@ def _index(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any
 def _count(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     entries: Entries = to_list(evaluator, receiver, node).entries(evaluator.terms)
     return integer(count_present(evaluator.terms, [(None, hit) for hit in matches_of(evaluator, item, entries, node)]))
-
-
-def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
-    return _write(evaluator, evaluator.lvalue(receiver, node), LIST, node)
 
 
 def _reverse(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
@@ -178,7 +168,7 @@ METHODS: dict[str, Callable[..., Any]] = {
     "insert": _insert,
     "pop": pop,
     "remove": _remove,
-    "clear": _clear,
+    "clear": Evaluator.clear,
     "reverse": _reverse,
     "sort": _sort,
     **TUPLE_METHODS,

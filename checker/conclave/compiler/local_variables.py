@@ -74,9 +74,9 @@ def read(evaluator: Evaluator, node: Local, frame: Frame) -> Any:
         evaluator.check(has_value, f"{name} has no value here", node)
     if value is None:
         problem = f"{name} may have no value here{did_you_mean(name, frame.names)}"
-        raise evaluator.refuse(problem, "give it one on every path that leads here", node)
+        raise node.refuse(problem, "give it one on every path that leads here")
     if type(value) is Poison:
-        raise evaluator.refuse(value.problem, value.remedy, node)
+        raise node.refuse(value.problem, value.remedy)
     if type(value) in (Alias, Cases) and name in frame.function.source.mutated_names:
         _make_live(evaluator, value)
     return value

@@ -21,19 +21,13 @@ from conclave.language import types
 from conclave.language.model import did_you_mean
 
 
-def _copy(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
-    return records.copy_object(evaluator, receiver, node)
-
-
 def _replace(evaluator: Evaluator, receiver: Any, node: Node, /, **fields: Any) -> Any:
     return records.replace_fields(evaluator, receiver, fields, node)
 
 
-def require_string(evaluator: Evaluator, value: Any, node: Node) -> Text:
+def require_string(value: Any, node: Node) -> Text:
     if not isinstance(value, Text) and not is_string(value):
-        raise evaluator.would_raise(
-            f"{describe(value)} where a string is needed", "write str(...), or an f-string", node
-        )
+        raise node.would_raise(f"{describe(value)} where a string is needed", "write str(...), or an f-string")
     return Text()
 
 
@@ -42,19 +36,19 @@ def _tabulated_method(name: str) -> Callable[..., Any]:
 
     def method(evaluator: Evaluator, receiver: Any, node: Node, /, *arguments: Any, **keywords: Any) -> Any:
         for item in to_list(evaluator, arguments[0], node).items if name == "join" and arguments else ():
-            evaluator.map_cases(item, lambda case: require_string(evaluator, case, node), node)
+            evaluator.map_cases(item, lambda case: require_string(case, node), node)
         if name == "format" and isinstance(receiver, Static):
             return format_values(evaluator, *positional_call(receiver.value.format, arguments, keywords), node)
         if name in ("format", "join"):
             return Text()
         if keywords or not all(is_enumerable(evaluator.snapshot(arg, node)) for arg in arguments):
-            raise evaluator.refuse(f"these arguments of {name}", "give it numbers or strings, without names", node)
+            raise node.refuse(f"these arguments of {name}", "give it numbers or strings, without names")
         return tabulate(evaluator, lambda value, *args: getattr(value, name)(*args), [receiver, *arguments], node)
 
     return method
 
 
-_COPY = {"copy": _copy}
+_COPY = {"copy": lambda evaluator, receiver, node: records.copy_object(evaluator, receiver, node)}
 _BY_TYPE: dict[type, Mapping[str, Callable[..., Any]]] = {
     types.SetType: sets.METHODS | _COPY,
     types.BagType: queues.BAG_METHODS | _COPY,
@@ -111,8 +105,8 @@ def method_of(evaluator: Evaluator, receiver: Any, name: str, node: Node) -> Met
     remedy = f"its operations: {', '.join(methods)}" if methods else "it has no methods: use operators"
     if has_type(value, types.EnumType):
         remedy = "compare it with members; it has .name and .value"
-    refuse = evaluator.refuse if methods or isinstance(value, Stream) else evaluator.would_raise
-    raise refuse(f"{describe(receiver)} has no {name}{did_you_mean(name, methods)}", remedy, node)
+    refuse = node.refuse if methods or isinstance(value, Stream) else node.would_raise
+    raise refuse(f"{describe(receiver)} has no {name}{did_you_mean(name, methods)}", remedy)
 
 
 _signature = cache(inspect.signature)
@@ -129,7 +123,7 @@ def call_method(
                 _signature(function).bind(evaluator, receiver, node, *arguments, **keywords)
             except TypeError as problem:
                 remedy = "give it the arguments that it takes in Python"
-                raise evaluator.refuse(f"{method.name}(...): {problem}", remedy, node) from None
+                raise node.refuse(f"{method.name}(...): {problem}", remedy) from None
         return function(evaluator, receiver, node, *arguments, **keywords)
 
     return evaluator.map_objects(method.receiver, call, node)

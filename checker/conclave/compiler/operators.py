@@ -8,11 +8,11 @@ from functools import partial
 from types import UnionType
 from typing import Any
 
-from conclave.compiler import counters, dicts, sets
-from conclave.compiler.comparison import is_string
+from conclave.compiler import dicts, sets
+from conclave.compiler.comparison import comparable_pair, is_counter, is_string
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Terms, TooLarge
-from conclave.compiler.formatting import percent_format
+from conclave.compiler.formatting import format_values
 from conclave.compiler.iteration import require_unrollable, to_list
 from conclave.compiler.methods import require_string
 from conclave.compiler.records import copy_object
@@ -60,7 +60,7 @@ def unary(evaluator: Evaluator, symbol: str, value: Any, node: Node) -> Any:
     if is_float(value):
         return tabulate(evaluator, _UNARY[symbol], [value], node)
     if symbol == "~" and has_type(value, types.BoolType | types.SetType):
-        raise evaluator.refuse(f"~ on {describe(value)}", "write not, or a difference of sets", node)
+        raise node.refuse(f"~ on {describe(value)}", "write not, or a difference of sets")
     number = evaluator.number(value, node)
     return integer(number if symbol == "+" else terms.sub(terms.int(0 if symbol == "-" else -1), number))
 
@@ -71,7 +71,7 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
     if has_type(a, types.IntType) and has_type(b, types.IntType):  # fast path
         return _integer_operator(evaluator, symbol, a, b, node)
     if is_deque(a) or is_deque(b):
-        raise evaluator.refuse(f"{symbol} on a deque", "make a list of it: list(...)", node)
+        raise node.refuse(f"{symbol} on a deque", "make a list of it: list(...)")
     if symbol in ("//", "%") and node.text.startswith("divmod("):  # lowered to two operators, but Python calls neither
         as_builtin(evaluator, a, ["__divmod__", "__floordiv__", "__mod__"], node)
         as_builtin(evaluator, b, ["__rdivmod__", "__rfloordiv__", "__rmod__"], node)
@@ -81,10 +81,10 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
     if (result := dispatch(evaluator, symbol, [left, right], node, retry)) is not None:
         return result
     if symbol == "%" and isinstance(a, Static) and is_string(a):
-        return percent_format(evaluator, a, right, node)
+        return format_values(evaluator, operator.mod, [a, right], node)
     if isinstance(a, Text) or isinstance(b, Text) or (symbol == "%" and is_string(a)):
         for arg in (a, b) if symbol == "+" else ():
-            evaluator.map_cases(arg, lambda case: require_string(evaluator, case, node), node)
+            evaluator.map_cases(arg, lambda case: require_string(case, node), node)
         return Text()
     has_table = symbol in _BINARY and any(is_float(arg) or is_string(arg) for arg in (a, b))
     if has_table and is_enumerable(a) and is_enumerable(b):
@@ -96,7 +96,7 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
     if is_set(a) and is_set(b):
         return sets.wrap_result(evaluator, left, sets.combine(evaluator, symbol, a, b, node))
     if is_set(a) or is_set(b):
-        raise evaluator.refuse(f"{describe(a)} {symbol} {describe(b)}", "make both sets: set(...), or {element}", node)
+        raise node.refuse(f"{describe(a)} {symbol} {describe(b)}", "make both sets: set(...), or {element}")
     if is_sequence(a) or is_sequence(b):
         return _sequence_operator(evaluator, symbol, a, b, node)
     if symbol == "|" and is_dict(a) and is_dict(b) and a.cls is not Counter:
@@ -109,8 +109,8 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
         return Static(a.value | b.value)
     if symbol in "&|^" and has_type(a, types.BoolType) and has_type(b, types.BoolType):
         return truth(sets.combine_leaves(evaluator.terms, symbol, a.leaf, b.leaf))
-    if counters.is_counter(a) or counters.is_counter(b):
-        return counters.counter_arithmetic(evaluator, symbol, a, b, node)
+    if is_counter(a) or is_counter(b):
+        return _counter_operator(evaluator, symbol, a, b, node)
     return _integer_operator(evaluator, symbol, a, b, node)
 
 
@@ -137,6 +137,24 @@ def _integer_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: N
     return integer(terms.floordiv(x, y) if symbol == "//" else terms.mod(x, y))
 
 
+def _counter_operator(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node) -> Value:
+    """Unbounded counters (see ``Counter``) allow only a difference and an increment."""
+    terms = evaluator.terms
+    if op == "-" and is_counter(a) and is_counter(b):
+        return integer(terms.sub(*comparable_pair(evaluator, a, b, node)))
+    if op == "+" and is_counter(a) != is_counter(b):
+        counter, addend = (a, b) if is_counter(a) else (b, a)
+        counter = evaluator.not_none(counter, "None where a number is needed", node)
+        increment = evaluator.number(addend, node)
+        if increment.low >= 0:
+            total = terms.add(counter.leaf, increment)
+            return Value(counter.type.with_spread(total.high), (total,))
+    kind = next(value.type for value in (a, b) if is_counter(value))
+    raise node.refuse(
+        f"{node.text}: a {kind} only grows", "add a number that is never negative, or take the difference of two"
+    )
+
+
 def _sequence_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: Node) -> Any:
     """Concatenate or repeat sequences. With a queue on the left, the result is a list."""
     terms = evaluator.terms
@@ -148,13 +166,11 @@ def _sequence_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: 
         entries, is_ordered = first.entries(terms) + second.entries(terms), first.is_ordered and second.is_ordered
     elif symbol == "*" and isinstance(a, Aggregate) and not is_sequence(b):
         times, is_ordered = evaluator.number(b, node), a.is_ordered
-        require_unrollable(evaluator, times.high * len(a.items), node)
+        require_unrollable(times.high * len(a.items), node)
         repeats = (terms.lt(terms.int(k), times) for k in range(times.high))
         entries = [(item, terms.and_(is_repeated, has)) for is_repeated in repeats for item, has in a.entries(terms)]
     else:
-        raise evaluator.would_raise(
-            f"{describe(a)} {symbol} {describe(b)}", "join two lists or two tuples with +: xs + [x]", node
-        )
+        raise node.would_raise(f"{describe(a)} {symbol} {describe(b)}", "join two lists or two tuples with +: xs + [x]")
     result = Aggregate((), kind).with_entries(entries, is_ordered)
     return evaluator.box(result) if kind == "list" else result
 

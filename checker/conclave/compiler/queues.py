@@ -9,7 +9,7 @@ from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.packing import bag_add, bag_remove, pack, queue_elements, queue_of, unpack
 from conclave.compiler.sequences import SliceBounds, from_end, in_slice, select_entries
-from conclave.compiler.symbolic_values import NONE, Box, Place, Value, first_value
+from conclave.compiler.symbolic_values import NONE, Box, Place, Value
 from conclave.frontend.core import Node
 from conclave.language import types
 
@@ -103,11 +103,6 @@ def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> An
     return NONE
 
 
-def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
-    evaluator.write(evaluator.lvalue(receiver, node), first_value(evaluator.terms, evaluator.peek(receiver).type), node)
-    return NONE
-
-
 def _add(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     bag_type = evaluator.peek(receiver).type
     problem = f"a bag of at most {bag_type.most} elements is full"
@@ -131,12 +126,11 @@ METHODS: dict[str, Callable[..., Any]] = lists.METHODS | {
     "appendleft": lists.appendleft,
     "popleft": _popleft,
     "remove": _remove,
-    "clear": _clear,
 }
 
 BAG_METHODS: dict[str, Callable[..., Any]] = {
     "add": _add,
     "remove": _remove_from_bag,
-    "clear": _clear,
+    "clear": Evaluator.clear,
     "count": METHODS["count"],
 }

@@ -54,9 +54,9 @@ _COPY_HOOKS = [
 ]
 
 
-def missing_field(evaluator: Evaluator, owner: str, name: str, names: tuple[str, ...], node: Node) -> Exception:
-    return evaluator.would_raise(
-        f"{owner} has no field {name}{did_you_mean(name, names)}", f"its fields are {', '.join(names)}", node
+def missing_field(owner: str, name: str, names: tuple[str, ...], node: Node) -> Exception:
+    return node.would_raise(
+        f"{owner} has no field {name}{did_you_mean(name, names)}", f"its fields are {', '.join(names)}"
     )
 
 
@@ -65,15 +65,15 @@ def make_record(
 ) -> Box:
     """Construct a record. An omitted field takes the first value of its type."""
     if positional:
-        raise evaluator.refuse("a record made without names", f"write {record_type.names[0]}=...", node)
+        raise node.refuse("a record made without names", f"write {record_type.names[0]}=...")
     for name in keywords:
         if name not in record_type.names:
-            raise missing_field(evaluator, "a record", name, record_type.names, node)
+            raise missing_field("a record", name, record_type.names, node)
     leaves: list[Expr] = []
     for name, part in record_type.fields:
         if name not in keywords and counters_in(part) and not isinstance(part, types.OptionalType):
             remedy = f"say it: {name}=..., or declare Optional({part})"
-            raise evaluator.refuse(f"a record without {name}, an unbounded counter", remedy, node)
+            raise node.refuse(f"a record without {name}, an unbounded counter", remedy)
         value = keywords[name] if name in keywords else first_value(evaluator.terms, part)
         leaves += evaluator.convert(value, part, node).leaves
     return evaluator.box(Value(record_type, tuple(leaves)))
@@ -81,14 +81,14 @@ def make_record(
 
 def make_instance(evaluator: Evaluator, cls: type, positional: Any, keywords: dict[str, Any], node: Node) -> Any:
     if (extra := custom_behavior(cls)) is not None:
-        raise evaluator.refuse(f"{cls.__name__} has {extra}, so it is more than its fields", f"remove {extra}", node)
+        raise node.refuse(f"{cls.__name__} has {extra}, so it is more than its fields", f"remove {extra}")
     if "__new__" in user_attributes(cls):
         return tabulate(evaluator, *positional_call(cls, positional, keywords), node)
     try:
         fields = inspect.signature(cls).bind(*positional, **keywords).arguments
     except TypeError as problem:
-        raise evaluator.would_raise(
-            f"{cls.__name__}(...): {problem}", f"its fields are {', '.join(field_names(cls))}", node
+        raise node.would_raise(
+            f"{cls.__name__}(...): {problem}", f"its fields are {', '.join(field_names(cls))}"
         ) from None
     for name, default in field_defaults(cls).items():
         if name not in fields:  # all named tuples share their defaults
@@ -111,9 +111,9 @@ def replace_fields(evaluator: Evaluator, record: Any, fields: dict[str, Any], no
     old = evaluator.rvalue(record, node)
     if not isinstance(old, Aggregate) or old.kind == "dict" or old.cls is None:
         if is_none(old):
-            raise evaluator.would_raise(f"{node.text} on None", "test for None first: if ... is not None", node)
+            raise node.would_raise(f"{node.text} on None", "test for None first: if ... is not None")
         remedy = "change a copy: new = copy.deepcopy(old), then new.field = ..."
-        raise evaluator.refuse(f"{node.text} on {describe(old)}", remedy, node)
+        raise node.refuse(f"{node.text} on {describe(old)}", remedy)
     keywords = dict(zip(field_names(old.cls), old.items, strict=True)) | fields
     if old.kind == "tuple" and len(keywords) == len(old.items):  # _replace does not call __new__
         as_builtin(evaluator, old, ["__iter__", "_make"], node)
@@ -127,7 +127,7 @@ def member_of_value(
     """Evaluate an enum call such as ``Status(1)``. A value without a member is a model error."""
     terms, enum = evaluator.terms, types.EnumType(members)
     if len(positional) != 1 or keywords:
-        raise evaluator.refuse(f"{node.text} makes no {enum}", f"write a member: {enum}.{enum.members[0].name}", node)
+        raise node.refuse(f"{node.text} makes no {enum}", f"write a member: {enum}.{enum.members[0].name}")
     value = evaluator.rvalue(positional[0], node)
     if isinstance(value, Value) and value.type == enum:
         return value
@@ -190,18 +190,16 @@ def class_of(evaluator: Evaluator, obj: Any, node: Node) -> Any:
     for kind, cls in ((types.BoolType, bool), (types.IntType | types.CounterType, int), (LiteralType, str)):
         if isinstance(value_type, kind):
             return Static(cls)
-    raise evaluator.refuse(f"the class of {describe(value)}", "its type is declared, so the test can be left out", node)
+    raise node.refuse(f"the class of {describe(value)}", "its type is declared, so the test can be left out")
 
 
 def is_instance(evaluator: Evaluator, obj: Any, classes: Any, node: Node) -> Expr:
     candidates = classes.items if isinstance(classes, Aggregate) else (classes,)
     if not all(isinstance(cls, Static) and isinstance(cls.value, type | UnionType) for cls in candidates):
-        raise evaluator.refuse(
-            f"isinstance with {describe(classes)}, which is no class", "name a dataclass or an enum", node
-        )
+        raise node.refuse(f"isinstance with {describe(classes)}, which is no class", "name a dataclass or an enum")
     wanted = tuple(candidate.value for candidate in candidates)
     for cls in (cls for candidate in wanted for cls in get_args(candidate) or [candidate]):
         if getattr(type(cls).__instancecheck__, "__module__", "abc") not in ("abc", "typing"):
-            raise unsupported(evaluator, f"{type(cls).__name__}.__instancecheck__", node)
+            raise unsupported(f"{type(cls).__name__}.__instancecheck__", node)
     actual = class_of(evaluator, obj, node)
     return evaluator.test_cases(actual, lambda cls: evaluator.terms.bool(issubclass(cls.value, wanted)), node)

@@ -36,7 +36,7 @@ from conclave.language import types
 def reduce(evaluator: Evaluator, node: Reduce, frame: Frame) -> Any:
     iterable = evaluator.evaluate(node.over, frame)
     if node.key is None and node.kind in ("any", "all", "sum", "min", "max", "sorted"):
-        reject_map(evaluator, iterable, node.over)
+        reject_map(iterable, node.over)
     nodes = node.key, node.default, node.reverse
     options = [option and evaluator.eval_pure(option, "an argument that", frame) for option in nodes]
     return _REDUCTIONS[node.kind](evaluator, node, iterable, *options)
@@ -62,9 +62,8 @@ def _quantify(evaluator: Evaluator, node: Reduce, iterable: Any, *_: None) -> Va
 def _sum(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, start: Any, reverse: None) -> Any:
     terms = evaluator.terms
     if is_string(start):
-        raise evaluator.refuse("a sum of strings", 'write "".join(...)', node)
+        raise node.refuse("a sum of strings", 'write "".join(...)')
     total = [integer(terms.int(0)) if start is None else start]
-
     commutes = True
 
     def add(value: Any, present: Expr) -> None:
@@ -82,7 +81,7 @@ def _sum(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, start: An
             total[0] = evaluator.choose(present, new_total, total[0])
 
     is_ordered = visit(evaluator, iterable, node.over, add)
-    require_order(evaluator, is_ordered or (commutes and isinstance(total[0], Value)), node)
+    require_order(is_ordered or (commutes and isinstance(total[0], Value)), node)
     return total[0]
 
 
@@ -101,9 +100,7 @@ def _or_default(evaluator: Evaluator, node: Reduce, value: Any, nonempty: Expr, 
 def _next(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, default: Any, reverse: None) -> Any:
     terms = evaluator.terms
     if not all(is_iterator(case) for case, _ in cases_of(terms, iterable)):
-        raise evaluator.refuse(
-            f"next of {describe(iterable)}, which is no iterator", f"write next(iter({node.over.text}))", node
-        )
+        raise node.refuse(f"next of {describe(iterable)}, which is no iterator", f"write next(iter({node.over.text}))")
     entries: Entries = []
     nonempty = [terms.false]
 
@@ -112,7 +109,7 @@ def _next(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, default:
         nonempty[0] = terms.or_(nonempty[0], present)
 
     if not visit(evaluator, iterable, node.over, on_item, lambda: terms.not_(nonempty[0])) and len(entries) > 1:
-        raise evaluator.refuse(f"{node.text} takes any element of a set", "choose one: min(...) or max(...)", node)
+        raise node.refuse(f"{node.text} takes any element of a set", "choose one: min(...) or max(...)")
     result = NOTHING
     for value, present in reversed(entries):
         result = evaluator.choose(present, value, result)

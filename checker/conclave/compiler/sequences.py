@@ -11,10 +11,10 @@ from conclave.compiler.symbolic_values import NOTHING, Aggregate, describe
 from conclave.frontend.core import Node
 
 
-def require_order(evaluator: Evaluator, is_ordered: bool, node: Node) -> None:
+def require_order(is_ordered: bool, node: Node) -> None:
     """Reject an operation that depends on an order that Python does not guarantee."""
     if not is_ordered:
-        raise evaluator.refuse(f"{node.text} depends on the order of a set, which has none", SORT_REMEDY, node)
+        raise node.refuse(f"{node.text} depends on the order of a set, which has none", SORT_REMEDY)
 
 
 def select_entries(
@@ -28,7 +28,7 @@ def select_entries(
 def ranks(evaluator: Evaluator, sequence: Aggregate, node: Node) -> list[Expr]:
     """Return the index that each item has if it is present."""
     terms = evaluator.terms
-    require_order(evaluator, sequence.is_ordered, node)
+    require_order(sequence.is_ordered, node)
     counts = (terms.number(present) for _, present in sequence.entries(terms))
     return list(accumulate(counts, terms.add, initial=terms.int(0)))[:-1]
 
@@ -54,7 +54,7 @@ def arranged(
 
 def dense(evaluator: Evaluator, sequence: Aggregate, node: Node) -> list[tuple[Any, Expr]]:
     """Return the entries without gaps: the present items come first."""
-    require_order(evaluator, sequence.is_ordered, node)
+    require_order(sequence.is_ordered, node)
     entries = sequence.entries(evaluator.terms)
     return entries if sequence.presence is None else arranged(evaluator, entries, ranks(evaluator, sequence, node))
 

@@ -48,7 +48,7 @@ class OrderCheck:
         self._poison_locals()
         if self._has_conflict() or not self._accumulators_commute() or not self._exits_commute():
             problem = "a loop over a set made here, which has no order, and whose result depends on the order"
-            raise self.evaluator.refuse(problem, self.remedy, self.loop.over)
+            raise self.loop.over.refuse(problem, self.remedy)
 
     def _has_conflict(self) -> bool:
         uses: dict[Any, list[tuple[int, Any, set[Any]]]] = {}

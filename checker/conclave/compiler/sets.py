@@ -14,9 +14,9 @@ from conclave.compiler.comparison import Entries, as_masks, contains, entries_of
 from conclave.compiler.conversion import ConversionError, possible_ordinals, to_bit_set, with_element
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Sort, Terms
-from conclave.compiler.hashing import lookup_key, require_consistent_hash, require_hashable
 from conclave.compiler.iteration import to_list
 from conclave.compiler.sequences import element, select_entries
+from conclave.compiler.special_methods import lookup_key, require_consistent_hash, require_hashable
 from conclave.compiler.symbolic_values import (
     NONE,
     SET,
@@ -51,23 +51,19 @@ def literal(evaluator: Evaluator, entries: Entries, node: Node) -> Aggregate:
     return SET.with_entries(_members(evaluator, entries, node))
 
 
-def collect(evaluator: Evaluator, entries: Entries, node: Node) -> Any:
-    """Return the set of the items that are present, as a bit mask if possible."""
-    members = _members(evaluator, entries, node)
+def from_iterable(evaluator: Evaluator, collection: Any, node: Node) -> Any:
+    """Return the set of a collection's elements, as a bit mask if possible."""
+    members = _members(evaluator, to_list(evaluator, collection, node).entries(evaluator.terms), node)
     try:
         return to_bit_set(evaluator.terms, members)
     except ConversionError:
         return SET.with_entries(members)
 
 
-def from_iterable(evaluator: Evaluator, collection: Any, node: Node) -> Any:
-    return collect(evaluator, to_list(evaluator, collection, node).entries(evaluator.terms), node)
-
-
 def combine(evaluator: Evaluator, operator: str, a: Any, b: Any, node: Node) -> Any:
     terms = evaluator.terms
     if operator not in "|&^-":
-        raise evaluator.would_raise("this operator on sets", "use | & - ^", node)
+        raise node.would_raise("this operator on sets", "use | & - ^")
     masks = as_masks(evaluator, a, b, node)
     if masks is None and (is_declared(a) or is_declared(b)):
         set_type = a.type if is_declared(a) else b.type
@@ -111,8 +107,8 @@ def _restrict(evaluator: Evaluator, value: Any, set_type: types.SetType, node: N
 def _try_element(evaluator: Evaluator, item: Any, set_type: types.SetType, node: Node) -> tuple[Value, Expr]:
     converted, fits = evaluator.try_convert(item, set_type.element_type, node)
     if converted is None and not is_none(item):
-        raise evaluator.refuse(
-            f"{describe(item)} in a set of {set_type.element_type}", f"elements are of {set_type.element_type}", node
+        raise node.refuse(
+            f"{describe(item)} in a set of {set_type.element_type}", f"elements are of {set_type.element_type}"
         )
     return converted or first_value(evaluator.terms, set_type.element_type), fits
 
@@ -160,19 +156,10 @@ def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> An
 def _pop(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
     elements = to_list(evaluator, evaluator.lvalue(receiver, node), node)
     if not elements.is_ordered:
-        raise evaluator.refuse(
-            f"{node.text} takes any element of a set", "choose one: x = min(s), then s.remove(x)", node
-        )
+        raise node.refuse(f"{node.text} takes any element of a set", "choose one: x = min(s), then s.remove(x)")
     first = element(evaluator, elements, evaluator.from_python(0, node), node)
     _discard(evaluator, receiver, node, first)
     return first
-
-
-def _clear(evaluator: Evaluator, receiver: Any, node: Node) -> Any:
-    content = evaluator.peek(receiver)
-    empty = first_value(evaluator.terms, content.type) if is_declared(content) else SET
-    evaluator.write(evaluator.lvalue(receiver, node), empty, node)
-    return NONE
 
 
 def _operation(operator: str) -> Callable[..., Any]:
@@ -221,7 +208,7 @@ _METHOD_OPERATORS = {"intersection": "&", "difference": "-", "symmetric_differen
 METHODS: dict[str, Callable[..., Any]] = {
     "add": _add,
     "discard": _discard,
-    "clear": _clear,
+    "clear": Evaluator.clear,
     "remove": _remove,
     "pop": _pop,
     "union": _operation("|"),

@@ -71,8 +71,7 @@ def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Dea
 
 
 def require_enumerable_initial(model: Model) -> None:
-    problem = too_many_initial(model)
-    if problem:
+    if problem := too_many_initial(model):
         raise UsageError(f"{problem}, or use --engine auto")
 
 
@@ -116,7 +115,8 @@ class _CompileDeadline(Deadline):
 
 def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _Estimate) -> None:
     """Time the compilation of smaller sizes, extrapolate, and raise ``UsageError`` if the result is too long."""
-    name = _main_size_parameter(model)
+    names = _size_parameters(model)
+    name = "n" if "n" in names else max(names, key=lambda name: model.parameters[name], default=None)
     if name is None:
         return
     tried: list[tuple[int, float]] = []
@@ -139,8 +139,9 @@ def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _E
         # This is an upper bound on the size that fits.
         headroom = max(1.0, MAX_COMPILE_SECONDS / 2 / large_time)
         fitting = large + int(math.log(headroom) * (large - small) / math.log(ratio))
+        duration = f"{seconds:.0f} seconds" if seconds < 100 else f"{seconds / 60:,.0f} minutes"
         raise UsageError(
-            f"{name}={wanted} is too large: to compile the model would take {_format_duration(seconds)} or more; "
+            f"{name}={wanted} is too large: to compile the model would take {duration} or more; "
             f"try {name}={min(fitting, wanted - 1)}, or wait for it with --seconds"
         )
 
@@ -149,10 +150,6 @@ def _state_size(model: Model) -> int:
     """Return the number of integers in a state, counting queues at full capacity."""
     leaves = (leaf for value_type in model.variables.values() for leaf in value_type.leaves)
     return sum(leaf.capacity if isinstance(leaf, FifoLeaf) else 1 for leaf in leaves)
-
-
-def _format_duration(seconds: float) -> str:
-    return f"{seconds:.0f} seconds" if seconds < 100 else f"{seconds / 60:,.0f} minutes"
 
 
 def _remedy(model: Model, fits: Callable[[Model], bool]) -> str:
@@ -173,11 +170,6 @@ def _remedy(model: Model, fits: Callable[[Model], bool]) -> str:
 
 def _size_parameters(model: Model) -> list[str]:
     return [name for name, value in model.parameters.items() if type(value) is int and value > 1]
-
-
-def _main_size_parameter(model: Model) -> str | None:
-    names = _size_parameters(model)
-    return "n" if "n" in names else max(names, key=lambda name: model.parameters[name], default=None)
 
 
 def _resized(model: Model, name: str, size: int) -> Model:

@@ -30,7 +30,7 @@ def _key_of(evaluator: Evaluator, key: Any, item: Any, present: Expr, node: Node
     writes = evaluator.context.writes
     result = evaluator.apply_under(present, key, [item], node)
     if evaluator.context.writes != writes:
-        raise evaluator.refuse(f"the key of {node.text} changes the state", "compute the key without assigning", node)
+        raise node.refuse(f"the key of {node.text} changes the state", "compute the key without assigning")
     return result
 
 
@@ -69,9 +69,7 @@ def sort_elements(evaluator: Evaluator, elements: Aggregate, key: Any, reverse: 
     keyed = [(item, _key_of(evaluator, key, item, present, node), present) for item, present in entries]
     keyed = _with_ranks(evaluator, keyed)
     if any(_has_set(evaluator.snapshot(key, node)) for _, key, _ in keyed):
-        raise evaluator.refuse(
-            f"{node.text} sorts sets, which are only partly ordered", "sort by key=len or key=sorted", node
-        )
+        raise node.refuse(f"{node.text} sorts sets, which are only partly ordered", "sort by key=len or key=sorted")
     indices, fixed_indices = [terms.int(0)] * len(keyed), [0] * len(keyed)
     is_fixed = True  # whether only the presence of items depends on the state, not their order
     for (i, (_, x, has_x)), (j, (_, y, has_y)) in combinations(enumerate(keyed), 2):
@@ -116,5 +114,5 @@ def extreme(
 
     if not visit(evaluator, collection, source, on_item):
         has_own_order = any(custom_method(evaluator, key, ORDER) for _, key, _ in keyed)
-        require_order(evaluator, not has_own_order and not _may_tie(evaluator, keyed, node), node)
+        require_order(not has_own_order and not _may_tie(evaluator, keyed, node), node)
     return best[0], best[2]

@@ -1,4 +1,4 @@
-"""Operations on values whose classes define custom special methods.
+"""Operations on values whose classes define custom special methods, and the test for hashability.
 
 The rest of the compiler implements the operations of Python's built-in classes. Before applying one, it calls
 ``dispatch``, which uses a custom method, or ``as_builtin``, which rejects a class that has one.
@@ -7,7 +7,7 @@ The rest of the compiler implements the operations of Python's built-in classes.
 import inspect
 import operator
 from collections.abc import Callable, Collection, Sequence
-from enum import Flag
+from enum import Enum, Flag
 from itertools import compress
 from types import FunctionType
 from typing import Any
@@ -15,25 +15,37 @@ from typing import Any
 from conclave.compiler.conversion import SORT_REMEDY
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.symbolic_values import (
+    NONE,
     Aggregate,
     Alias,
     Box,
     Cases,
+    LocalSetType,
     Opaque,
     Place,
     Static,
+    Stream,
     Value,
     cases_of,
     describe,
     has_type,
+    is_none,
     is_opaque,
+    is_set_literal,
     to_builtin,
 )
 from conclave.compiler.tabulation import is_enumerable, tabulate
 from conclave.frontend.core import Node
 from conclave.frontend.source import is_foreign
 from conclave.language import types
-from conclave.language.data_types import ClassType, UnionType, user_attributes
+from conclave.language.data_types import (
+    BUILTIN_CLASSES,
+    ClassType,
+    UnionType,
+    is_frozen,
+    is_record_class,
+    user_attributes,
+)
 
 ARITHMETIC = {
     "+": "add", "-": "sub", "*": "mul", "/": "truediv", "//": "floordiv", "%": "mod", "**": "pow",
@@ -96,15 +108,15 @@ def custom_method(evaluator: Evaluator, obj: Any, names: Collection[str]) -> str
     return None
 
 
-def unsupported(evaluator: Evaluator, method: str, node: Node) -> Exception:
+def unsupported(method: str, node: Node) -> Exception:
     remedy = "compute with its fields or its value (sort with key=...), or call a method with an ordinary name"
-    return evaluator.refuse(f"{node.text} depends on {method}, which is not supported in this place", remedy, node)
+    return node.refuse(f"{node.text} depends on {method}, which is not supported in this place", remedy)
 
 
 def as_builtin(evaluator: Evaluator, obj: Any, names: Collection[str], node: Node) -> Any:
     """Return an object as built-in operations see it. Reject it if its class overrides one of ``names``."""
     if (method := custom_method(evaluator, obj, names)) is not None:
-        raise unsupported(evaluator, method, node)
+        raise unsupported(method, node)
     return _as_base(evaluator, obj, node) if type(obj) is Opaque and obj.base is not None else obj
 
 
@@ -133,7 +145,7 @@ def dispatch(
         return None
     if evaluator.context.loop_start and any(methods) and _may_accumulate(evaluator, operation, operands):
         problem = f"{node.text} calls {next(filter(None, methods))} in a loop over a set, whose order may matter then"
-        raise evaluator.refuse(problem, SORT_REMEDY, node)
+        raise node.refuse(problem, SORT_REMEDY)
     objects = [evaluator.to_object(operand, node) for operand in operands]
     for k, operand in enumerate(objects):
         if type(evaluator.peek(operand)) is Cases:
@@ -150,7 +162,7 @@ def dispatch(
     if any(methods[1:]) and has_type(objects[0], types.IntType | types.BoolType):
         return _inline(evaluator, names[1][0], objects[::-1], node)
     culprit = next(filter(None, methods), f"the class of {' and '.join(map(describe, objects))}")
-    raise unsupported(evaluator, culprit, node)
+    raise unsupported(culprit, node)
 
 
 def _may_accumulate(evaluator: Evaluator, operation: str, operands: Sequence[Any]) -> bool:
@@ -172,7 +184,7 @@ def _inline(evaluator: Evaluator, name: str, operands: Sequence[Any], node: Node
         result = evaluator.call(method, [receiver, *operands[1:]], {}, node.position)
         if all(case != Static(NotImplemented) for case, _ in cases_of(evaluator.terms, result)):
             return result
-    raise unsupported(evaluator, f"{cls.__name__}.{name}", node)
+    raise unsupported(f"{cls.__name__}.{name}", node)
 
 
 def tabulate_checked(
@@ -187,9 +199,7 @@ def tabulate_checked(
             dict.popitem(constant.value)
             _record_use(evaluator, constant, "grown", node)
         if _attributes(constant.value) != attributes:
-            raise evaluator.refuse(
-                f"{node.text} changes {describe(constant)}", "keep state in variables of the model", node
-            )
+            raise node.refuse(f"{node.text} changes {describe(constant)}", "keep state in variables of the model")
         if not is_lookup:
             _record_use(evaluator, constant, "inspected", node)
     return result
@@ -209,4 +219,68 @@ def _record_use(evaluator: Evaluator, constant: Opaque, use: str, node: Node) ->
     uses.add(use)
     if len(uses) > 1:
         problem = f"{describe(constant)} gets new keys when it is read, and the model depends on its keys"
-        raise evaluator.refuse(problem, "make it a plain dict, and read it with .get(key, default)", node)
+        raise node.refuse(problem, "make it a plain dict, and read it with .get(key, default)")
+
+
+# Set elements and dict keys must be hashable in Python. Parts of the state are values, and always pass.
+
+AS_KEY = "as a key of a dict"
+_HASH_REMEDY = "write a tuple or a frozenset; a dataclass needs frozen=True"
+
+
+def lookup_key(evaluator: Evaluator, element: Any, node: Node) -> Any:
+    """Return the key that ``in``, ``discard`` and ``remove`` look up: they treat a set as a frozenset."""
+    content = evaluator.peek(element)
+    return evaluator.rvalue(element, node) if has_type(content, LocalSetType) or is_set_literal(content) else element
+
+
+def require_hashable(evaluator: Evaluator, obj: Any, role: str, node: Node) -> Any:
+    """Reject an object that Python cannot hash. ``role`` completes the message, for example "in a set"."""
+    if type(obj) is Cases:
+        return evaluator.map_cases(obj, lambda case: require_hashable(evaluator, case, role, node), node)
+    is_object = type(obj) is Box
+    content = evaluator.peek(obj) if is_object else obj
+    if type(content) is Stream and content.is_view:  # Python hashes a range, but not the keys of a dict
+        raise node.refuse(f"{describe(content)} {role}", _HASH_REMEDY)
+    if _is_unhashable(content, is_object):
+        raise node.would_raise(f"{describe(content)} {role}", _HASH_REMEDY)
+    if evaluator.in_pure_call and _is_unhashable(content, is_object=True):  # the argument may have been mutable
+        raise node.refuse(f"{describe(content)} {role}", _HASH_REMEDY)
+    for cls in classes_of(evaluator, content):
+        _require_hash_by_value(cls, type(content) is Opaque, role, node)
+    if type(content) is Aggregate and content.kind != "set":
+        for item in content.items:
+            require_hashable(evaluator, item, role, node)
+    return NONE
+
+
+def _require_hash_by_value(cls: Any, is_constant: bool, role: str, node: Node) -> None:
+    """Accept a ``__hash__`` that is a function of the fields, and reject one that depends on identity."""
+    if cls.__hash__ is None and (is_constant or issubclass(cls, Enum) or is_frozen(cls)):
+        raise node.would_raise(f"a {cls.__name__} {role}", _HASH_REMEDY if is_constant else "define __hash__")
+    if is_constant and "__eq__" in user_attributes(cls):
+        raise unsupported(f"{cls.__name__}.__eq__", node)
+    if is_record_class(cls) and not is_constant and "__hash__" in user_attributes(cls):
+        names = getattr(getattr(cls.__hash__, "__code__", None), "co_names", ())
+        inherits = "__hash__" in names and not issubclass(cls, tuple)
+        if cls.__hash__ is object.__hash__ or inherits or "id" in names or "object" in names:
+            raise unsupported(f"{cls.__name__}.__hash__", node)
+
+
+def require_consistent_hash(evaluator: Evaluator, keys: Sequence[Any], node: Node) -> None:
+    """Reject keys of different classes if one has a custom hash: they may be equal and still be distinct keys."""
+    cases = [case for key in keys for case, _ in cases_of(evaluator.terms, key) if not is_none(case)]
+    for key in cases:
+        method = custom_method(evaluator, key, ["__hash__"])
+        if method is not None and any(issubclass(cls, BUILTIN_CLASSES) for cls in classes_of(evaluator, key)):
+            if len({classes_of(evaluator, case) for case in cases}) > 1:
+                raise unsupported(method, node)
+            return
+
+
+def _is_unhashable(content: Any, is_object: bool) -> bool:
+    if type(content) is not Aggregate:
+        return is_object and has_type(content, LocalSetType)
+    if content.kind == "record":
+        return is_object and content.cls is not None and content.cls.__hash__ is None
+    return content.kind in ("list", "deque", "dict") or (is_object and content.kind == "set")

@@ -29,6 +29,7 @@ from conclave.compiler.symbolic_values import (
     Static,
     Stream,
     Value,
+    cases_of,
     constant,
     describe,
     first_value,
@@ -96,7 +97,7 @@ class TwoStateEvaluator(SymbolicExecution):
             self._require_closed(part, node)
         if isinstance(obj, SelfReference | NetworkReference | Method | Closure | Stream | Primed):
             problem = f"{node.text} passes a model, a function or a generator between the two states"
-            raise self.refuse(problem, "pass values only: compute a list, or write the comparison here", node)
+            raise node.refuse(problem, "pass values only: compute a list, or write the comparison here")
         return obj
 
 
@@ -202,7 +203,7 @@ class _RefinementCheck:
         result = evaluator.snapshot(returned, node)
         declared = self._refinement.abstract.variables.values()
         image = [leaf for value_type in declared for leaf in first_value(evaluator.terms, value_type).leaves]
-        for case, guard in result.cases if isinstance(result, Cases) else [(result, evaluator.terms.true)]:
+        for case, guard in cases_of(evaluator.terms, result):
             leaves = evaluator.eval_under(guard, lambda case=case: self._leaves(evaluator, case, node))  # type: ignore[misc]
             if leaves is not NOTHING:
                 image = [evaluator.terms.ite(guard, new, old) for new, old in zip(leaves, image, strict=True)]
@@ -228,12 +229,8 @@ def _convert_leaves(
 ) -> tuple[Expr, ...]:
     """Convert a value to a type and return its leaves. Maps are converted element by element."""
     value = evaluator.context.load(value) if isinstance(value, Place) else value
-    source_type = value.type if isinstance(value, Value) else None
-    if not (
-        isinstance(source_type, types.MapType)
-        and isinstance(value_type, types.MapType)
-        and source_type.keys == value_type.keys
-    ):
+    is_map = isinstance(value, Value) and isinstance(value.type, types.MapType)
+    if not (is_map and isinstance(value_type, types.MapType) and value.type.keys == value_type.keys):
         return evaluator.convert(value, value_type, node).leaves
     parts = map_values(value)
     return tuple(leaf for part in parts for leaf in _convert_leaves(evaluator, part, value_type.element_type, node))

@@ -7,7 +7,7 @@ from typing import Any
 
 from conclave.compiler import dicts, lists, queues, sequences
 from conclave.compiler.comparison import is_string
-from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.evaluator import Evaluator, constant_changed
 from conclave.compiler.iteration import to_list
 from conclave.compiler.iterators import constant_int
 from conclave.compiler.sequences import SliceBounds
@@ -65,32 +65,31 @@ def element(evaluator: Evaluator, base: Any, key: Any, node: Index) -> Any:
         return sequences.element(evaluator, sequence, key, node)
     if isinstance(base, Static) and isinstance(base.value, range):
         return sequences.element(evaluator, to_list(evaluator, base, node), key, node)
-    if is_string(content) or evaluator.enum_of(base):
-        if is_string(content):
-            return tabulate(evaluator, operator.getitem, [base, key], node)
+    if is_string(content):
+        return tabulate(evaluator, operator.getitem, [base, key], node)
+    if evaluator.enum_of(base):
         return tabulate(evaluator, base.value.__getitem__, [key], node)
-    raise _not_indexable(evaluator, base, node)
+    raise _not_indexable(base, node)
 
 
-def _not_indexable(evaluator: Evaluator, base: Any, node: Index | Slice) -> Exception:
+def _not_indexable(base: Any, node: Index | Slice) -> Exception:
     if isinstance(base, Static) and isinstance(base.value, types.Type):
         name = node.base.name if isinstance(node.base, Attribute) else node.base.text
         remedy = f"a name with a capital letter declares a type: call the variable {name[:1].lower()}{name[1:]}"
         if base.value.is_scalar:
             remedy = f"for its values by index, write list({node.base.text})"
-        return evaluator.refuse(f"{node.base.text} is a type, not a variable", remedy, node)
+        return node.refuse(f"{node.base.text} is a type, not a variable", remedy)
     remedy = "index a map, a queue, a list, a tuple or a dict; make a list of others: list(...)"
     if isinstance(base, Method):
         remedy = f"call it; if {base.name} is a variable too, one of the two needs another name"
-    return evaluator.refuse(f"{describe(base)} cannot be indexed", remedy, node)
+    return node.refuse(f"{describe(base)} cannot be indexed", remedy)
 
 
 def assign(evaluator: Evaluator, base: Any, key: Any, value: Any, node: Index) -> None:
     base = evaluator.not_none(base, "None cannot be indexed", node)
     content = evaluator.peek(base)
     if isinstance(base, Opaque) or (isinstance(base, Static) and isinstance(base.value, types.Type)):
-        remedy = f"declare a variable: {node.base.text.removeprefix('self.').lower()} = Map(...), Set(...) or Fifo(...)"
-        raise evaluator.refuse(f"{node.base.text} is a constant, which no rule changes", remedy, node.base)
+        raise constant_changed(node.base.text, node.base)
     if has_type(content, types.MapType):
         store(evaluator, dicts.map_entry(evaluator, evaluator.lvalue(base, node), key, node), value, node)
     elif is_dict(content):
@@ -98,13 +97,13 @@ def assign(evaluator: Evaluator, base: Any, key: Any, value: Any, node: Index) -
     elif is_sequence(content) or is_deque(content) or has_type(content, types.FifoType):
         lists.assign_element(evaluator, base, key, value, node)
     else:
-        raise _not_indexable(evaluator, base, node)
+        raise _not_indexable(base, node)
 
 
 def store(evaluator: Evaluator, place: Place, value: Any, node: Index | Attribute, in_place: bool = False) -> None:
     if isinstance(place.type, types.MapType) and has_type(value, types.IntType):
         problem = f"{node.text} has a value for each key, not one for all"
-        raise evaluator.refuse(problem, f"name the key: {node.text}[i] = ...", node)
+        raise node.refuse(problem, f"name the key: {node.text}[i] = ...")
     evaluator.write(place, value, node, in_place)
 
 
@@ -114,12 +113,12 @@ def bounds_of(evaluator: Evaluator, node: Slice, frame: Frame) -> SliceBounds:
     for end in (node.lower, node.upper, node.step):
         value = None if end is None else evaluator.eval_pure(end, "an index that", frame)
         if end is not None and has_type(value, types.OptionalType):
-            raise evaluator.refuse(f"{end.text}, which may be None, in a slice", f"write {end.text} or 0", end)
+            raise end.refuse(f"{end.text}, which may be None, in a slice", f"write {end.text} or 0")
         bounds.append(None if is_none(value) else value)
     lower, upper = (None if bound is None else evaluator.number(bound, node) for bound in bounds[:2])
     step = 1 if bounds[2] is None else constant_int(evaluator, bounds[2], "a step of a slice", node)
     if step == 0:
-        raise evaluator.refuse("a slice with a step of 0", "use another step", node)
+        raise node.refuse("a slice with a step of 0", "use another step")
     return lower, upper, step
 
 
@@ -132,9 +131,7 @@ def get_slice(evaluator: Evaluator, base: Any, bounds: SliceBounds, node: Slice)
         return evaluator.box(queues.sliced(evaluator, value, bounds))
     if not is_sequence(value):
         elements = f"{node.base.text}.values()" if has_type(value, types.MapType) else node.base.text
-        raise evaluator.refuse(
-            f"a slice of {describe(base)}", f"make a list of its elements first: list({elements})", node
-        )
+        raise node.refuse(f"a slice of {describe(base)}", f"make a list of its elements first: list({elements})")
     result = sequences.sliced(evaluator, value, bounds, node)
     return evaluator.box(result) if result.kind == "list" else result
 
@@ -157,9 +154,7 @@ def delete(evaluator: Evaluator, base: Any, subscript: Any, node: Index | Slice)
     elif is_dict(content) and not is_slice:
         dicts.pop(evaluator, base, node, subscript, NONE if content.cls is Counter else None)  # may lack the key
     else:
-        remedy = (
-            "a map keeps all its keys: declare its values Optional(...), and assign None"
-            if has_type(content, types.MapType)
-            else "use discard, remove or clear"
-        )
-        raise evaluator.refuse(f"del of an element of {describe(base)}", remedy, node)
+        remedy = "use discard, remove or clear"
+        if has_type(content, types.MapType):
+            remedy = "a map keeps all its keys: declare its values Optional(...), and assign None"
+        raise node.refuse(f"del of an element of {describe(base)}", remedy)

@@ -260,18 +260,14 @@ def constant(terms: Terms, value_type: Type, plain: Any) -> Value:
     """Return a Python value of the given type as a symbolic constant."""
     if type(value_type) is types.IntType:  # fast path
         return Value(value_type, (terms.int(int(plain)),))
-    leaves = []
-    for leaf, number in zip(value_type.leaves, value_type.split(plain), strict=True):
-        if isinstance(leaf, FifoLeaf):
-            queue = terms.fifo_empty(leaf.bits, leaf.capacity)
-            for element in number:
-                queue = terms.push(queue, terms.int(element))
-            leaves.append(queue)
-        else:
-            leaves.append(terms.int(number))
-    if isinstance(value_type, types.BoolType):
-        return Value(value_type, (terms.bool(bool(plain)),))
-    return Value(value_type, tuple(typed_leaves(terms, value_type, leaves)))
+    parts = zip(value_type.leaves, value_type.split(plain), strict=True)
+    return Value(value_type, tuple(typed_leaves(terms, value_type, [constant_leaf(terms, *part) for part in parts])))
+
+
+def constant_leaf(terms: Terms, leaf: ScalarLeaf | FifoLeaf, plain: Any) -> Expr:
+    if isinstance(leaf, FifoLeaf):
+        return reduce(terms.push, map(terms.int, plain), terms.fifo_empty(leaf.bits, leaf.capacity))
+    return terms.int(plain)
 
 
 def bool_leaves(value_type: Type) -> tuple[bool, ...]:

@@ -54,7 +54,7 @@ def possible_values(evaluator: Evaluator, value: Any, node: Node) -> list[tuple[
     """Return the Python objects that a value may equal, each with the condition that it does."""
     terms = evaluator.terms
     if not is_enumerable(value):
-        raise evaluator.refuse(f"{describe(value)} in {node.text}", "give it numbers or strings", node)
+        raise node.refuse(f"{describe(value)} in {node.text}", "give it numbers or strings")
     if isinstance(value, Static | Opaque):
         return [(value.value, terms.true)]
     if isinstance(value, Cases):
@@ -62,11 +62,11 @@ def possible_values(evaluator: Evaluator, value: Any, node: Node) -> list[tuple[
     if isinstance(value, Aggregate):
         return _rows(evaluator, value.items, node)
     if isinstance(value.type, types.IntType):  # it may be temporarily out of range
-        _check_row_count(evaluator, value.leaf.high - value.leaf.low + 1, node)
+        _check_row_count(value.leaf.high - value.leaf.low + 1, node)
         return [(k, terms.eq(value.leaf, terms.int(k))) for k in range(value.leaf.low, value.leaf.high + 1)]
     index = scalar_index(terms, value.type, value.leaf)
     indices = range(max(index.low, 0), min(index.high + 1, value.type.size))
-    _check_row_count(evaluator, len(indices), node)
+    _check_row_count(len(indices), node)
     return [(value.type.at(k), terms.eq(index, terms.int(k))) for k in indices]
 
 
@@ -87,14 +87,14 @@ def positional_call(function: Any, arguments: Sequence[Any], keywords: dict[str,
 
 def _rows(evaluator: Evaluator, values: Sequence[Any], node: Node) -> list[tuple[Any, Expr]]:
     columns = [possible_values(evaluator, value, node) for value in values]
-    _check_row_count(evaluator, math.prod(map(len, columns)), node)
+    _check_row_count(math.prod(map(len, columns)), node)
     return guarded_rows(evaluator.terms, product(*columns))
 
 
-def _check_row_count(evaluator: Evaluator, count: int, node: Node) -> None:
+def _check_row_count(count: int, node: Node) -> None:
     if count > MAX_ROWS:
         problem = f"{node.text} is computed for all values of its operands, of which there are more than {MAX_ROWS}"
-        raise evaluator.refuse(problem, "compute with + - * // and %: 2 * votes > n for votes > n / 2", node)
+        raise node.refuse(problem, "compute with + - * // and %: 2 * votes > n for votes > n / 2")
 
 
 def tabulate(evaluator: Evaluator, function: Callable[..., Any], arguments: Sequence[Any], node: Node) -> Any:

@@ -74,27 +74,21 @@ def check_condition(evaluator: Evaluator, value: Any, node: core.Node) -> None:
         raise NoTruthValue(
             f"{node.text} tests a function that always returns None", "did you forget return?", node.position
         )
-    if isinstance(node, core.Local) and isinstance(value, Box) and _is_changed(evaluator, node.name):
+    name = node.name if isinstance(node, core.Local) and isinstance(value, Box) else None
+    if name is not None and name in evaluator.call_stack[-1].function.source.mutated_names:
         return  # a work list is tested for emptiness
     if not isinstance(value, Stream | Method | Closure) and (mistake := _diagnose(evaluator, value, node)):
         raise NoTruthValue(f"{mistake[0]} used as a truth value", mistake[1], node.position)
-
-
-def _is_changed(evaluator: Evaluator, name: str) -> bool:
-    return name in evaluator.call_stack[-1].function.source.mutated_names
 
 
 def _diagnose(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str] | None:
     """Return a description and a remedy if a value cannot be meant as a truth value."""
     value = evaluator.rvalue(obj, node) if isinstance(obj, Box) else obj
     value_type = getattr(value, "type", None)
-    if (
-        isinstance(value_type, types.MapType)
-        and isinstance(value_type.element_type, types.BoolType)
-        and not isinstance(value_type, SentSetType)
-    ):
+    holds_bools = isinstance(getattr(value_type, "element_type", None), types.BoolType)
+    if holds_bools and isinstance(value_type, types.MapType) and not isinstance(value_type, SentSetType):
         return "a Map of truth values", "index it, or write all(...) or any(...) over its keys"
-    if isinstance(value_type, LocalSetType) and isinstance(value_type.element_type, types.BoolType):
+    if holds_bools and isinstance(value_type, LocalSetType):
         holds_false = contains(evaluator, value, truth(evaluator.terms.false), node)
         return None if holds_false is evaluator.terms.false else ("a set of truth values", FORGOT_ALL)
     if isinstance(value, Cases):

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any, Literal
+from typing import Any, Literal, dataclass_transform
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.frontend.source import FunctionSource, Origin
@@ -20,11 +20,19 @@ Collection = Literal["tuple", "list", "set", "dict"]
 Reduction = Literal["any", "all", "sum", "min", "max", "next", "sorted", "tuple", "list", "set", "frozenset", "dict"]
 
 
+class WouldRaise(ModelMistake):
+    """Python would raise an exception here. If it does so for only some cases of a value, those are model errors."""
+
+
+@dataclass_transform(eq_default=False)
 @dataclass(eq=False, repr=False)
 class Node:
-    """A node of the core language. ``at`` is the source syntax that it was lowered from."""
+    """A node of the core language; each subclass is a dataclass. ``at`` is the syntax that it was lowered from."""
 
     at: Origin
+
+    def __init_subclass__(cls) -> None:
+        dataclass(eq=False, repr=False)(cls)
 
     @property
     def position(self) -> Position:
@@ -34,6 +42,12 @@ class Node:
     def text(self) -> str:
         """The source text, for messages."""
         return self.at.text
+
+    def refuse(self, problem: str, remedy: str) -> ModelMistake:
+        return ModelMistake(problem, remedy, self.position)
+
+    def would_raise(self, problem: str, remedy: str) -> ModelMistake:
+        return WouldRaise(problem, remedy, self.position)
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}({self.text})"
@@ -53,28 +67,24 @@ Block = tuple[Statement, ...]
 # Expressions.
 
 
-@dataclass(eq=False, repr=False)
 class Constant(Expression):
     """None, a Boolean, a number or a string."""
 
     value: Any
 
 
-@dataclass(eq=False, repr=False)
 class Local(Expression):
     """A variable of this function or of an enclosing scope. The names of temporaries begin with ``%``."""
 
     name: str
 
 
-@dataclass(eq=False, repr=False)
 class Outer(Expression):
     """A global, a built-in, or a variable of a Python closure. See ``Function.outer``."""
 
     name: str
 
 
-@dataclass(eq=False, repr=False)
 class Super(Expression):
     """``super()``: the model, with attribute lookup starting after the class ``after`` in its MRO."""
 
@@ -82,7 +92,6 @@ class Super(Expression):
     after: type
 
 
-@dataclass(eq=False, repr=False)
 class Attribute(Expression):
     """``base.name``."""
 
@@ -90,7 +99,6 @@ class Attribute(Expression):
     name: str
 
 
-@dataclass(eq=False, repr=False)
 class Index(Expression):
     """``base[index]``."""
 
@@ -98,7 +106,6 @@ class Index(Expression):
     index: Expression
 
 
-@dataclass(eq=False, repr=False)
 class Slice(Expression):
     """``base[lower:upper:step]``."""
 
@@ -108,14 +115,12 @@ class Slice(Expression):
     step: Expression | None
 
 
-@dataclass(eq=False, repr=False)
 class Spread(Expression):
     """``*value`` in a ``CollectionLiteral`` or in the arguments of a ``Call``."""
 
     value: Expression
 
 
-@dataclass(eq=False, repr=False)
 class CollectionLiteral(Expression):
     """A tuple, list, set or dict literal. The items of a dict are (key, value) pairs."""
 
@@ -123,20 +128,17 @@ class CollectionLiteral(Expression):
     items: tuple[Expression, ...]
 
 
-@dataclass(eq=False, repr=False)
 class Unary(Expression):
     operator: Literal["-", "+", "~"]
     operand: Expression
 
 
-@dataclass(eq=False, repr=False)
 class Binary(Expression):
     operator: Operator
     left: Expression
     right: Expression
 
 
-@dataclass(eq=False, repr=False)
 class Compare(Expression):
     """A comparison. ``!=``, ``not in`` and ``is not`` are lowered to ``Not`` of a comparison."""
 
@@ -147,21 +149,18 @@ class Compare(Expression):
     """Whether this ``==`` was lowered from ``!=``, which a class may define separately."""
 
 
-@dataclass(eq=False, repr=False)
 class Truth(Expression):
     """The condition ``bool(value)``."""
 
     value: Expression
 
 
-@dataclass(eq=False, repr=False)
 class Not(Expression):
     """The negation of a condition."""
 
     condition: Expression
 
 
-@dataclass(eq=False, repr=False)
 class Junction(Expression):
     """Short-circuiting ``and`` or ``or``. Its value is the first operand that decides, or else the last.
 
@@ -173,7 +172,6 @@ class Junction(Expression):
     is_condition: bool
 
 
-@dataclass(eq=False, repr=False)
 class Conditional(Expression):
     """``then if condition else otherwise``. Only the selected side is evaluated."""
 
@@ -182,7 +180,6 @@ class Conditional(Expression):
     otherwise: Expression
 
 
-@dataclass(eq=False, repr=False)
 class Let(Expression):
     """Assigns ``value`` to a local variable of the function, then evaluates ``result``."""
 
@@ -191,7 +188,6 @@ class Let(Expression):
     result: Expression
 
 
-@dataclass(eq=False, repr=False)
 class Lambda(Expression):
     """An inner function. Defaults are evaluated at its definition, and free variables when it is called."""
 
@@ -199,7 +195,6 @@ class Lambda(Expression):
     defaults: tuple[tuple[str, Expression], ...]
 
 
-@dataclass(eq=False, repr=False)
 class Call(Expression):
     """A call whose callee is resolved only with the model at hand, such as a method. See ``binding.bind``."""
 
@@ -208,7 +203,6 @@ class Call(Expression):
     keywords: tuple[tuple[str, Expression], ...]
 
 
-@dataclass(eq=False, repr=False)
 class Builtin(Expression):
     """A call of a built-in function, with one argument per parameter. See ``library.BUILTINS``."""
 
@@ -216,7 +210,6 @@ class Builtin(Expression):
     arguments: tuple[Expression, ...]
 
 
-@dataclass(eq=False, repr=False)
 class Clause(Node):
     """``for target in over if conditions``."""
 
@@ -225,7 +218,6 @@ class Clause(Node):
     conditions: tuple[Expression, ...]
 
 
-@dataclass(eq=False, repr=False)
 class Generator(Expression):
     """A lazy generator expression. The targets of its clauses have their own scope.
 
@@ -236,7 +228,6 @@ class Generator(Expression):
     element: Expression
 
 
-@dataclass(eq=False, repr=False)
 class Reduce(Expression):
     """Reduces an iterable with the Python function named ``kind``. ``max(a, b)`` reduces a tuple.
 
@@ -252,14 +243,12 @@ class Reduce(Expression):
     reverse: Expression | None = None
 
 
-@dataclass(eq=False, repr=False)
 class Refused(Expression):
     """Unsupported Python. A back end that reaches this node raises ``mistake``."""
 
     mistake: ModelMistake
 
 
-@dataclass(eq=False, repr=False)
 class Unpack(Node):
     """The targets of an unpacking assignment. The target at index ``star`` gets a list of the remaining elements."""
 
@@ -273,7 +262,6 @@ Target = Local | Attribute | Index | Slice | Unpack | Refused
 # Statements.
 
 
-@dataclass(eq=False, repr=False)
 class Assign(Statement):
     """``target = value``. A name that is not local to the function belongs to an enclosing function."""
 
@@ -281,7 +269,6 @@ class Assign(Statement):
     target: Target
 
 
-@dataclass(eq=False, repr=False)
 class Update(Statement):
     """An augmented assignment. The target's operands are evaluated once, and lists and sets change in place."""
 
@@ -290,26 +277,22 @@ class Update(Statement):
     value: Expression
 
 
-@dataclass(eq=False, repr=False)
 class Delete(Statement):
     target: Index | Slice
 
 
-@dataclass(eq=False, repr=False)
 class Evaluate(Statement):
     """An expression statement."""
 
     value: Expression
 
 
-@dataclass(eq=False, repr=False)
 class If(Statement):
     condition: Expression
     then: Block
     otherwise: Block
 
 
-@dataclass(eq=False, repr=False)
 class For(Statement):
     """A ``for`` loop. ``otherwise`` is its ``else`` block, which a ``Break`` skips."""
 
@@ -319,7 +302,6 @@ class For(Statement):
     otherwise: Block
 
 
-@dataclass(eq=False, repr=False)
 class While(Statement):
     """A ``while`` loop. Starting more than ``MAX_WHILE_ITERATIONS`` iterations is a model error."""
 
@@ -332,31 +314,26 @@ MAX_WHILE_ITERATIONS = 64
 TOO_MANY_ITERATIONS = f"a while loop takes more than {MAX_WHILE_ITERATIONS} turns"
 
 
-@dataclass(eq=False, repr=False)
 class Break(Statement):
     """Exits the innermost loop."""
 
 
-@dataclass(eq=False, repr=False)
 class Continue(Statement):
     """Skips to the next iteration of the innermost loop."""
 
 
-@dataclass(eq=False, repr=False)
 class Return(Statement):
     """A ``return`` statement. A function that reaches the end of its body returns None."""
 
     value: Expression
 
 
-@dataclass(eq=False, repr=False)
 class Assert(Statement):
     """A model error if the condition is false, unless an earlier or later guard disables the step."""
 
     condition: Expression
 
 
-@dataclass(eq=False, repr=False)
 class Fail(Statement):
     """A model error that ends the step: ``raise``, or ``assert False``."""
 
@@ -366,7 +343,6 @@ class Fail(Statement):
 # Functions.
 
 
-@dataclass(eq=False, repr=False)
 class Function(Node):
     """A function in the core language.
 

@@ -12,9 +12,8 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.frontend import core
-from conclave.frontend.core import Block, Constant, Expression, Local, Statement, Target, as_condition
+from conclave.frontend.core import Block, Builtin, Compare, Constant, Expression, Local, Statement, Target, as_condition
 from conclave.frontend.library import is_tabulated, lower_call
-from conclave.frontend.patterns import PatternLowering
 from conclave.frontend.source import FunctionSource, Origin, source_of
 
 _ATOMIC = "a rule is one atomic step: make two rules of it"
@@ -64,6 +63,9 @@ _RELATIONS: dict[type[ast.cmpop], core.Relation] = {
     ast.IsNot: "is",
 }
 _UNKNOWN = object()
+
+_Parts = tuple[list[Expression], list[Expression]]
+"""The tests of a pattern, and its captures. Python assigns captures only after all tests have passed."""
 
 
 @lru_cache(maxsize=4096)
@@ -137,17 +139,13 @@ class _Lowering:
             function.body = self.block(body)
         if args.kwarg:
             refused = self.refuse(tree, f"**{args.kwarg.arg}", "name each parameter, with a default if it is optional")
-            function.body = (core.Evaluate(function.at, refused), *function.body)
+            function.body = self.statement_of(refused) + function.body
         first = function.body[0] if function.body else None
         if not is_inner and isinstance(first, core.Fail) and "NotImplementedError" in first.text:
-            function.body = self.abstract_body(function)
+            problem = f"{name} is not written yet: {self.source.function.__qualname__} leaves it to the model"
+            remedy = f"write def {name}({', '.join(names)}): ... in the model"
+            function.body = self.statement_of(self.mistake(tree, problem, remedy))
         return function
-
-    def abstract_body(self, function: core.Function) -> Block:
-        """Return the body for a function that only raises ``NotImplementedError``."""
-        problem = f"{function.name} is not written yet: {self.source.function.__qualname__} leaves it to the model"
-        remedy = f"write def {function.name}({', '.join(function.parameters)}): ... in the model"
-        return (core.Evaluate(function.at, self.mistake(self.source.tree, problem, remedy)),)
 
     def _Lambda(self, node: ast.FunctionDef | ast.Lambda) -> Expression:
         defaults = tuple((name, self.expression(value)) for name, value in _defaults(node.args).items())
@@ -239,11 +237,10 @@ class _Lowering:
 
     def _Match(self, node: ast.Match) -> Block:
         subject = self.temporary(node.subject)
-        patterns = PatternLowering(self.at, self.expression, self.resolve, self.refuse)
         rest: Block = ()
         for case in reversed(node.cases):
             guards = [self.condition(case.guard)] if case.guard else []
-            matches, body = patterns.condition(case.pattern, subject, *guards), self.block(case.body)
+            matches, body = self.matches(case.pattern, subject, *guards), self.block(case.body)
             always_matches = isinstance(matches, Constant) and matches.value
             rest = body if always_matches else (core.If(matches.at, matches, body, rest),)
         return core.Assign(self.at(node), self.expression(node.subject), subject), *rest
@@ -288,11 +285,70 @@ class _Lowering:
         assert isinstance(target, Local | core.Attribute | core.Index | core.Slice | core.Refused)
         return target
 
+    # Patterns become conditions that also assign the captured names.
+
+    def matches(self, pattern: ast.pattern, subject: Expression, *guards: Expression) -> Expression:
+        """Return the condition that the subject matches and the guards then hold."""
+        tests, captures = self.pattern_parts(pattern, subject)
+        parts, at = (*tests, *captures, *guards), self.at(pattern)
+        if len(parts) < 2:
+            return parts[0] if parts else Constant(at, True)
+        return core.Junction(at, True, parts, True)
+
+    def pattern_parts(self, pattern: ast.pattern, subject: Expression) -> _Parts:
+        at = self.at(pattern)
+        match pattern:
+            case ast.MatchValue(value):
+                return [Compare(at, "==", subject, self.expression(value))], []
+            case ast.MatchSingleton(value):
+                return [Compare(at, "is", subject, Constant(at, value))], []
+            case ast.MatchAs(inner, name):
+                tests, captures = ([], []) if inner is None else self.pattern_parts(inner, subject)
+                return tests, captures + _capture(at, name, subject)
+            case ast.MatchStar(name):
+                return [], _capture(at, name, core.Reduce(at, "list", subject))
+            case ast.MatchOr(choices):
+                conditions = tuple(self.matches(choice, subject) for choice in choices)
+                return [core.Junction(at, False, conditions, True)], []
+            case ast.MatchSequence(items):
+                return self.sequence_parts(at, items, subject)
+            case ast.MatchClass():
+                return self.instance_parts(pattern, subject)
+        return [self.refuse(pattern, "a pattern for a dict", "use if with the keys: if key in table")], []
+
+    def all_parts(self, first: list[Expression], parts: list[tuple[ast.pattern, Expression]]) -> _Parts:
+        lowered = [self.pattern_parts(pattern, subject) for pattern, subject in parts]
+        captures = [capture for _, captures in lowered for capture in captures]
+        return first + [test for tests, _ in lowered for test in tests], captures
+
+    def sequence_parts(self, at: Origin, items: list[ast.pattern], subject: Expression) -> _Parts:
+        count = len(items)
+        star = next((k for k, item in enumerate(items) if isinstance(item, ast.MatchStar)), count)
+        length = Builtin(at, "len", (subject,))
+        fits = Compare(at, "==" if star == count else ">=", length, Constant(at, count - (star < count)))
+
+        def part(k: int) -> Expression:
+            if k != star:
+                return core.Index(at, subject, Constant(at, k if k < star else k - count))
+            return core.Slice(at, subject, Constant(at, k), Constant(at, k + 1 - count or None), None)
+
+        is_sequence = core.Truth(at, Builtin(at, "is_sequence", (subject,)))
+        return self.all_parts([is_sequence, fits], [(item, part(k)) for k, item in enumerate(items)])
+
+    def instance_parts(self, pattern: ast.MatchClass, subject: Expression) -> _Parts:
+        at, cls = self.at(pattern), self.expression(pattern.cls)
+        is_instance = core.Truth(at, Builtin(at, "isinstance", (subject, cls)))
+        if self.resolve(cls) in (bool, int, str) and len(pattern.patterns) == 1:
+            return self.all_parts([is_instance], [(pattern.patterns[0], subject)])
+        indices = (Constant(at, k) for k in range(len(pattern.patterns)))
+        fields: list[Expression] = [Builtin(at, "match_argument", (subject, cls, index)) for index in indices]
+        fields += [core.Attribute(at, subject, name) for name in pattern.kwd_attrs]
+        return self.all_parts([is_instance], list(zip([*pattern.patterns, *pattern.kwd_patterns], fields, strict=True)))
+
     # Expressions.
 
     def expression(self, node: ast.expr) -> Expression:
-        method = getattr(self, f"_{type(node).__name__}", self.unsupported)
-        lowered: Expression = method(node)
+        lowered: Expression = getattr(self, f"_{type(node).__name__}", self.unsupported)(node)
         return lowered
 
     def condition(self, node: ast.expr) -> Expression:
@@ -324,14 +380,11 @@ class _Lowering:
     def _Starred(self, node: ast.Starred) -> Expression:
         return core.Spread(self.at(node), self.expression(node.value))
 
-    def _Tuple(self, node: ast.Tuple) -> Expression:
-        return core.CollectionLiteral(self.at(node), "tuple", tuple(map(self.expression, node.elts)))
+    def literal(self, node: ast.Tuple | ast.List | ast.Set) -> Expression:
+        kind: core.Collection = "tuple" if type(node) is ast.Tuple else "list" if type(node) is ast.List else "set"
+        return core.CollectionLiteral(self.at(node), kind, tuple(map(self.expression, node.elts)))
 
-    def _List(self, node: ast.List) -> Expression:
-        return core.CollectionLiteral(self.at(node), "list", tuple(map(self.expression, node.elts)))
-
-    def _Set(self, node: ast.Set) -> Expression:
-        return core.CollectionLiteral(self.at(node), "set", tuple(map(self.expression, node.elts)))
+    _Tuple = _List = _Set = literal
 
     def _Dict(self, node: ast.Dict) -> Expression:
         items = (
@@ -356,7 +409,7 @@ class _Lowering:
 
         fields = [field(part) for part in node.values if isinstance(part, ast.FormattedValue)]
         formats = "".join(part for part in fields if not part.endswith(":}"))
-        return core.Builtin(at, "text", (core.CollectionLiteral(at, "tuple", tuple(values)), Constant(at, formats)))
+        return Builtin(at, "text", (core.CollectionLiteral(at, "tuple", tuple(values)), Constant(at, formats)))
 
     def _UnaryOp(self, node: ast.UnaryOp) -> Expression:
         if isinstance(node.op, ast.Not):
@@ -396,7 +449,7 @@ class _Lowering:
             if k < len(node.ops) and not isinstance(right, Constant):
                 next_left = self.temporary(syntax)
                 right = core.Let(next_left.at, next_left.name, right, next_left)
-            related = core.Compare(at, _RELATIONS[type(op)], left, right, isinstance(op, ast.NotEq))
+            related = Compare(at, _RELATIONS[type(op)], left, right, isinstance(op, ast.NotEq))
             parts.append(core.Not(at, related) if isinstance(op, ast.NotEq | ast.NotIn | ast.IsNot) else related)
             left = next_left
         return parts[0] if len(parts) == 1 else core.Junction(at, True, tuple(parts), True)
@@ -444,6 +497,10 @@ class _Lowering:
         if self.source.defining_class is None or not self.source.parameters:
             return self.mistake(node, "super() outside of a method of the model", "call the method by its name")
         return core.Super(self.at(node), Local(self.at(node), self.source.parameters[0]), self.source.defining_class)
+
+
+def _capture(at: Origin, name: str | None, value: Expression) -> list[Expression]:
+    return [] if name is None else [core.Let(at, name, value, Constant(at, True))]
 
 
 def _defaults(args: ast.arguments) -> dict[str, ast.expr]:

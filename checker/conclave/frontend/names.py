@@ -51,8 +51,7 @@ def name_mistakes(function: Function, model: Model, is_method: bool) -> Iterator
             name = node.target.name
             targets = {assign.target for assign in function.nodes if isinstance(assign, core.Assign)}
             if not any(isinstance(use, Local) and use.name == name and use not in targets for use in function.nodes):
-                problem = f"{name} is a local name here, and nothing reads it"
-                yield ModelMistake(problem, f"the variable is self.{name}", node.position)
+                yield node.refuse(f"{name} is a local name here, and nothing reads it", f"the variable is self.{name}")
 
 
 def _resolve(node: core.Expression, function: Function) -> Any:
@@ -86,10 +85,9 @@ def _attribute_mistakes(
     if isinstance(owner, type) and issubclass(owner, Enum) and not hasattr(owner, name):
         members = [member.name for member in owner]
         problem = f"{owner.__name__} has no member {name}{did_you_mean(name, members)}"
-        yield ModelMistake(problem, f"its members are {', '.join(members)}", node.position)
+        yield node.refuse(problem, f"its members are {', '.join(members)}")
     elif isinstance(owner, type) and issubclass(owner, Model) and isinstance(getattr(owner, name, None), Domain):
-        problem = f"{node.text} is the declaration, not its value in this model"
-        yield ModelMistake(problem, f"write self.{name}", node.position)
+        yield node.refuse(f"{node.text} is the declaration, not its value in this model", f"write self.{name}")
 
 
 def missing_member(model: Model, name: str, node: core.Node) -> ModelMistake:
@@ -97,23 +95,23 @@ def missing_member(model: Model, name: str, node: core.Node) -> ModelMistake:
     cls, remedy = type(model), f"declare it in the body of the class: {name} = Var(...) or Map(...)"
     if any(name in vars(base).get("__annotations__", {}) for base in cls.__mro__):
         remedy = f"write {name} = Map(...), not {name}: Map(...), in the body of the class"
-        return ModelMistake(f"{name} is annotated, but not declared", remedy, node.position)
+        return node.refuse(f"{name} is annotated, but not declared", remedy)
     word = name.removeprefix("is_").removeprefix("has_")
     if isinstance(model, Crashes) and word in _ALIVE_BY_WORD:
         remedy = f"for whether node i is {word}, write {'' if _ALIVE_BY_WORD[word] else 'not '}self.alive[i]"
-        return ModelMistake(f"{cls.__name__} has no {name}", remedy, node.position)
+        return node.refuse(f"{cls.__name__} has no {name}", remedy)
     candidates = [*model.variables, *model.parameters, *(member for member in dir(cls) if not member.startswith("_"))]
-    return ModelMistake(f"{cls.__name__} has no {name}{did_you_mean(name, candidates)}", remedy, node.position)
+    return node.refuse(f"{cls.__name__} has no {name}{did_you_mean(name, candidates)}", remedy)
 
 
 def _undefined_name(node: Outer, function: Function, model: Model, self_name: str | None) -> ModelMistake:
     name = node.name
     if hasattr(type(model), name) or name in model.variables:
-        return ModelMistake(f"{name} is not defined here", f"write {self_name or 'self'}.{name}", node.position)
+        return node.refuse(f"{name} is not defined here", f"write {self_name or 'self'}.{name}")
     attributes = [*model.variables, *(n for n in dir(type(model)) if not n.startswith("_"))]
     candidates = [*function.local_names, *function.source.function.__globals__, *attributes]
     remedy = "define it at the top of the file, or give it a value before it is used"
-    return ModelMistake(f"{name} is not defined here{did_you_mean(name, candidates)}", remedy, node.position)
+    return node.refuse(f"{name} is not defined here{did_you_mean(name, candidates)}", remedy)
 
 
 def functions_used(function: Function, model: Model, is_method: bool) -> Iterator[tuple[FunctionType, bool]]:

@@ -7,7 +7,7 @@ import builtins
 import linecache
 import threading
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from inspect import iscoroutinefunction
 from types import CodeType, FunctionType
@@ -65,7 +65,6 @@ class FunctionSource:
     function: FunctionType
     tree: ast.FunctionDef | ast.Lambda
     file: str
-    _places: dict[ast.AST, Position] = field(default_factory=dict, repr=False)
 
     @property
     def name(self) -> str:
@@ -95,8 +94,7 @@ class FunctionSource:
         """The statements of the body. A lambda has a single ``return``."""
         if isinstance(self.tree, ast.FunctionDef):
             return self.tree.body
-        returned = ast.Return(self.tree.body)
-        return [ast.copy_location(returned, self.tree.body)]
+        return [ast.copy_location(ast.Return(self.tree.body), self.tree.body)]
 
     @cached_property
     def nodes(self) -> tuple[ast.AST, ...]:
@@ -120,10 +118,7 @@ class FunctionSource:
         return frozenset(names)
 
     def position(self, node: ast.AST) -> Position:
-        position = self._places.get(node)
-        if position is None:
-            position = self._places[node] = node_position(node, self.file)
-        return position
+        return node_position(node, self.file)
 
     def outer(self, name: str) -> Any:
         """Return the value of a free variable, global or built-in. Raise ``KeyError`` if it is undefined."""
@@ -178,7 +173,8 @@ def source_of(function: Callable[..., Any]) -> FunctionSource:
     matches = [tree for tree in trees if _is_tree_of(tree, code)]
     if len(matches) > 1:
         matches = [tree for tree in matches if _spans(tree, code)]
-    is_current = _is_rewritten_by_pytest(code) or any(_is_same_code(code, compiled) for compiled in codes)
+    is_rewritten = "@pytest_ar" in code.co_names  # pytest rewrites the assertions of test modules
+    is_current = is_rewritten or any(_is_same_code(code, compiled) for compiled in codes)
     if len(matches) != 1 or not is_current:
         problem = f"{function.__qualname__} is not what stands in its file now"
         raise ModelMistake(problem, "the file has changed: load it again", position)
@@ -269,11 +265,6 @@ def _is_same_code(a: CodeType, b: CodeType) -> bool:
         _is_same_code(x, y) if isinstance(x, CodeType) and isinstance(y, CodeType) else type(x) is type(y) and x == y
         for x, y in zip(a.co_consts, b.co_consts, strict=True)
     )
-
-
-def _is_rewritten_by_pytest(code: CodeType) -> bool:
-    """Return whether pytest has rewritten the assertions, as it does in test modules."""
-    return "@pytest_ar" in code.co_names
 
 
 def _is_tree_of(tree: ast.FunctionDef | ast.Lambda, code: CodeType) -> bool:
