@@ -1,6 +1,6 @@
 """The HTML sections with evidence: the reason for a verdict, a step-by-step player for a trace, and probabilities."""
 
-from typing import NamedTuple
+from functools import partial
 
 from conclave.reports.flow import MessageFlow, idle_steps, message_flow, routine_steps
 from conclave.reports.markup import EMPTY, Markup, element, embedded_json, join
@@ -41,56 +41,23 @@ def property_chip(verdict: Verdict, section_id: str) -> Markup:
     return element("a", text, class_=style, href=f"#{section_id}", title=title, data_evidence=section_id)
 
 
-def evidence_section(
-    verdict: Verdict,
-    section_id: str,
-    *,
-    first: bool = False,
-    heading: str = "",
-    expected: bool = False,
-    bundle: str | None = None,
-    explorer: EmbeddedExplorer | None = None,
-) -> Markup:
-    """Return the section for a verdict.
-
-    first: whether the section is visible when the page opens.
-    expected: see ``outcome_badge``.
-    bundle: the id of an element from which the page loads the body on first view.
-    explorer: lets the reader branch off from the trace.
-    """
-    return element(
-        "section",
-        element("h2", heading or verdict.property, " ", outcome_badge(verdict, expected=expected)),
-        evidence_body(verdict, section_id, explorer) if bundle is None else "",
-        class_="evidence",
-        id=section_id,
-        data_first=first,
-        data_bundle=bundle,
-    )
-
-
-class SectionLink(NamedTuple):
-    section_id: str
-    property: str
-
-
 def evidence_body(
     verdict: Verdict,
     section_id: str,
     explorer: EmbeddedExplorer | None = None,
     extra: Markup = EMPTY,
-    same_run: SectionLink | None = None,
+    same_run: Markup = EMPTY,
 ) -> Markup:
     """Return the body of a verdict's section.
 
+    explorer: lets the reader branch off from the trace.
     extra: markup to insert after the reason.
-    same_run: a section that already draws this trace.
+    same_run: a link to a section that already draws this trace.
     """
     position = element("code", format_position(verdict.position)) if verdict.position else None
     trace_view: Markup = EMPTY
-    if verdict.trace is not None and same_run is not None:
-        link = element("a", same_run.property, href=f"#{same_run.section_id}")
-        trace_view = element("p", "The run is the same as for ", link, ".")
+    if same_run:
+        trace_view = element("p", "The run is the same as for ", same_run, ".")
     elif verdict.trace is not None:
         trace_view = trace_player(verdict.trace, f"{section_id}-data", trace_caption(verdict), explorer)
     return join(
@@ -125,7 +92,6 @@ def trace_caption(verdict: Verdict) -> str:
 def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExplorer | None = None) -> Markup:
     """Return the diagram and state panel of a trace. The trace's JSON is embedded under the id ``data_id``."""
     flow = message_flow(trace)
-    is_violation = caption.startswith("✗")
     routine = routine_steps(flow)
     idle = routine or idle_steps(flow) | trace.aside
     can_fold = len(idle) >= _MIN_FOLDED_STEPS
@@ -133,7 +99,7 @@ def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExp
     pictures = []
     for folded, name in [(frozenset[int](), "whole"), (idle, "short")][: 1 + can_fold]:
         for width, device in ((DESKTOP_WIDTH, "desk"), (PHONE_WIDTH, "phone")):
-            drawing = draw_sequence(flow, caption, is_violation, folded, width)
+            drawing = draw_sequence(flow, caption, caption.startswith("✗"), folded, width)
             is_hidden = is_folded != (name == "short")
             pictures.append(element("div", drawing.head, drawing.body, class_=f"{name} {device}", hidden=is_hidden))
     diagram = element("div", *pictures, class_="diagram", tabindex=0)
@@ -155,30 +121,22 @@ def _fold_checkbox(steps: int, is_folded: bool, is_routine: bool) -> Markup:
 
 def _legend(flow: MessageFlow) -> Markup:
     fates = {arrow.outcome.value for arrow in flow.arrows}
-    entries = []
-    if flow.leading:
-        entries.append(_legend_entry("leads", element("rect", class_="band", x=8, y=1, width=12, height=14, rx=3)))
-    if any(a.lane != b.lane and a.term == b.term and a.first <= b.last and b.first <= a.last
-           for a in flow.leading for b in flow.leading):  # fmt: skip
-        band = element("rect", class_="band rivals", x=8, y=1, width=12, height=14, rx=3)
-        entries.append(_legend_entry("two lead at once", band))
-    if flow.down:
-        entries.append(_legend_entry("down", element("line", class_="lane-down", x1=14, x2=14, y1=0, y2=16)))
-    if flow.paused:
-        entries.append(_legend_entry("paused", element("line", class_="lane-paused", x1=14, x2=14, y1=0, y2=16)))
+    band = partial(element, "rect", x=8, y=1, width=12, height=14, rx=3)
+    lane = partial(element, "line", x1=14, x2=14, y1=0, y2=16)
     shaft = element("path", class_="shaft", d="M0,8 H20")
-    if fates & {"lost", "dropped", "vanished"}:
-        cross = element("path", class_="cross", d="M16,4 l8,8 m0,-8 l-8,8")
-        entries.append(_legend_entry("message lost", element("g", shaft, cross, class_="lost")))
-    if "underway" in fates:
-        entries.append(_legend_entry("still on its way", element("g", shaft, class_="underway")))
+    cross = element("path", class_="cross", d="M16,4 l8,8 m0,-8 l-8,8")
+    symbols = (
+        (flow.leading, "leads", band(class_="band")),
+        (any(map(flow.rivalries, flow.leading)), "two lead at once", band(class_="band rivals")),
+        (flow.down, "down", lane(class_="lane-down")),
+        (flow.paused, "paused", lane(class_="lane-paused")),
+        (fates & {"lost", "dropped", "vanished"}, "message lost", element("g", shaft, cross, class_="lost")),
+        ("underway" in fates, "still on its way", element("g", shaft, class_="underway")),
+    )
+    picture = partial(element, "svg", class_="sequence", width=28, height=16, viewBox="0 0 28 16", aria_hidden="true")
+    entries = [element("span", picture(shape), " ", text) for is_used, text, shape in symbols if is_used]
     keys = element("span", element("kbd", "←"), " ", element("kbd", "→"), " or a click: step by step", class_="keys")
     return element("div", *entries, keys, class_="legend")
-
-
-def _legend_entry(text: str, *shapes: Markup) -> Markup:
-    picture = element("svg", *shapes, class_="sequence", width=28, height=16, viewBox="0 0 28 16", aria_hidden="true")
-    return element("span", picture, " ", text)
 
 
 def probability_section(result: Chances) -> Markup:
@@ -202,7 +160,8 @@ def distribution_svg(distribution: Distribution) -> Markup:
         low, high = f"{format_percent(lower)}%", f"{format_percent(upper)}%"
         text = low if low == high else f"{low} to {high}"
         title = element("title", f"at most {format_count(k)} {distribution.what}: {text}")
-        bars.append(element("g", title, _bar(left, width, float(upper), "soft"), _bar(left, width, float(lower))))
+        pale = _bar(left, width, float(upper), "var(--accent-soft)")
+        bars.append(element("g", title, pale, _bar(left, width, float(lower))))
         if i % max(len(samples) // (10 if samples[-1][0] < 10**4 else 4), 1) == 0:
             bars.append(_text(left + width / 2, HEIGHT + 24, format_rounded(k), "middle"))
     grid = [
@@ -220,8 +179,7 @@ def distribution_svg(distribution: Distribution) -> Markup:
     return element("svg", shapes, viewBox=view_box, role="img", aria_label=label, style=style)
 
 
-def _bar(left: float, width: float, fraction: float, shade: str = "") -> Markup:
-    color = "var(--accent-soft)" if shade else "var(--accent)"
+def _bar(left: float, width: float, fraction: float, color: str = "var(--accent)") -> Markup:
     top = 10 + HEIGHT * (1 - fraction)
     return element("rect", x=left + width * 0.1, y=top, width=width * 0.8, height=HEIGHT * fraction, fill=color)
 

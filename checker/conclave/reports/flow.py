@@ -73,6 +73,12 @@ class MessageFlow:
                 return k
         raise LookupError(f"{party!r} has no lane")
 
+    def rivalries(self, span: LaneSpan) -> list[tuple[int, int]]:
+        """Return the intervals of a leadership in which another node leads in the same term."""
+        rivals = (rival for rival in self.leading if rival.lane != span.lane and rival.term == span.term)
+        overlaps = ((max(span.first, rival.first), min(span.last, rival.last)) for rival in rivals)
+        return [(first, last) for first, last in overlaps if first <= last]
+
     def is_down(self, lane: int, position: int) -> bool:
         return any(span.lane == lane and span.first <= position <= span.last for span in self.down)
 
@@ -82,9 +88,7 @@ def drop_idle_lanes(flow: MessageFlow) -> MessageFlow:
     busy = {span.lane for span in (*flow.leading, *flow.down, *flow.paused)}
     busy |= {lane for lane in map(flow.lane_of, flow.trace) if lane is not None}
     busy |= {flow.lane(end) for arrow in flow.arrows for end in (arrow.message.source, arrow.message.target)}
-    if not busy:
-        return flow
-    new_index = {lane: k for k, lane in enumerate(sorted(busy))}
+    new_index = {lane: k for k, lane in enumerate(sorted(busy) or range(len(flow.lanes)))}
     leading, down, paused = (
         tuple(replace(span, lane=new_index[span.lane]) for span in spans)
         for spans in (flow.leading, flow.down, flow.paused)
@@ -189,12 +193,9 @@ def _is_live_leader(trace: Trace, state: State, node: Plain) -> bool:
 
 def _leader_terms(trace: Trace, state: State, nodes: dict[int, Plain]) -> dict[int, int | None]:
     """Map the lane of each live leader to its term."""
-    terms: dict[int, int | None] = {}
-    for lane, node in nodes.items():
-        if _is_live_leader(trace, state, node):
-            term = query_view(trace, state, "term_of", node)
-            terms[lane] = term if isinstance(term, int) else None
-    return terms
+    leaders = {lane: node for lane, node in nodes.items() if _is_live_leader(trace, state, node)}
+    terms = {lane: query_view(trace, state, "term_of", node) for lane, node in leaders.items()}
+    return {lane: term if isinstance(term, int) else None for lane, term in terms.items()}
 
 
 def _spans(states: list[dict[int, int | None]]) -> tuple[LaneSpan, ...]:
@@ -261,28 +262,16 @@ def _connectivity_label(trace: Trace, state: State) -> str:
     if not unreachable:
         return ""
     names = {node: short_node_name(trace.model, node) for node in nodes}
-    groups = _connected_groups(nodes, unreachable)
-    if len(unreachable) == sum(len(group) * (len(nodes) - len(group)) for group in groups):
+    groups = dict.fromkeys(tuple(j for j in nodes if (i, j) not in unreachable) for i in nodes)
+    if sum(map(len, groups)) == len(nodes):  # no two overlap, so this is a partition
         return " | ".join(", ".join(names[node] for node in group) for group in groups)
     links = []
     for i, j in combinations(nodes, 2):
-        if (i, j) in unreachable and (j, i) in unreachable:
-            links.append(f"{names[i]}–{names[j]}")
-        elif (i, j) in unreachable:
-            links.append(f"{names[i]}→{names[j]}")
+        if (i, j) in unreachable:
+            links.append(f"{names[i]}{'–' if (j, i) in unreachable else '→'}{names[j]}")
         elif (j, i) in unreachable:
             links.append(f"{names[j]}→{names[i]}")
     return ", ".join(links)
-
-
-def _connected_groups(nodes: tuple[Plain, ...], cut: set[tuple[Plain, Plain]]) -> list[list[Plain]]:
-    """Return the weakly connected components of the network."""
-    groups: list[list[Plain]] = []
-    for node in nodes:
-        linked = [group for group in groups if not all({(node, peer), (peer, node)} <= cut for peer in group)]
-        joined = sorted([node, *(peer for group in linked for peer in group)], key=nodes.index)
-        groups = [group for group in groups if group not in linked] + [joined]
-    return sorted(groups, key=lambda group: nodes.index(group[0]))
 
 
 def routine_steps(flow: MessageFlow) -> frozenset[int]:

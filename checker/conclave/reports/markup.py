@@ -79,10 +79,8 @@ def embedded_json(element_id: str, data: Any) -> Markup:
 
 def svg_image(width: float, height: float, class_: str, styles: Sequence[str], *shapes: Markup) -> Markup:
     """Return an SVG that stands alone, with its own style sheets and background."""
-    style, paper = (
-        element("style", Markup(resource(*styles))),
-        element("rect", class_="paper", width=width, height=height),
-    )
+    style = element("style", Markup(resource(*styles)))
+    paper = element("rect", class_="paper", width=width, height=height)
     size = {"width": width, "height": height, "viewBox": f"0 0 {width:g} {height:g}"}
     return element("svg", style, paper, *shapes, xmlns="http://www.w3.org/2000/svg", class_=class_, **size)
 

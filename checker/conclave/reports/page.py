@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+import re
 from collections.abc import Sequence
 
 from conclave.language.warnings import ModelWarning
@@ -70,8 +71,7 @@ def _warning_box(warning: ModelWarning) -> Markup:
 
 def slug(text: str) -> str:
     """Convert text to a URL fragment of lowercase letters, digits and dashes."""
-    dashed = "".join(c if c.isascii() and c.isalnum() else "-" for c in text.lower())
-    return "-".join(part for part in dashed.split("-") if part)[:60] or "x"
+    return "-".join(re.findall("[a-z0-9]+", text.lower()))[:60] or "x"
 
 
 def live_page(title: str, summary: str, model: str = "", warnings: Sequence[ModelWarning] = ()) -> str:

@@ -7,14 +7,7 @@ from typing import Any
 
 from conclave.base.errors import Position
 from conclave.base.numerals import format_count, plural
-from conclave.reports.evidence import (
-    SectionLink,
-    evidence_body,
-    evidence_section,
-    outcome_badge,
-    probability_section,
-    property_chip,
-)
+from conclave.reports.evidence import evidence_body, outcome_badge, probability_section, property_chip
 from conclave.reports.markup import EMPTY, Markup, compressed_markup, element, join, resource
 from conclave.reports.output import SuiteRow, group_by_model, property_names, suite_summary, suite_warnings
 from conclave.reports.page import html_page, paragraph, slug, warning_boxes
@@ -30,8 +23,6 @@ from conclave.runs.verdict import Outcome, RuleStatistics, Run, Statistics, Verd
 _SCRIPTS = ("player.js", "report.js")
 _MAX_EMBEDDED_MODELS = 10
 """Each embedded explorer adds about 50 KB."""
-
-
 _TITLE = "What is claimed, and what was found"
 
 
@@ -71,10 +62,12 @@ def _evidence_sections(run: Run, section_ids: list[str], explorer: EmbeddedExplo
     """Return the sections. The first with a trace is shown first, or else the first that fails."""
     ranks = [(v.trace is None, v.outcome is Outcome.HOLDS, k) for k, v in enumerate(run.verdicts)]
     first = min(ranks)[2] if ranks else 0
-    return join(
-        evidence_section(verdict, section_id, first=k == first, explorer=explorer)
-        for k, (verdict, section_id) in enumerate(zip(run.verdicts, section_ids, strict=True))
-    )
+    sections = []
+    for k, (verdict, section_id) in enumerate(zip(run.verdicts, section_ids, strict=True)):
+        heading = element("h2", verdict.property, " ", outcome_badge(verdict))
+        body = evidence_body(verdict, section_id, explorer)
+        sections.append(element("section", heading, body, class_="evidence", id=section_id, data_first=k == first))
+    return join(sections)
 
 
 def _verdict_row(verdict: Verdict, section_id: str) -> Markup:
@@ -201,11 +194,11 @@ def _explorers(rows: Sequence[SuiteRow]) -> list[EmbeddedExplorer | None]:
 
 def _matrix(rows: Sequence[SuiteRow], properties: list[str], ids: list[list[str]]) -> Markup:
     head = element("tr", element("th", "configuration"), *(element("th", name, scope="col") for name in properties))
-    index = {id(row): k for k, row in enumerate(rows)}
+    ids_of = dict(zip(map(id, rows), ids, strict=True))
     bodies = []
     for model, model_rows in group_by_model(rows):
         band = element("tr", element("th", model, colspan=len(properties) + 1, class_="algorithm"))
-        lines = [_matrix_row(row, properties, ids[index[id(row)]]) for row in model_rows]
+        lines = [_matrix_row(row, properties, ids_of[id(row)]) for row in model_rows]
         bodies.append(element("tbody", band, *lines))
     return element("div", element("table", element("thead", head), *bodies, class_="matrix"), class_="wide high")
 
@@ -252,25 +245,24 @@ def _matrix_legend(rows: Sequence[SuiteRow]) -> Markup:
 def _sections(rows: Sequence[SuiteRow], ids: list[list[str]], explorers: list[EmbeddedExplorer | None]) -> Markup:
     """Return a section for each cell. A trace shared by several properties of a row is drawn once and linked.
 
-    The bodies of a row are compressed together, because they are mostly identical.
+    The bodies of a row are compressed together, because they are mostly identical. The page loads them on first view.
     """
     parts: list[Markup] = []
     first = _first_shown(rows)
     for k, row in enumerate(rows):
-        drawn: dict[Any, SectionLink] = {}
+        drawn: dict[Any, Markup] = {}
         bundle = f"bundle-{k + 1}"
         bodies: list[Markup] = []
         for verdict, section_id in zip(row.verdicts, ids[k], strict=True):
-            same_run = None
+            same_run = EMPTY
             if verdict.trace is not None:
                 key = (verdict.trace.initial, *verdict.trace.names, verdict.trace.loop_start)
-                same_run = drawn.get(key)
-                drawn.setdefault(key, SectionLink(section_id, verdict.property))
-            heading, is_first = f"{row.title}: {verdict.property}", (k, verdict.property) == first
-            expected = not row.differences_of(verdict.property)
-            parts.append(
-                evidence_section(verdict, section_id, first=is_first, heading=heading, expected=expected, bundle=bundle)
-            )
+                same_run = drawn.get(key, EMPTY)
+                drawn.setdefault(key, element("a", verdict.property, href=f"#{section_id}"))
+            badge = outcome_badge(verdict, expected=not row.differences_of(verdict.property))
+            heading = element("h2", f"{row.title}: {verdict.property} ", badge)
+            loading = {"data_first": (k, verdict.property) == first, "data_bundle": bundle}
+            parts.append(element("section", heading, class_="evidence", id=section_id, **loading))
             body = evidence_body(verdict, section_id, explorers[k], _expectation_details(row, verdict), same_run)
             bodies.append(element("div", body, data_of=section_id))
         parts.append(element("div", compressed_markup(join(bodies)), id=bundle, hidden=True))

@@ -57,8 +57,7 @@ def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
     if trace.aside and not folded:
         yield describe_irrelevant_steps(trace), 0
     if trace.fault is not None:
-        location = f"{trace.fault.position}: " if trace.fault.position else ""
-        yield printable(f"model error: {location}{trace.fault.problem}"), 4
+        yield printable(f"model error: {trace.fault}"), 4
     if trace.remark:
         yield trace.remark, 0
 
@@ -87,20 +86,16 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[st
     for change in step.changes:
         if change.variable in hidden or (is_tick and change.after != "0"):  # Show only the timers that expire.
             continue
-        text = _program_change(change) if _is_program(trace) else f"{change.place}: {change.before} → {change.after}"
-        if text:
+        if text := _describe_change(change, has_tables(trace.model) and "stopwatch" in trace.model.variables):
             yield printable(f"{'':{indent}}    {text}"), indent + 6
 
 
-def _is_program(trace: Trace) -> bool:
-    return has_tables(trace.model) and "stopwatch" in trace.model.variables
-
-
-def _program_change(change: Change) -> str:
-    """Say where a thread waits next. Return "" for its timer, and for a variable that goes out of scope."""
-    if change.variable.endswith("timer") or (change.after == "unset" and not change.place.endswith("].leader")):
+def _describe_change(change: Change, is_program: bool) -> str:
+    """Return "" for the timer of a program, and for a variable of one that goes out of scope."""
+    is_out_of_scope = change.after == "unset" and not change.place.endswith("].leader")
+    if is_program and (change.variable.endswith("timer") or is_out_of_scope):
         return ""
-    is_wait = change.place.endswith(" waits at")
+    is_wait = is_program and change.place.endswith(" waits at")
     return f"{change.place} {change.after}" if is_wait else f"{change.place}: {change.before} → {change.after}"
 
 

@@ -58,18 +58,12 @@ class LineTracer:
         """Return the lines that a step executed by method, in order of entry; none for link steps or without source."""
         if step.rule.action is not RuleAction.METHOD or step.rule.function is None:
             return {}
-        seen = self._record_lines(step, inspect.unwrap(step.rule.function).__code__)
         by_method: dict[MethodSource, set[int]] = {}
-        for file, line in seen:
-            method = self._method_at(file, line)
-            if method is not None:
-                by_method.setdefault(method, set()).add(line)
+        for file, line in self._record_lines(step, inspect.unwrap(step.rule.function).__code__):
+            if enclosing := [m for m in self._methods if m.file == file and m.first <= line < m.first + len(m.lines)]:
+                innermost = min(enclosing, key=lambda method: len(method.lines))
+                by_method.setdefault(innermost, set()).add(line)
         return by_method
-
-    def _method_at(self, file: str, line: int) -> MethodSource | None:
-        """Return the innermost method that contains a line."""
-        enclosing = [m for m in self._methods if m.file == file and m.first <= line < m.first + len(m.lines)]
-        return min(enclosing, key=lambda method: len(method.lines), default=None)
 
     def _record_lines(self, step: TraceStep, start: CodeType) -> dict[tuple[str, int], None]:
         """Return the lines of the rule and of the model code that it calls directly, in order of first execution."""
@@ -122,7 +116,7 @@ def method_source(function: Any) -> MethodSource | None:
 def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:
     """Return the steps, states, messages and executed source lines of a trace.
 
-    Steps refer to ``methods`` by index. For ``table`` and ``is_whole``, see ``StateTable.as_data``.
+    Steps refer to ``methods`` by index. For ``is_whole``, see ``StateTable.as_data``.
     """
     trace = flow.trace
     model = trace.model
@@ -168,6 +162,5 @@ def _step_data(flow: MessageFlow, step: TraceStep) -> dict[str, Any]:
         "events": events + dropped,
     }
     if step.fault is not None:
-        location = f"{step.fault.position}: " if step.fault.position else ""
-        data["fault"] = printable(f"{location}{step.fault.problem}")
+        data["fault"] = printable(str(step.fault))
     return data

@@ -17,14 +17,14 @@ from conclave.base.errors import UsageError
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.reports.graphs.small_graph import (
+    GraphEdge,
+    GraphVertex,
     SmallGraph,
-    aldebaran_lines,
     fold_graph,
     reachable_graph,
     to_aldebaran,
     to_dot,
     to_graphml,
-    to_networkx,
 )
 from conclave.reports.graphs.svg import small_graph_svg
 from conclave.runs.interpreter import Interpreter
@@ -83,7 +83,6 @@ def test_files_of_other_tools(make: Callable[[], SmallGraph]) -> None:
     read = networkx.read_graphml(io.BytesIO(to_graphml(graph).encode()), node_type=int, force_multigraph=True)
     assert (len(read), read.number_of_edges()) == (len(graph.vertices), len(graph.edges))
     assert read.nodes[0]["initial"] is True
-    assert to_networkx(graph).number_of_edges() == len(graph.edges)
     lines = to_dot(graph).splitlines()
     assert sum(" -> " in line and line.endswith("];") for line in lines) == len(graph.edges)
     for line in lines[2:-1]:
@@ -94,7 +93,8 @@ def test_files_of_other_tools(make: Callable[[], SmallGraph]) -> None:
 
 
 def test_several_initial_states_in_aldebaran() -> None:
-    lines = list(aldebaran_lines(3, iter([(0, 2, 'a"b')]), [0, 1], 1))
+    vertices = tuple(GraphVertex("", "", "", is_initial=k < 2) for k in range(3))
+    lines = to_aldebaran(SmallGraph("", vertices, (GraphEdge(0, 2, 'a"b', "", False),))).splitlines(keepends=True)
     assert lines == ["des (3, 3, 4)\n", "(3, i, 0)\n", "(3, i, 1)\n", '(0, "a\'b", 2)\n']
 
 

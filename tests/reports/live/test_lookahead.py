@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from conclave.reports.graphs.small_graph import reachable_graph
-from conclave.reports.live.simulator import StepSimulator, look_ahead, new_leader_goal, predicate_goal
+from conclave.reports.live.simulator import StepSimulator, look_ahead, new_leader_goal
 from tests.reports.examples import Hasty, depths
 
 
@@ -53,6 +53,6 @@ def test_predicate_with_a_model_error_is_neither_true_nor_false() -> None:
     def fails(model: Hasty) -> bool:
         return model.leader[7] is None
 
-    assert not predicate_goal(walk, fails, True)(walk.initial[0])
-    assert not predicate_goal(walk, fails, False)(walk.initial[0])
-    assert predicate_goal(walk, lambda model: model.leader[0] is None, True)(walk.initial[0])
+    assert not walk.has_value(fails, True, walk.initial[0])
+    assert not walk.has_value(fails, False, walk.initial[0])
+    assert walk.has_value(lambda model: model.leader[0] is None, True, walk.initial[0])

@@ -10,6 +10,7 @@ import re
 import shutil
 import subprocess
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import pairwise
 
@@ -110,16 +111,10 @@ def _assign_layers(graph: SmallGraph) -> list[int]:
         for scc in networkx.lexicographical_topological_sort(condensation)
         for k in sorted(condensation.nodes[scc]["members"], key=lambda k: (depths.get(k, -1), k))
     ]
-    position = {k: i for i, k in enumerate(order)}
-    above: list[list[int]] = [[] for _ in order]
-    for edge in graph.edges:
-        first, last = sorted((edge.source, edge.target), key=lambda k: position[k])
-        if first != last:
-            above[last].append(first)
-    ranks = [0] * len(order)
+    ranks: dict[int, int] = {}
     for k in order:
-        ranks[k] = max((ranks[parent] + 1 for parent in above[k]), default=0)
-    return ranks
+        ranks[k] = max((ranks[other] + 1 for other in networkx.all_neighbors(digraph, k) if other in ranks), default=0)
+    return [ranks[k] for k in digraph]
 
 
 def _insert_dummies(upper: _Box, crossed: Sequence[list[_Box]], lower: _Box, label_size: Point) -> list[_Box]:
@@ -202,23 +197,15 @@ def _self_loop(box: _Box) -> EdgeRoute:
 
 
 def layout_graph(graph: SmallGraph, sizes: BoxSizes) -> GraphLayout:
-    """Return a top-to-bottom layout in which no vertices or labels overlap."""
-    return _graphviz_layout(graph, sizes) or layered_layout(graph, sizes)
-
-
-def _graphviz_layout(graph: SmallGraph, sizes: BoxSizes) -> GraphLayout | None:
-    """Return the layout from ``dot``, or None if it is missing, fails or times out."""
-    program = shutil.which("dot")
-    if program is None or not graph.vertices:
-        return None
-    try:
-        source, command = _dot_input(graph, sizes), [program, "-Tjson0"]
-        process = subprocess.run(
-            command, input=source, capture_output=True, text=True, timeout=_DOT_TIMEOUT_SECONDS, check=True
-        )
-        return _parse_layout(json.loads(process.stdout), graph)
-    except (OSError, subprocess.SubprocessError, ValueError, KeyError):
-        return None
+    """Return a top-to-bottom layout in which no vertices or labels overlap, by ``dot`` unless it fails or is slow."""
+    if graph.vertices and (program := shutil.which("dot")):
+        with suppress(OSError, subprocess.SubprocessError, ValueError, KeyError):
+            source, command = _dot_input(graph, sizes), [program, "-Tjson0"]
+            process = subprocess.run(
+                command, input=source, capture_output=True, text=True, timeout=_DOT_TIMEOUT_SECONDS, check=True
+            )
+            return _parse_layout(json.loads(process.stdout), graph)
+    return layered_layout(graph, sizes)
 
 
 def _dot_input(graph: SmallGraph, sizes: BoxSizes) -> str:

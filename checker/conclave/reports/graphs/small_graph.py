@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 import networkx
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.language.model import Model, State
+from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.reports.flow import live_leaders
@@ -84,7 +84,7 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
     interpreter = Interpreter(model)
     states = list(dict.fromkeys(model.initial_states()))
     numbers, initial = {state: k for k, state in enumerate(states)}, len(states)
-    transitions: list[tuple[int, int, Step]] = []
+    rules, edges = {rule.name: rule for rule in model.rules}, []
     for source, state in enumerate(states):  # the list grows
         for outcome in interpreter.outcomes(state):
             if outcome.state is None:
@@ -94,12 +94,7 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
                     raise UsageError(f"there are more than {max_states} states; choose smaller parameters")
                 numbers[outcome.state] = len(numbers)
                 states.append(outcome.state)
-            transitions.append((source, numbers[outcome.state], outcome.step))
-    faults = {rule.name for rule in model.rules if rule.kind is RuleKind.FAULT}
-    edges = tuple(
-        GraphEdge(s, t, printable(str(step)), step.rule, step.rule in faults, label=_edge_label(model, step))
-        for s, t, step in transitions
-    )
+            edges.append(_edge(model, rules[outcome.step.rule], outcome.step, source, numbers[outcome.state]))
     non_terminal = {edge.source for edge in edges}
     vertices = []
     for k, state in enumerate(states):
@@ -107,7 +102,7 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
         text = f"state {k}\n{_describe_state(model, state)}"
         queued = sum(link.count(";") + 1 for *_, link in links_in_use(model, state))
         vertices.append(GraphVertex(text, group, label, 1, k < initial, k not in non_terminal, queued))
-    return SmallGraph(title or type(model).__name__, tuple(vertices), edges, tuple(states))
+    return SmallGraph(title or type(model).__name__, tuple(vertices), tuple(edges), tuple(states))
 
 
 def fold_graph(graph: SmallGraph, key: Callable[[GraphVertex], str] = lambda vertex: vertex.group) -> SmallGraph:
@@ -134,14 +129,15 @@ def fold_graph(graph: SmallGraph, key: Callable[[GraphVertex], str] = lambda ver
     return SmallGraph(graph.title, tuple(vertices), tuple(edges))
 
 
-def _edge_label(model: Model, step: Step) -> str:
-    """Return a short label: ``0 → 1: ELECTION`` for a delivery, ``notice 1`` for other steps."""
-    rule = next(rule for rule in model.rules if rule.name == step.rule)
+def _edge(model: Model, rule: Rule, step: Step, source: int, target: int) -> GraphEdge:
+    """The label is ``0 → 1: ELECTION`` for a delivery, and ``notice 1`` for other steps."""
     if rule.network is None:
-        return printable(" ".join([step.rule, *(a.type.show(a.value) for a in step.arguments)]))
-    target, source, content = (argument.value for argument in step.arguments[:3])
-    text = format_content(model, Message(rule.network, source, target, content))
-    return f"{short_node_name(model, source)} → {short_node_name(model, target)}: {text}"
+        label = printable(" ".join([step.rule, *(a.type.show(a.value) for a in step.arguments)]))
+    else:
+        receiver, sender, content = (argument.value for argument in step.arguments[:3])
+        text = format_content(model, Message(rule.network, sender, receiver, content))
+        label = f"{short_node_name(model, sender)} → {short_node_name(model, receiver)}: {text}"
+    return GraphEdge(source, target, printable(str(step)), step.rule, rule.kind is RuleKind.FAULT, label=label)
 
 
 def _merge_edges(source: int, target: int, edges: Sequence[GraphEdge]) -> GraphEdge:
@@ -162,21 +158,15 @@ def _describe_state(model: Model, state: State) -> str:
     return printable("\n".join(lines))
 
 
-def to_networkx(graph: SmallGraph) -> networkx.MultiDiGraph[int]:
-    """Convert the graph to networkx, with numbered vertices and their data as attributes."""
+def to_graphml(graph: SmallGraph) -> str:
     exported: networkx.MultiDiGraph[int] = networkx.MultiDiGraph(name=graph.title)
     for k, vertex in enumerate(graph.vertices):
         flags = {"initial": vertex.is_initial, "terminal": vertex.is_terminal}
         exported.add_node(k, label=vertex.tooltip, group=vertex.group, count=vertex.count, **flags)
     for k, edge in enumerate(graph.edges):  # GraphML uses the keys as ids, so they must be unique.
-        exported.add_edge(
-            edge.source, edge.target, key=k, label=edge.text, rule=edge.rule, fault=edge.is_fault, count=edge.count
-        )
-    return exported
-
-
-def to_graphml(graph: SmallGraph) -> str:
-    return "\n".join(networkx.generate_graphml(to_networkx(graph))) + "\n"
+        data = {"label": edge.text, "rule": edge.rule, "fault": edge.is_fault, "count": edge.count}
+        exported.add_edge(edge.source, edge.target, k, **data)
+    return "\n".join(networkx.generate_graphml(exported)) + "\n"
 
 
 def to_dot(graph: SmallGraph) -> str:
@@ -199,25 +189,14 @@ def _dot_string(text: str) -> str:
 
 
 def to_aldebaran(graph: SmallGraph) -> str:
-    """Return the graph in the ``.aut`` format of CADP and mCRL2."""
-    transitions = [(edge.source, edge.target, edge.text) for edge in graph.edges]
-    initial = [k for k, vertex in enumerate(graph.vertices) if vertex.is_initial]
-    return "".join(aldebaran_lines(len(graph.vertices), transitions, initial, len(transitions)))
-
-
-def aldebaran_lines(
-    states: int, transitions: Iterable[tuple[int, int, str]], initial: Sequence[int], transition_count: int
-) -> Iterator[str]:
-    """Stream the lines of an ``.aut`` file from (source, target, step) triples.
+    """Return the graph in the ``.aut`` format of CADP and mCRL2.
 
     The format allows one initial state. If there are several, a new root has an internal step ``i`` to each.
     """
-    needs_root = len(initial) != 1
-    start = states if needs_root else initial[0]
-    extra = len(initial) if needs_root else 0
-    yield f"des ({start}, {transition_count + extra}, {states + needs_root})\n"
-    for target in initial if needs_root else ():
-        yield f"({start}, i, {target})\n"
-    for source, target, step in transitions:
-        label = step.replace('"', "'").replace("\n", " ")
-        yield f'({source}, "{label}", {target})\n'
+    initial, states = [k for k, vertex in enumerate(graph.vertices) if vertex.is_initial], len(graph.vertices)
+    lines = [f"({states}, i, {target})" for target in initial if len(initial) != 1]
+    for edge in graph.edges:
+        label = edge.text.replace('"', "'").replace("\n", " ")
+        lines.append(f'({edge.source}, "{label}", {edge.target})')
+    start, states = (initial[0], states) if len(initial) == 1 else (states, states + 1)
+    return "\n".join([f"des ({start}, {len(lines)}, {states})", *lines]) + "\n"

@@ -1,8 +1,10 @@
 """Draws a small state graph as SVG, from top to bottom."""
 
+from collections.abc import Iterator
+
 from conclave.reports.graphs.layout import BoxSizes, EdgeRoute, layout_graph
 from conclave.reports.graphs.small_graph import MAX_DRAWN_STATES, GraphEdge, GraphVertex, SmallGraph, fold_graph
-from conclave.reports.markup import Markup, element, join, svg_image
+from conclave.reports.markup import Markup, element, svg_image
 from conclave.reports.sequence.labels import truncate
 
 _MARGIN = 28.0
@@ -24,9 +26,8 @@ def small_graph_svg(graph: SmallGraph) -> str:
     shown = graph if len(graph.vertices) <= MAX_DRAWN_STATES else fold_graph(graph, _fold_key)
     if shown is not graph and len(shown.vertices) > _MAX_GROUPS:
         shown = fold_graph(graph)
-    names = sorted(
-        {vertex.group for vertex in shown.vertices}, key=lambda name: (name != "nobody leads", len(name), name)
-    )
+    groups = {vertex.group for vertex in shown.vertices}
+    names = sorted(groups, key=lambda name: (name != "nobody leads", len(name), name))
     colors = {name: f"g{k % _COLORS}" for k, name in enumerate(names)}
     size, has_labels = _vertex_size(shown), len(shown.vertices) <= _MAX_LABELED_VERTICES
     labels = [truncate(edge.label, _MAX_EDGE_CHARS) if has_labels else "" for edge in shown.edges]
@@ -35,21 +36,14 @@ def small_graph_svg(graph: SmallGraph) -> str:
     width = max(layout.width + 2 * _MARGIN, 300.0)
     bottom = layout.height + 2 * _MARGIN
     height = bottom + 22 * len(colors) + 10
-    drawing = element(
-        "g",
-        join(_draw_edge(edge, route) for edge, route in zip(shown.edges, layout.routes, strict=True)),
-        join(
-            _draw_vertex(vertex, center, size, colors[vertex.group])
-            for vertex, center in zip(shown.vertices, layout.centers, strict=True)
-        ),
-        join(
-            element("text", text, class_="edge-words", x=route.label_center[0], y=route.label_center[1] + 3)
-            for text, route in zip(labels, layout.routes, strict=True)
-            if text and route.label_center is not None
-        ),
-        transform=f"translate({_MARGIN:g} {_MARGIN:g})",
-    )
-    return svg_image(width, height, "state-graph", _STYLES, drawing, _legend(shown, colors, bottom))
+    shapes = list(map(_draw_edge, shown.edges, layout.routes))
+    for vertex, center in zip(shown.vertices, layout.centers, strict=True):
+        shapes.append(_draw_vertex(vertex, center, size, colors[vertex.group]))
+    for text, route in zip(labels, layout.routes, strict=True):
+        if text and (at := route.label_center):
+            shapes.append(element("text", text, class_="edge-words", x=at[0], y=at[1] + 3))
+    drawing = element("g", *shapes, transform=f"translate({_MARGIN:g} {_MARGIN:g})")
+    return svg_image(width, height, "state-graph", _STYLES, drawing, *_legend(shown, colors, bottom))
 
 
 def _fold_key(vertex: GraphVertex) -> str:
@@ -99,12 +93,9 @@ def _draw_vertex(vertex: GraphVertex, center: tuple[float, float], size: tuple[f
     return element("g", *parts, class_=f"node {color}{small}")
 
 
-def _legend(graph: SmallGraph, colors: dict[str, str], top: float) -> Markup:
-    lines = []
+def _legend(graph: SmallGraph, colors: dict[str, str], top: float) -> Iterator[Markup]:
     for k, (name, color) in enumerate(colors.items()):
         y = top + 22 * k
         count = sum(vertex.count for vertex in graph.vertices if vertex.group == name)
-        swatch = element("g", element("rect", x=_MARGIN, y=y, width=22, height=14, rx=7), class_=f"node {color}")
-        label = element("text", f"{name or 'states'}: {count}", class_="legend", x=_MARGIN + 30, y=y + 11)
-        lines.append(join([swatch, label]))
-    return join(lines)
+        yield element("g", element("rect", x=_MARGIN, y=y, width=22, height=14, rx=7), class_=f"node {color}")
+        yield element("text", f"{name or 'states'}: {count}", class_="legend", x=_MARGIN + 30, y=y + 11)

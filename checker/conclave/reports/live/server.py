@@ -22,8 +22,6 @@ _MAX_REQUEST_BYTES = 1 << 20
 
 
 class LiveServer(ThreadingHTTPServer):
-    """Serves one session."""
-
     def __init__(self, session: ExplorerSession, title: str, summary: str, port: int = 0) -> None:
         super().__init__((HOST, port), _Handler)
         self.session = session
@@ -62,8 +60,11 @@ class _Handler(BaseHTTPRequestHandler):
         if endpoint is None or endpoint not in self.server.session.endpoints:
             self._refuse(HTTPStatus.NOT_FOUND)
             return
-        request = _parse_json_object(body)
-        if request is None:
+        try:
+            request = json.loads(body or b"{}")
+        except (ValueError, RecursionError):
+            request = None
+        if not isinstance(request, dict):
             self._refuse(HTTPStatus.BAD_REQUEST)
             return
         try:
@@ -117,14 +118,6 @@ class _Handler(BaseHTTPRequestHandler):
 
     def log_message(self, format: str, *arguments: Any) -> None:
         """Keep the request log out of the user's terminal."""
-
-
-def _parse_json_object(text: bytes) -> dict[str, Any] | None:
-    try:
-        parsed = json.loads(text or b"{}")
-    except (ValueError, RecursionError):
-        return None
-    return parsed if isinstance(parsed, dict) else None
 
 
 def serve(session: ExplorerSession, title: str, summary: str, port: int, ready: Callable[[str], None]) -> None:

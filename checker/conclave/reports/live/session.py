@@ -7,17 +7,11 @@ from typing import Any
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.language.model import Model, State
-from conclave.language.properties import Property
+from conclave.language.properties import Property, is_checked_if_enabled
 from conclave.language.warnings import ModelWarning, warnings_of
 from conclave.reports.evidence import trace_caption
 from conclave.reports.flow import message_flow, query_view
-from conclave.reports.live.simulator import (
-    StepSimulator,
-    is_in_scope,
-    look_ahead,
-    new_leader_goal,
-    predicate_goal,
-)
+from conclave.reports.live.simulator import StepSimulator, look_ahead, new_leader_goal
 from conclave.reports.sequence.layout import DESKTOP_WIDTH
 from conclave.reports.sequence.svg import draw_sequence
 from conclave.reports.state_table import StateTable
@@ -53,13 +47,7 @@ class ExplorerSession:
         self._result: Run | None = None
         self._properties = {prop.name: prop for prop in properties}
         self.predicates = {**{prop.name: prop.function for prop in properties}, **_node_predicates(model)}
-        self.endpoints: dict[str, Callable[[Mapping[str, Any]], dict[str, Any]]] = {
-            "start": self.start,
-            "run": self.run,
-            "next": self.next,
-            "search": self.search,
-            "check": self.check,
-        }
+        self.endpoints = {one.__name__: one for one in (self.start, self.run, self.next, self.search, self.check)}
 
     def handle(self, endpoint: str, request: Mapping[str, Any]) -> dict[str, Any]:
         """Dispatch a request. A ``ConclaveError`` becomes the response ``{"problem": message}``."""
@@ -71,11 +59,10 @@ class ExplorerSession:
     def start(self, request: Mapping[str, Any]) -> dict[str, Any]:
         """Return the initial states, and the predicates and cells that can be searched for."""
         with self._lock:
-            table = StateTable(self.model)
             return {
                 "initial": self._simulator.describe_initial_states(),
                 "predicates": list(self.predicates),
-                "places": table.paths(),
+                "places": StateTable(self.model).paths(),
                 "checks": self._check is not None,
             }
 
@@ -145,10 +132,10 @@ class ExplorerSession:
         return f"✗ {', '.join(violated)} violated here" if violated else describe_loop(trace)
 
     def _has_value(self, name: str, value: bool, state: State) -> bool:
-        """Return whether a predicate has this value in a state. A property has no value outside its scope."""
-        prop = self._properties.get(name)
-        applies = prop is None or is_in_scope(self._simulator, prop, state)
-        return applies and predicate_goal(self._simulator, self.predicates[name], value)(state)
+        """A property has no value outside its scope. Agreement, for example, applies only to quiescent states."""
+        simulator, prop = self._simulator, self._properties.get(name)
+        applies = prop is None or all(is_checked_if_enabled(s.rule, prop.scope) for s in simulator.enabled_steps(state))
+        return applies and simulator.has_value(self.predicates[name], value, state)
 
     def _look_ahead(self, state: State, is_goal: Callable[[State], bool], seconds: float) -> dict[str, Any]:
         result = look_ahead(self._simulator, state, is_goal, seconds)
@@ -173,13 +160,13 @@ class ExplorerSession:
 
 def _node_predicates(model: Model) -> dict[str, Predicate]:
     """Return the predicates ``node 1 leads`` and ``node 1 is up`` for each node, if the model defines them."""
-    nodes = Trace(model, next(model.initial_states()), ()).nodes
-    predicates: dict[str, Predicate] = {}
-    for method, phrase in (("is_leader", "leads"), ("is_alive", "is up")):
-        for node in nodes:
-            if query_view(Trace(model, model.dump(), ()), model.dump(), method, node) is not None:
-                predicates[f"{short_node_name(model, node)} {phrase}"] = methodcaller(method, node)
-    return predicates
+    trace = Trace(model, model.dump(), ())
+    return {
+        f"{short_node_name(model, node)} {phrase}": methodcaller(method, node)
+        for method, phrase in (("is_leader", "leads"), ("is_alive", "is up"))
+        for node in trace.nodes
+        if query_view(trace, trace.initial, method, node) is not None
+    }
 
 
 def _describe_warning(warning: ModelWarning) -> str:

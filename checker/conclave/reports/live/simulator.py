@@ -6,12 +6,12 @@ import time
 from collections import deque
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 from itertools import islice
 from typing import Any
 
 from conclave.base.errors import ModelFault, UsageError
 from conclave.language.model import InitialKind, Model, State
-from conclave.language.properties import Property, is_checked_if_enabled
 from conclave.reports.flow import live_leaders
 from conclave.runs.absolute_counters import normalized_step_names
 from conclave.runs.interpreter import Interpreter
@@ -39,7 +39,7 @@ class StepSimulator:
         self.interpreter = Interpreter(model)
         self.initial = list(islice(model.initial_states(), MAX_INITIAL_STATES))
         self._rules = {rule.name: rule for rule in model.rules}
-        self._enabled_cache: dict[State, list[TraceStep]] = {}
+        self.enabled_steps = lru_cache(2000)(self._enabled_steps)
 
     def describe_initial_states(self) -> list[str]:
         """Describe each initial state by the variables that have several initial values."""
@@ -52,15 +52,9 @@ class StepSimulator:
             descriptions.append(printable("; ".join(parts)) or "the initial state")
         return descriptions
 
-    def enabled_steps(self, state: State) -> list[TraceStep]:
-        """Return the enabled steps in the interpreter's order."""
-        if state not in self._enabled_cache:
-            if len(self._enabled_cache) > 2000:
-                self._enabled_cache.clear()
-            self._enabled_cache[state] = [
-                trace_step(self.model, self._rules[o.step.rule], 1, state, o) for o in self.interpreter.outcomes(state)
-            ]
-        return self._enabled_cache[state]
+    def _enabled_steps(self, state: State) -> list[TraceStep]:
+        outcomes = self.interpreter.outcomes(state)
+        return [trace_step(self.model, self._rules[outcome.step.rule], 1, state, outcome) for outcome in outcomes]
 
     def trace(self, initial: int, names: Sequence[str]) -> Trace:
         """Replay the named steps from an initial state, or raise ``UsageError``.
@@ -82,6 +76,13 @@ class StepSimulator:
             states.append(state)
         first = states.index(state)
         return replay(self.model, self.initial[initial], steps, first if first < len(steps) else None)
+
+    def has_value(self, predicate: Callable[..., object], value: bool, state: State) -> bool:
+        """Return whether a predicate has this value in a state. A model error matches neither value."""
+        try:
+            return bool(self.interpreter.evaluate(predicate, state)) is value
+        except ModelFault:
+            return False
 
     def trace_json(self, trace: Trace | None) -> dict[str, Any]:
         """Return the arguments with which ``trace`` rebuilds a trace; nothing if its initial state is left out."""
@@ -132,50 +133,23 @@ def look_ahead(
 ) -> LookaheadResult:
     """Search breadth-first for the nearest goal state other than ``start``."""
     deadline = time.monotonic() + seconds
-    parents: dict[State, tuple[State, str] | None] = {start: None}
-    queue = deque([(start, 0)])
-    depth = 0
+    seen, queue, depth = {start}, deque([(start, list[str]())]), 0
     while queue:
-        state, depth = queue.popleft()
-        if time.monotonic() > deadline or len(parents) > max_states:
-            return LookaheadResult(None, len(parents), False, depth)
+        state, path = queue.popleft()
+        depth = len(path)
+        if time.monotonic() > deadline or len(seen) > max_states:
+            return LookaheadResult(None, len(seen), False, depth)
         for enabled in simulator.enabled_steps(state):
-            successor = enabled.state
-            if successor is None or successor in parents:
-                continue
-            parents[successor] = (state, str(enabled.step))
-            if is_goal(successor):
-                return LookaheadResult(_path_to(parents, successor), len(parents), False, depth)
-            queue.append((successor, depth + 1))
-    return LookaheadResult(None, len(parents), True, depth)
-
-
-def _path_to(parents: dict[State, tuple[State, str] | None], state: State) -> list[str]:
-    steps = []
-    while (parent := parents[state]) is not None:
-        state, name = parent
-        steps.append(name)
-    return steps[::-1]
+            if enabled.state is not None and enabled.state not in seen:
+                seen.add(enabled.state)
+                longer = [*path, str(enabled.step)]
+                if is_goal(enabled.state):
+                    return LookaheadResult(longer, len(seen), False, depth)
+                queue.append((enabled.state, longer))
+    return LookaheadResult(None, len(seen), True, depth)
 
 
 def new_leader_goal(simulator: StepSimulator, start: State) -> Callable[[State], bool]:
     """Return a predicate for states with a live leader that is not a leader in ``start``."""
     before = live_leaders(simulator.model, start)
     return lambda state: any(node not in before for node in live_leaders(simulator.model, state))
-
-
-def is_in_scope(simulator: StepSimulator, prop: Property, state: State) -> bool:
-    """Return whether a property applies to a state. Agreement, for example, applies only to quiescent states."""
-    return all(is_checked_if_enabled(enabled.rule, prop.scope) for enabled in simulator.enabled_steps(state))
-
-
-def predicate_goal(simulator: StepSimulator, predicate: Callable[..., object], value: bool) -> Callable[[State], bool]:
-    """Return a test for states in which ``predicate`` has the given value. A model error matches neither value."""
-
-    def holds(state: State) -> bool:
-        try:
-            return bool(simulator.interpreter.evaluate(predicate, state)) is value
-        except ModelFault:
-            return False
-
-    return holds

@@ -12,24 +12,12 @@ import json
 from typing import Any
 
 from conclave.base.version import VERSION
+from conclave.language import types
 from conclave.language.data_types import ClassType, LiteralType, UnionType
 from conclave.language.ever_sent import SentSetType
 from conclave.language.model import State
 from conclave.language.sizes import SIZES
-from conclave.language.types import (
-    BagType,
-    BoolType,
-    CounterType,
-    EnumType,
-    FifoType,
-    IntType,
-    MapType,
-    OptionalType,
-    Plain,
-    RecordType,
-    SetType,
-    Type,
-)
+from conclave.language.types import Plain, Type
 from conclave.reports.output import OutputFormat
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Run
@@ -49,14 +37,13 @@ def trace_itf(trace: Trace) -> str:
     loop = trace.loop_start
     if loop is not None and loop < len(trace):
         del states[-1], actions[-1]
+    name, parameters = type(trace.model).__name__, trace.model.parameters
     meta: dict[str, Any] = {
         "format": "ITF",
         "format-description": _FORMAT_URL,
         "conclave-version": VERSION,
-        "source": type(trace.model).__name__,
-        "description": " ".join(
-            [type(trace.model).__name__, *(f"{k}={v}" for k, v in trace.model.parameters.items() if k != SIZES)]
-        ),
+        "source": name,
+        "description": " ".join([name, *(f"{k}={v}" for k, v in parameters.items() if k != SIZES)]),
     }
     if trace.fault is not None:
         meta["status"] = "violation"
@@ -78,13 +65,13 @@ def _variables(trace: Trace, state: State) -> dict[str, Any]:
 
 def itf_value(typ: Type, value: Plain) -> Any:
     match typ:
-        case BoolType():
+        case types.BoolType():
             return bool(value)
-        case IntType() | CounterType():
+        case types.IntType() | types.CounterType():
             return {"#bigint": str(value)}
-        case EnumType() | LiteralType():
+        case types.EnumType() | LiteralType():
             return typ.show(value)
-        case OptionalType():
+        case types.OptionalType():
             if value is None:
                 return {"tag": "None", "value": {"#tup": []}, "is_some": False}
             return {"tag": "Some", "value": itf_value(typ.element_type, value), "is_some": True}
@@ -93,17 +80,17 @@ def itf_value(typ: Type, value: Plain) -> Any:
             return {"tag": str(variant), "value": itf_value(variant, payload)}
         case ClassType() if typ.cls is tuple:
             return {"#tup": [itf_value(t, v) for t, v in zip(typ.types, value, strict=True)]}
-        case RecordType():
+        case types.RecordType():
             fields = {name: itf_value(t, v) for (name, t), v in zip(typ.fields, value, strict=True)}
             return fields | ({"is_record": True} if fields.keys() == {"tag", "value"} else {})
         case SentSetType():
             return {"#set": [itf_value(typ.domain, message) for message in value]}
-        case MapType():
+        case types.MapType():
             pairs = zip(typ.keys, value, strict=True)
             return {"#map": [[itf_value(typ.domain, key), itf_value(typ.element_type, v)] for key, v in pairs]}
-        case SetType():
+        case types.SetType():
             return {"#set": [itf_value(typ.element_type, item) for item in sorted(value, key=typ.element_type.index)]}
-        case BagType() | FifoType():
+        case types.BagType() | types.FifoType():
             return [itf_value(typ.element_type, element) for element in value]
     raise TypeError(f"no form for {typ}")
 

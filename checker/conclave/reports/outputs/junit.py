@@ -30,24 +30,21 @@ def junit_xml(rows: Sequence[SuiteRow]) -> str:
 
 def _add_cases(suite: ElementTree.Element, row: SuiteRow) -> None:
     if row.run is None:
-        case = _add_case(suite, row, "model")
-        error = ElementTree.SubElement(case, "error", message=printable(row.mistake.split("\n")[0]))
-        error.text = printable(row.mistake)
+        _add_text(_add_case(suite, row, "model"), "error", row.mistake, message=row.mistake.split("\n")[0])
         return
     for verdict in row.verdicts:
         case = _add_case(suite, row, verdict.property, verdict.seconds)
-        differences = row.differences_of(verdict.property)
-        if differences:
-            failure = ElementTree.SubElement(case, "failure", message=printable("; ".join(differences)))
-            failure.text = printable(_failure_details(row, verdict))
+        if differences := row.differences_of(verdict.property):
+            _add_text(case, "failure", _failure_details(row, verdict), message="; ".join(differences))
     case = _add_case(suite, row, "sizes and rules", 0.0 if row.run.figures is None else row.run.figures.total)
-    other_differences = row.other_differences()
-    if other_differences:
-        failure = ElementTree.SubElement(case, "failure", message=printable("; ".join(other_differences)))
-        failure.text = printable("\n".join(other_differences))
+    if differences := row.other_differences():
+        _add_text(case, "failure", "\n".join(differences), message="; ".join(differences))
     if row.run.warnings:
-        warnings = "\n".join(f"warning: {warning}" for warning in row.run.warnings)
-        ElementTree.SubElement(case, "system-err").text = printable(warnings)
+        _add_text(case, "system-err", "\n".join(f"warning: {warning}" for warning in row.run.warnings))
+
+
+def _add_text(case: ElementTree.Element, tag: str, text: str, **attributes: str) -> None:
+    ElementTree.SubElement(case, tag, {key: printable(v) for key, v in attributes.items()}).text = printable(text)
 
 
 def _add_case(suite: ElementTree.Element, row: SuiteRow, name: str, seconds: float = 0.0) -> ElementTree.Element:

@@ -12,6 +12,7 @@ from conclave.reports.output import (
     suite_summary,
     suite_warnings,
 )
+from conclave.runs.trace import Trace
 from conclave.runs.trace_text import printable
 from conclave.runs.verdict import Outcome, Verdict
 
@@ -30,57 +31,47 @@ def summary_markdown(rows: Sequence[SuiteRow]) -> str:
 def _differences(rows: Sequence[SuiteRow]) -> list[str]:
     parts: list[str] = []
     trace_count = 0
-    for row in rows:
-        if row.as_expected:
-            continue
+    for row in (row for row in rows if not row.as_expected):
         lines = [f"### {_escape(row.title)}"]
         if row.mistake:
             lines.append(code_block(row.mistake))
         lines.extend(f"- {_escape(difference)}" for difference in row.other_differences())
         parts.append("\n\n".join(lines))
         for verdict in row.verdicts:
-            for difference in row.differences_of(verdict.property):
-                parts.append(f"**{_escape(difference)}**{_reason(row, verdict)}")
-            if row.differences_of(verdict.property) and verdict.trace is not None and trace_count < _MAX_TRACES:
+            if row.run is None or not (differences := row.differences_of(verdict.property)):
+                continue
+            reason = f": {_escape(verdict.reason)}" if verdict.reason else ""
+            if position := blame_position(verdict, row.run):
+                reason += f" (`{str(position).replace('`', '')}`)"
+            parts += [f"**{_escape(difference)}**{reason}" for difference in differences]
+            if verdict.trace is not None and trace_count < _MAX_TRACES:
                 trace_count += 1
-                parts.append(_collapsed_trace(verdict))
+                parts.append(_collapsed_trace(verdict.trace))
     return parts
 
 
-def _reason(row: SuiteRow, verdict: Verdict) -> str:
-    assert row.run is not None
-    position = blame_position(verdict, row.run)
-    location = f" (`{str(position).replace('`', '')}`)" if position is not None else ""
-    return (f": {_escape(verdict.reason)}" if verdict.reason else "") + location
-
-
-def _collapsed_trace(verdict: Verdict) -> str:
+def _collapsed_trace(trace: Trace) -> str:
     from conclave.reports.text import trace_text
 
-    assert verdict.trace is not None
-    lines = trace_text(verdict.trace, None).splitlines()
+    lines = trace_text(trace).splitlines()
     if len(lines) > _MAX_TRACE_LINES:
         lines[_MAX_TRACE_LINES:] = ["…"]
     fence = code_block("\n".join(lines))
-    return f"<details><summary>The run, {len(verdict.trace)} steps</summary>\n\n{fence}\n\n</details>"
+    return f"<details><summary>The run, {len(trace)} steps</summary>\n\n{fence}\n\n</details>"
 
 
 def _verdict_tables(rows: Sequence[SuiteRow]) -> list[str]:
     parts = []
     for model, model_rows in group_by_model(rows):
         properties = property_names(model_rows)
-        lines = [_table_row(["configuration", *map(_escape, properties)]), _table_row(["---"] * (len(properties) + 1))]
+        table = [["configuration", *map(_escape, properties)], ["---"] * (len(properties) + 1)]
         for row in model_rows:
             by_property = {verdict.property: verdict for verdict in row.verdicts}
             cells = [_cell(row, by_property.get(name)) for name in properties]
             environment = f" ({_escape(row.environment)})" if row.environment else ""
-            lines.append(_table_row([_escape(row.name) + environment, *cells]))
-        parts.append(f"### {_escape(model)}\n\n" + "\n".join(lines))
+            table.append([_escape(row.name) + environment, *cells])
+        parts.append(f"### {_escape(model)}\n\n" + "\n".join(f"| {' | '.join(cells)} |" for cells in table))
     return parts
-
-
-def _table_row(cells: Sequence[str]) -> str:
-    return f"| {' | '.join(cells)} |"
 
 
 def _cell(row: SuiteRow, verdict: Verdict | None) -> str:

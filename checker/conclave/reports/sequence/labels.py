@@ -40,8 +40,6 @@ class Point:
 
 @dataclass(frozen=True)
 class Rect:
-    """An axis-aligned rectangle."""
-
     left: float
     top: float
     right: float
@@ -166,12 +164,11 @@ class LabelPlacer:
         fallbacks: list[Label] = []
         for label in labels:
             area = label.area
-            if not area.is_inside(self.bounds):
-                continue
-            if self._covers_lane(area) or not self.occupancy.is_free(area.padded(_MARGIN)):
+            if area.is_inside(self.bounds):
+                padded = area.padded(_MARGIN)
+                if not any(padded.left < x < padded.right for x in self.lanes) and self.occupancy.is_free(padded):
+                    return self._reserve(label)
                 fallbacks.append(label)
-            else:
-                return self._reserve(label)
         for label in fallbacks:
             if self.occupancy.is_free(label.area.padded(_MARGIN)):
                 return self._reserve(label)
@@ -179,9 +176,6 @@ class LabelPlacer:
             if self.occupancy.has_only_lines(label.area.padded(_MARGIN)):
                 return self._reserve(replace(label, is_opaque=True))
         return None
-
-    def _covers_lane(self, area: Rect) -> bool:
-        return any(area.left - _MARGIN < x < area.right + _MARGIN for x in self.lanes)
 
     def _reserve(self, label: Label) -> Label:
         self.occupancy.occupy(label.area)
@@ -208,13 +202,13 @@ def labels_beside(area: Rect, text: str, width: float, side: float) -> Iterator[
 
 def _wrappings(text: str, width: float) -> Iterable[str]:
     """Return the text on one line, wrapped to ``width``, and wrapped to half of it, without breaking words."""
-    variants = {text: 1}
+    variants = [text]
     for max_width in (width, width / 2):
         chars = max(int(max_width / CHAR_WIDTH), *map(len, text.split()), 1)
         lines = textwrap.wrap(text, chars, break_long_words=False, break_on_hyphens=False)
         if len(lines) <= _MAX_LINES:
-            variants["\n".join(lines)] = len(lines)
-    return variants
+            variants.append("\n".join(lines))
+    return dict.fromkeys(variants)
 
 
 def _sample_path(path: tuple[Point, ...]) -> Iterator[tuple[Point, bool]]:

@@ -1,6 +1,7 @@
 """Renders the sequence diagram of a trace as SVG."""
 
 import textwrap
+from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import pairwise
 
@@ -21,7 +22,7 @@ from conclave.reports.sequence.labels import CHAR_WIDTH, LINE_HEIGHT, ArrowLine,
 from conclave.reports.sequence.layout import DESKTOP_WIDTH, layout_sequence
 from conclave.runs.arrows import Arrow, MessageOutcome
 from conclave.runs.trace import Trace
-from conclave.runs.trace_text import format_step, node_name
+from conclave.runs.trace_text import format_step
 
 _HEADER_HEIGHT = 34.0
 _CORNER_RADIUS = 9.0
@@ -54,24 +55,25 @@ def draw_sequence(
     max_width: the width to fit, as long as the lanes stay legible.
     """
     layout = layout_sequence(flow, folded, max_width)
-    height = layout.height + _CAPTION_LINE_HEIGHT * len(_caption_lines(layout, caption)) + 4
+    caption_lines = textwrap.wrap(caption, int(layout.visible_width / 8.2))
+    height = layout.height + _CAPTION_LINE_HEIGHT * len(caption_lines) + 4
     rows = (
         element("g", element("rect", x=0.0, y=top, width=layout.width, height=end - top), class_="row", data_step=k)
         for k, (top, end) in enumerate(pairwise(layout.tops))
     )
     shade, *bracket = _draw_loop(layout) or [EMPTY]
-    head = element("svg", _lane_names(layout), **_svg_attributes(layout.width, _HEADER_HEIGHT, "names"))
+    head = element("svg", *_lane_names(layout), **_svg_attributes(layout.width, _HEADER_HEIGHT, "names"))
     body = element(
         "svg",
-        join([*rows, *_draw_lanes(layout), *_draw_bands(layout), shade]),
+        join([*rows, *_draw_lanes(layout), shade]),
         join(_draw_arrow(layout, line) for line in layout.lines),
         join(_draw_box(layout, box) for box in layout.boxes.values()),
-        join(_draw_arrow_label(layout, line) for line in layout.lines),
+        join(_draw_arrow_labels(layout)),
         join(_draw_folded_steps(layout)),
         join(_draw_duplications(layout)),
         join(_draw_global_steps(layout)),
         join(_draw_partitions(layout)),
-        _draw_footer(layout, caption, is_violation),
+        _draw_footer(layout, caption_lines, is_violation),
         _gutter(layout, bracket),
         role="img",
         aria_label=f"Sequence diagram of {len(flow.trace)} steps",
@@ -93,14 +95,12 @@ def _svg_attributes(width: float, height: float, name: str) -> dict[str, object]
     return {"class_": f"sequence {name}", "width": width, "height": height, "viewBox": f"0 0 {width:g} {height:g}"}
 
 
-def _lane_names(layout: SequenceLayout) -> Markup:
-    names = []
+def _lane_names(layout: SequenceLayout) -> Iterator[Markup]:
     for k, full in enumerate(layout.flow.lane_names):
         shown = truncate(full, int((layout.spacing - 10) / 7.6))
-        names.append(element("text", shown, element("title", full), class_="lane-name", x=layout.lane_x(k), y=22.0))
+        yield element("text", shown, element("title", full), class_="lane-name", x=layout.lane_x(k), y=22.0)
     if layout.partitions:
-        names.append(element("text", "cut off", class_="cut-words", x=layout.partition_x, y=22.0))
-    return join(names)
+        yield element("text", "cut off", class_="cut-words", x=layout.partition_x, y=22.0)
 
 
 def _gutter(layout: SequenceLayout, bracket: list[Markup]) -> Markup:
@@ -129,10 +129,10 @@ def _draw_arrow(layout: SequenceLayout, line: ArrowLine) -> Markup:
     return element("g", *parts, **_arrow_attributes(layout, arrow), data_arrows=arrows)
 
 
-def _draw_arrow_label(layout: SequenceLayout, line: ArrowLine) -> Markup:
-    if line.label is None:
-        return EMPTY
-    return element("g", _draw_label(line.label, "message"), **_arrow_attributes(layout, line.arrows[0]))
+def _draw_arrow_labels(layout: SequenceLayout) -> Iterator[Markup]:
+    for line in layout.lines:
+        if line.label is not None:
+            yield element("g", _draw_label(line.label, "message"), **_arrow_attributes(layout, line.arrows[0]))
 
 
 def _arrow_attributes(layout: SequenceLayout, arrow: Arrow) -> dict[str, object]:
@@ -189,61 +189,41 @@ def _draw_box(layout: SequenceLayout, box: StepBox) -> Markup:
     return element("g", *parts, class_=" ".join(filter(None, ["box", kind, icon, aside])), data_step=step.number)
 
 
-def _draw_folded_steps(layout: SequenceLayout) -> list[Markup]:
-    flow, dots = layout.flow, []
-    for step in flow.trace:
-        lane = flow.lane_of(step)
-        if step.number in layout.folded and lane is not None:
+def _draw_folded_steps(layout: SequenceLayout) -> Iterator[Markup]:
+    for step in layout.flow.trace:
+        if step.number in layout.folded and (lane := layout.flow.lane_of(step)) is not None:
             x, y = layout.lane_x(lane), layout.row_y(step.number)
-            title = element("title", format_step(flow.trace.model, step))
-            dots.append(element("circle", title, class_="box folded", cx=x, cy=y, r=4.5, data_step=step.number))
-    return dots
+            title = element("title", format_step(layout.flow.trace.model, step))
+            yield element("circle", title, class_="box folded", cx=x, cy=y, r=4.5, data_step=step.number)
 
 
-def _draw_duplications(layout: SequenceLayout) -> list[Markup]:
-    marks = []
+def _draw_duplications(layout: SequenceLayout) -> Iterator[Markup]:
     for number, (point, label) in layout.duplications.items():
-        marks.append(element("circle", class_="doubled", cx=point.x, cy=point.y, r=4.0, data_step=number))
+        yield element("circle", class_="doubled", cx=point.x, cy=point.y, r=4.0, data_step=number)
         if label is not None:
-            marks.append(element("g", _draw_label(label, "doubled")))
-    return marks
+            yield element("g", _draw_label(label, "doubled"))
 
 
-def _draw_lanes(layout: SequenceLayout) -> list[Markup]:
-    flow, shapes = layout.flow, []
+def _draw_lanes(layout: SequenceLayout) -> Iterator[Markup]:
+    """Draw the lanes, then the leadership bands, highlighting two leaders in one term, and the pauses on top."""
+    flow = layout.flow
+
+    def line(style: str, lane: int, top: float, bottom: float) -> Markup:
+        return element("line", class_=style, x1=layout.lane_x(lane), x2=layout.lane_x(lane), y1=top, y2=bottom)
+
     for k in range(len(flow.lanes)):
-        x = layout.lane_x(k)
-        shapes.append(element("line", class_="lane", x1=x, x2=x, y1=0.0, y2=layout.bottom))
-        for span in flow.down:
-            if span.lane == k:
-                top, bottom = layout.extent(span.first, span.last)
-                shapes.append(element("line", class_="lane-cut", x1=x, x2=x, y1=top, y2=bottom))
-                shapes.append(element("line", class_="lane-down", x1=x, x2=x, y1=top, y2=bottom))
-    return shapes
-
-
-def _draw_bands(layout: SequenceLayout) -> list[Markup]:
-    """Draw the leadership bands, highlighting two leaders in one term, and then the pauses on top."""
-    flow, shapes = layout.flow, []
+        yield line("lane", k, 0.0, layout.bottom)
+        for span in (span for span in flow.down if span.lane == k):
+            yield from (line(style, k, *layout.extent(span.first, span.last)) for style in ("lane-cut", "lane-down"))
     for span in flow.leading:
-        x = layout.lane_x(span.lane)
-        rivals = [
-            (max(span.first, rival.first), min(span.last, rival.last))
-            for rival in flow.leading
-            if rival.lane != span.lane and rival.term == span.term
-        ]
-        name = node_name(flow.trace.model, flow.lanes[span.lane])
-        bands = [(span.first, span.last, "band"), *((a, b, "band rivals") for a, b in rivals if a <= b)]
-        for first, last, style in bands:
+        x, name = layout.lane_x(span.lane) - BAND_WIDTH / 2, flow.lane_names[span.lane]
+        for k, (first, last) in enumerate([(span.first, span.last), *flow.rivalries(span)]):
             top, bottom = layout.extent(first, last)
-            tooltip = f"{name} leads" + (", and so does another" if style != "band" else "")
-            rect = element("rect", element("title", tooltip), class_=style, x=x - BAND_WIDTH / 2, y=top, rx=4,
-                           width=BAND_WIDTH, height=bottom - top)  # fmt: skip
-            shapes.append(rect)
-    for span in layout.flow.paused:
-        x, (top, bottom) = layout.lane_x(span.lane), layout.extent(span.first, span.last)
-        shapes.append(element("line", class_="lane-paused", x1=x, x2=x, y1=top, y2=bottom))
-    return shapes
+            style, remark = ("band rivals", ", and so does another") if k else ("band", "")
+            title = element("title", f"{name} leads{remark}")
+            yield element("rect", title, class_=style, x=x, y=top, rx=4, width=BAND_WIDTH, height=bottom - top)
+    for span in flow.paused:
+        yield line("lane-paused", span.lane, *layout.extent(span.first, span.last))
 
 
 def _draw_loop(layout: SequenceLayout) -> list[Markup]:
@@ -271,33 +251,24 @@ def _draw_label(label: Label, css_class: str) -> Markup:
     return join([plate if label.is_opaque else "", *lines])
 
 
-def _draw_global_steps(layout: SequenceLayout) -> list[Markup]:
+def _draw_global_steps(layout: SequenceLayout) -> Iterator[Markup]:
     """Draw a labeled line across all lanes for each step that concerns no party."""
-    lines = []
-    right = layout.lane_x(len(layout.flow.lanes) - 1) + layout.spacing / 2
-    for step in layout.flow.trace:
-        if layout.flow.is_global(step):
-            y = layout.row_y(step.number)
-            line = element("line", x1=GUTTER, x2=right, y1=y, y2=y)
-            text = _draw_label(layout.global_labels[step.number], "message")
-            title = element("title", format_step(layout.flow.trace.model, step))
-            css_class = f"across {step.rule.kind.value}"
-            lines.append(element("g", title, line, text, class_=css_class, data_step=step.number))
-    return lines
+    for number, label in layout.global_labels.items():
+        step, y = layout.flow.trace[number - 1], layout.row_y(number)
+        title = element("title", format_step(layout.flow.trace.model, step))
+        line, style = element("line", x1=GUTTER, x2=layout.partition_x, y1=y, y2=y), f"across {step.rule.kind.value}"
+        yield element("g", title, line, _draw_label(label, "message"), class_=style, data_step=number)
 
 
-def _draw_partitions(layout: SequenceLayout) -> list[Markup]:
-    shapes = []
+def _draw_partitions(layout: SequenceLayout) -> Iterator[Markup]:
     for span, lines in layout.partitions.items():
-        top, bottom = layout.extent(span.first, span.last)
-        x = layout.partition_x + 3
+        x, (top, bottom) = layout.partition_x + 3, layout.extent(span.first, span.last)
         line = element("line", class_="cut", x1=x, x2=x, y1=top + 3, y2=bottom - 3)
         label = _draw_label(Label("\n".join(lines), Point(x + 8, top + 14), "start"), "cut-words")
-        shapes.append(element("g", element("title", f"cut off: {span.label}"), line, label))
-    return shapes
+        yield element("g", element("title", f"cut off: {span.label}"), line, label)
 
 
-def _draw_footer(layout: SequenceLayout, caption: str, is_violation: bool) -> Markup:
+def _draw_footer(layout: SequenceLayout, caption: list[str], is_violation: bool) -> Markup:
     y = layout.bottom
     parts = [element("line", class_="end bad" if is_violation else "end", x1=0.0, x2=layout.width, y1=y, y2=y)]
     for k, status in enumerate(final_statuses(layout.flow)):
@@ -310,11 +281,7 @@ def _draw_footer(layout: SequenceLayout, caption: str, is_violation: bool) -> Ma
             text = truncate(status.text, int((layout.spacing - 6) / CHAR_WIDTH))
             style = "foot-words wrong" if status.is_wrong else "foot-words"
             parts.append(element("text", text, class_=style, x=x, y=y + 22))
-    for k, text in enumerate(_caption_lines(layout, caption)):
+    for k, text in enumerate(caption):
         style, baseline = "ending bad" if is_violation else "ending", y + FOOTER_HEIGHT + 12 + k * _CAPTION_LINE_HEIGHT
         parts.append(element("text", text, class_=style, x=layout.visible_width / 2, y=baseline))
     return element("g", *parts, class_="end-of-run")
-
-
-def _caption_lines(layout: SequenceLayout, caption: str) -> list[str]:
-    return textwrap.wrap(caption, int(layout.visible_width / 8.2))

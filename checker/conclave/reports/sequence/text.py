@@ -38,7 +38,8 @@ def diagram_text(trace: Trace, width: int = 80, folded: frozenset[int] = frozens
     names = flow.lane_names
     if lane_width < max(_MIN_LANE_WIDTH, *(cell_len(word) for name in names for word in name.split())):
         return trace_text(trace, width, folded)
-    return "\n".join(_TextDiagram(flow, gutter, lane_width, partitions).lines(folded))
+    diagram = _TextDiagram(flow, gutter, lane_width, partitions)
+    return "\n".join([*("".join(line).rstrip() for line in diagram.lines(folded)), *diagram.epilogue()])
 
 
 class _TextDiagram:
@@ -54,22 +55,25 @@ class _TextDiagram:
         self.pending_labels = {span: iter(lines) for span, lines in partitions.items()}
         self.model, self.width = flow.trace.model, gutter + lane_width * len(flow.lanes)
 
-    def lines(self, folded: frozenset[int]) -> Iterator[str]:
+    def lines(self, folded: frozenset[int]) -> Iterator[list[str]]:
+        """Yield each line as a list with one string per column."""
         trace = self.flow.trace
         yield from self._header()
-        yield self._join(self._blank_line(0))
+        yield self._blank_line(0)
         for step in trace:
             if step.number not in folded:
-                yield from map(self._join, self._step_lines(step))
+                yield from self._step_lines(step)
             elif stretch := describe_fold(trace, step.number, folded):
-                line = self._with_gutter(self._blank_line(step.number), step, is_first=False)
+                line = self._with_gutter(self._blank_line(step.number), step)
                 self._put(line, self.gutter - 3, f"⋮ {stretch}")
-                yield self._join(line)
-        yield self._join(self._blank_line(len(trace.states) - 1))
-        yield self._footer()
-        yield from self._epilogue()
+                yield line
+        yield self._blank_line(len(trace.states) - 1)
+        footer = [" "] * self.width
+        for k, text in enumerate(status.text for status in final_statuses(self.flow)):
+            self._put_centered(footer, k, text if cell_len(text) < self.lane_width else text.replace("follows", "→"))
+        yield footer
 
-    def _epilogue(self) -> Iterator[str]:
+    def epilogue(self) -> Iterator[str]:
         """Yield the loop, model error, messages in transit and remark."""
         trace = self.flow.trace
         if trace.loop_start is not None:
@@ -85,29 +89,19 @@ class _TextDiagram:
             yield f"  {ends}: {format_content(self.model, message)} (sent in step {arrow.sent})"
         yield from textwrap.wrap(trace.remark, self.width)
 
-    # A line under construction is a list with one string per column.
-
     def _x(self, lane: int) -> int:
         return self.gutter + lane * self.lane_width + self.lane_width // 2
 
     def _blank_line(self, number: int) -> list[str]:
-        """Return a line that shows only the lanes, in the state after step ``number``."""
+        """Return the lanes in the state after step ``number``, and the next line of its partition's label."""
         line = [" "] * self.width
+        leaders = {span.lane for span in self.flow.leading if span.first <= number <= span.last}
         for k in range(len(self.flow.lanes)):
-            line[self._x(k)] = self._lane_char(k, number)
-        return line + self._partition_margin(number)
-
-    def _partition_margin(self, number: int) -> list[str]:
-        """Return the next line of the label of the current partition, if any."""
-        for span, lines in self.pending_labels.items():
+            line[self._x(k)] = "┃" if k in leaders else "┊" if self.flow.is_down(k, number) else "│"
+        for span, labels in self.pending_labels.items():
             if span.first <= number <= span.last:
-                return [*f"╎ {next(lines, '')}"]
-        return []
-
-    def _lane_char(self, lane: int, number: int) -> str:
-        if any(span.lane == lane and span.first <= number <= span.last for span in self.flow.leading):
-            return "┃"
-        return "┊" if self.flow.is_down(lane, number) else "│"
+                line += f"╎ {next(labels, '')}"
+        return line
 
     def _put(self, line: list[str], column: int, text: str) -> None:
         """Write text into a line, allowing for double-width characters."""
@@ -115,9 +109,7 @@ class _TextDiagram:
             char_width = cell_len(char)
             if column < 0 or column + char_width > len(line) or char_width == 0:
                 continue
-            line[column] = char
-            for k in range(1, char_width):
-                line[column + k] = ""
+            line[column : column + char_width] = [char, *[""] * (char_width - 1)]
             column += char_width
 
     def _put_across(self, line: list[str], text: str) -> None:
@@ -138,11 +130,7 @@ class _TextDiagram:
         self._put(line, start + len(text) - len(text.lstrip()), text.strip())
         return start, start + cell_len(text)
 
-    @staticmethod
-    def _join(line: list[str]) -> str:
-        return "".join(line).rstrip()
-
-    def _header(self) -> Iterator[str]:
+    def _header(self) -> Iterator[list[str]]:
         names = self.flow.lane_names
         is_narrow = any(cell_len(name) >= self.lane_width for name in names)
         rows = list(zip_longest(*(name.split() if is_narrow else [name] for name in names), fillvalue=""))
@@ -150,14 +138,7 @@ class _TextDiagram:
             line = [" "] * self.width
             for k, text in enumerate(row):
                 self._put_centered(line, k, text)
-            yield self._join(line + ["cut off"] * (bool(self.pending_labels) and row is rows[-1]))
-
-    def _footer(self) -> str:
-        line = [" "] * self.width
-        for k, status in enumerate(final_statuses(self.flow)):
-            text = status.text
-            self._put_centered(line, k, text if cell_len(text) < self.lane_width else text.replace("follows", "→"))
-        return self._join(line)
+            yield line + ["cut off"] * (bool(self.pending_labels) and row is rows[-1])
 
     def _step_lines(self, step: TraceStep) -> Iterator[list[str]]:
         arrows = self.flow.arrows
@@ -177,7 +158,7 @@ class _TextDiagram:
             self._put_across(line, self._step_label(step, ended))
         elif not ended:
             self._put(line, self.gutter, _truncate(format_step(self.model, step), self.width - self.gutter))
-        overflow = [(a, self._put_arrow(line, a, step, a.outcome is MessageOutcome.LOST, box)) for a in ended]
+        overflow = [(a, self._put_arrow(line, a, step, box)) for a in ended]
         yield self._with_gutter(line, step, is_first=True)
         for arrow, text in overflow:
             yield from self._overflow_line(arrow, text, step, number)
@@ -188,8 +169,8 @@ class _TextDiagram:
     def _lost_message(self, arrow: Arrow, step: TraceStep, number: int) -> Iterator[list[str]]:
         """Yield a separate line for a message that the step loses."""
         line = self._blank_line(number)
-        overflow = self._put_arrow(line, arrow, step, is_lost=True)
-        yield self._with_gutter(line, step, is_first=False)
+        overflow = self._put_arrow(line, arrow, step)
+        yield self._with_gutter(line, step)
         yield from self._overflow_line(arrow, overflow, step, number)
 
     def _overflow_line(self, arrow: Arrow, text: str, step: TraceStep, number: int) -> Iterator[list[str]]:
@@ -199,7 +180,7 @@ class _TextDiagram:
             text = _truncate(text, self.width - self.gutter - 2)
             left = min(self._x(self.flow.lane(arrow.message.source)), self._x(self.flow.lane(arrow.message.target)))
             self._put(line, min(left + 1, self.width - cell_len(text) - 2), f" {text} ")
-            yield self._with_gutter(line, step, is_first=False)
+            yield self._with_gutter(line, step)
 
     def _step_label(self, step: TraceStep, ended: list[Arrow]) -> str:
         """Return the step's label, or just an icon if the message label needs the space."""
@@ -217,12 +198,10 @@ class _TextDiagram:
         distance = abs(self.flow.lane(arrow.message.target) - self.flow.lane(arrow.message.source)) * self.lane_width
         return distance - cell_len(box) // 2 - 7
 
-    def _put_arrow(
-        self, line: list[str], arrow: Arrow, step: TraceStep, is_lost: bool, box: tuple[int, int] | None = None
-    ) -> str:
+    def _put_arrow(self, line: list[str], arrow: Arrow, step: TraceStep, box: tuple[int, int] | None = None) -> str:
         """Draw a message to its lane or box, stopping short if it is lost. Return the label if it did not fit."""
         source, target = self.flow.lane(arrow.message.source), self.flow.lane(arrow.message.target)
-        text = self._message_label(arrow, step)
+        text, is_lost = self._message_label(arrow, step), arrow.outcome is not MessageOutcome.RECEIVED
         if source == target:
             end = box[1] if box else self._x(target) + 2
             icon = "✗" if is_lost else "↺"
@@ -232,13 +211,12 @@ class _TextDiagram:
         rightward = target > source
         start = self._x(source) + (1 if rightward else -1)
         edge = self._x(target) if box is None else (box[0] if rightward else box[1] - 1)
-        tip = edge - 1 if rightward else edge + 1
-        if is_lost:
-            tip += -2 if rightward else 2
+        gap = 3 if is_lost else 1
+        tip = edge - gap if rightward else edge + gap
         low, high = min(start, tip), max(start, tip)
         for x in range(low, high + 1):
             is_lane = any(self._x(k) == x for k in range(len(self.flow.lanes)))
-            line[x] = ("┼" if is_lane else "╌") if is_lost else ("┼" if is_lane else "─")
+            line[x] = "┼" if is_lane else "╌" if is_lost else "─"
         line[self._x(source)] = "├" if rightward else "┤"
         line[tip] = "✗" if is_lost else ("▶" if rightward else "◀")
         label = f" {text} "
@@ -248,13 +226,11 @@ class _TextDiagram:
         self._put(line, low + dashes if rightward else high + 1 - dashes - cell_len(label), label)
         return ""
 
-    def _with_gutter(self, line: list[str], step: TraceStep, is_first: bool) -> list[str]:
+    def _with_gutter(self, line: list[str], step: TraceStep, is_first: bool = False) -> list[str]:
         """Add the step number and the loop bracket to a line."""
         if is_first:
-            number = f"{step.number:>{self.gutter - 4}}"
-            self._put(line, 2, number)
-            if step.number in self.flow.trace.aside:
-                self._put(line, 1 + len(number) - len(str(step.number)), f"({step.number})")
+            number = f"({step.number})" if step.number in self.flow.trace.aside else f"{step.number} "
+            self._put(line, self.gutter - 1 - len(number), number)
         loop = self.flow.trace.loop_start
         if loop is not None and step.number > loop:
             char = "╭" if step.number == loop + 1 and is_first else "╰" if step.number == len(self.flow.trace) else "│"

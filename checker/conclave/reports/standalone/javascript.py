@@ -52,30 +52,26 @@ class JavaScriptPrinter:
         """Return a function that writes the successor to ``o`` and returns 1; 0 if disabled, 2 on a model error."""
         body = _FunctionBody(self)
         common, error, guard = split_guard(instance)
-        for group in cheap_first(common):
-            body.require(group)
+        body.require(common)
         if error:
             body.emit(f"if({body.translate(error)[0]})return 2")
-        for group in cheap_first(guard):
-            body.require(group)
+        body.require(guard)
         values = body.translate(list(instance.updates.values()))
         body.emit("o.set(s)")
         for number, value in zip(instance.updates, values, strict=True):
             body.emit(f"o[{self.slots[number]}]={value}")
-        return f"(s,o)=>{{{body}return 1}}"
+        return body.function(1, "(s,o)")
 
     def predicate(self, predicate: Predicate) -> str:
         """Return a function that returns 1 for true, 0 for false and 2 on a model error."""
         body = _FunctionBody(self)
         if not (predicate.error.is_const and not predicate.error.data):
             body.emit(f"if({body.translate([predicate.error])[0]})return 2")
-        value = body.translate([predicate.value])[0]
-        return f"s=>{{{body}return {value}?1:0}}"
+        return body.function(f"{body.translate([predicate.value])[0]}?1:0")
 
     def value(self, expr: Expr) -> str:
         body = _FunctionBody(self)
-        result = body.translate([expr])[0]
-        return f"s=>{{{body}return {result}}}"
+        return body.function(body.translate([expr])[0])
 
     def first_failed_check(self, instance: Instance) -> str:
         """Return a function that returns the index of the first failing check, or -1."""
@@ -83,7 +79,7 @@ class JavaScriptPrinter:
         for k, check in enumerate(instance.checks):
             path, guard, holds = body.translate([check.path, check.guard, check.holds])
             body.emit(f"if({path}&&{guard}&&!{holds})return {k}")
-        return f"s=>{{{body}return -1}}"
+        return body.function(-1)
 
     def sent(self, instance: Instance, networks: list[str]) -> str:
         """Return a function that lists a step's messages as [network, source, target, packed content, arrives]."""
@@ -92,7 +88,7 @@ class JavaScriptPrinter:
         for send in instance.sent:
             when, *parts = body.translate([send.guard, send.source, send.target, send.content, send.arrives])
             body.emit(f"if({when})r.push([{networks.index(send.network)},{','.join(parts)}])")
-        return f"s=>{{{body}return r}}"
+        return body.function("r")
 
     def table(self, values: Sequence[int]) -> str:
         """Intern a constant array and return its name."""
@@ -112,17 +108,16 @@ class _FunctionBody:
     def __init__(self, printer: JavaScriptPrinter) -> None:
         self.printer = printer
         self.lines: list[str] = []
+        self.emit = self.lines.append
         self.named: dict[Expr, str] = {}
         self.text_of: dict[Expr, str] = {}
 
-    def __str__(self) -> str:
-        return "".join(f"{line};" for line in self.lines)
-
-    def emit(self, line: str) -> None:
-        self.lines.append(line)
+    def function(self, result: object, parameters: str = "s") -> str:
+        return f"{parameters}=>{{{''.join(f'{line};' for line in self.lines)}return {result}}}"
 
     def require(self, conditions: Sequence[Expr]) -> None:
-        self.emit(f"if(!({'&&'.join(self.translate(conditions))}))return 0")
+        for group in cheap_first(conditions):
+            self.emit(f"if(!({'&&'.join(self.translate(group))}))return 0")
 
     def translate(self, roots: Sequence[Expr]) -> list[str]:
         """Emit the bindings that the expressions need, and return their JavaScript."""
@@ -162,14 +157,11 @@ class _FunctionBody:
             return f"{_WIDE_HELPERS[op]}({','.join(args)})"
         if op in _TEMPLATES:
             return _TEMPLATES[op].format(*args)
+        is_natural = all(term.low >= 0 for term in expr.args if term.kind is Sort.INT)
         if op is Op.FLOORDIV:
-            if fits_int32 and expr.args[0].low >= 0 and expr.args[1].low >= 0:
-                return f"({args[0]}/{args[1]}|0)"
-            return f"Math.floor({args[0]}/{args[1]})"
+            return ("({}/{}|0)" if fits_int32 and is_natural else "Math.floor({}/{})").format(*args)
         if op is Op.MOD:
-            if expr.args[0].low >= 0 and expr.args[1].low >= 0:
-                return f"({args[0]}%{args[1]})"
-            return f"modulo({args[0]},{args[1]})"
+            return ("({}%{})" if is_natural else "modulo({},{})").format(*args)
         if op is Op.PICK:
             return self._pick(expr, args)
         if op is Op.ENTRY:
@@ -231,8 +223,7 @@ class _FunctionBody:
             return "1"
         bits, packed = queue_encoding(*Terms.shape(expr if expr.kind is Sort.FIFO else expr.args[0]))
         if not packed:
-            name = {Op.PUSH: "push", Op.PREPEND: "prepend", Op.POP: "pop", Op.LENGTH: "length", Op.ITEM: "item"}[op]
-            return f"Q.{name}({','.join(args)})"
+            return f"Q.{op.name.lower()}({','.join(args)})"
         if op is Op.PREPEND:
             return f"({args[0]}<<{bits}|{args[1]})"
         if op is Op.POP:

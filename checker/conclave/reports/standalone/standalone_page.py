@@ -85,16 +85,11 @@ def standalone_page(
     shown = [v for v in verdicts if (v.property, v.outcome) != (NO_MODEL_ERROR.name, Outcome.HOLDS)]
     data = ModelData(system, properties, title, shown)
     summary = " ".join((type(model).__doc__ or "").split("\n\n")[0].split())
-    script = model_script(data)
+    functions = as_script(data.printer, data.functions()) + packing_functions(system)
+    machine, *answering = (resource(f"standalone/{file}") for file in ("machine.js", *_SCRIPTS))
+    script = "\n".join([machine, f"const about = {js_literal(data.data())};", functions, *answering])  # also a worker
     html = live_page(title, summary, script, warnings_of(model))
     return StandalonePage(title, html, (script, client_script()), system.model)
-
-
-def model_script(data: ModelData) -> str:
-    """Return the script that handles the page's requests. It also runs as the page's web worker."""
-    functions = as_script(data.printer, data.functions()) + packing_functions(data.system)
-    scripts = [resource(f"standalone/{name}") for name in ("machine.js", *_SCRIPTS)]
-    return "\n".join([scripts[0], f"const about = {js_literal(data.data())};", functions, *scripts[1:]])
 
 
 @dataclass(frozen=True)
