@@ -8,7 +8,8 @@ from dataclasses import dataclass, replace
 from itertools import count
 
 from conclave.compiler import evaluate, execute
-from conclave.compiler.symbolic_values import NONE, integer, truth
+from conclave.compiler.symbolic_values import NONE
+from conclave.compiler.typed_values import integer, truth
 from conclave.frontend import core
 
 DEEP = 100_000

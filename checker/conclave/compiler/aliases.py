@@ -10,7 +10,8 @@ from collections.abc import Iterator
 
 from conclave.compiler.context import Change, Context
 from conclave.compiler.expr import Expr
-from conclave.compiler.symbolic_values import Alias, Box, Place, Value, truth
+from conclave.compiler.symbolic_values import Alias, Box, Place, Value
+from conclave.compiler.typed_values import truth
 from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.warnings import ModelWarning

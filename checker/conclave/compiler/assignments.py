@@ -7,10 +7,20 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from conclave.compiler import consumers, dicts, lists, operators, sequences, sets, subscripts
+from conclave.compiler import consumers, dicts, lists, operators, sequences, subscripts
 from conclave.compiler.attributes import assign_attribute, attribute
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.iteration import to_list
+from conclave.compiler.kinds import (
+    describe,
+    has_type,
+    is_declared,
+    is_deque,
+    is_dict,
+    is_instance_type,
+    is_sequence,
+    is_set,
+)
 from conclave.compiler.local_variables import bind
 from conclave.compiler.special_methods import ARITHMETIC, classes_of, custom_method, unsupported
 from conclave.compiler.symbolic_values import (
@@ -24,13 +34,6 @@ from conclave.compiler.symbolic_values import (
     Place,
     SelfReference,
     Value,
-    describe,
-    has_type,
-    is_deque,
-    is_dict,
-    is_instance_type,
-    is_sequence,
-    is_set,
 )
 from conclave.frontend import core
 from conclave.frontend.core import Node, Target
@@ -205,7 +208,7 @@ def _apply_operator(evaluator: Evaluator, node: core.Update, old: Any, value: An
 def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, value: Any, is_list: bool) -> Any:
     terms, symbol, content, name = evaluator.terms, node.operator, evaluator.peek(old), node.target.text
     is_builtin = isinstance(content, Aggregate) or has_type(content, LocalSetType)
-    if is_builtin and (sets.is_declared(evaluator.peek(value)) or has_type(evaluator.peek(value), types.FifoType)):
+    if is_builtin and (is_declared(evaluator.peek(value)) or has_type(evaluator.peek(value), types.FifoType)):
         # A built-in list or set defers to the state variable's reflected operator, which creates a new object.
         variables = (local for scope in evaluator.call_stack for local in scope.names.values())
         if sum(old in evaluator.boxes_in(local) for local in variables) > 1:

@@ -9,6 +9,7 @@ from typing import Any
 
 from conclave.compiler import parts
 from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.kinds import describe, has_type, is_instance_type
 from conclave.compiler.methods import method_of, methods_of
 from conclave.compiler.records import missing_field
 from conclave.compiler.special_methods import as_builtin
@@ -24,13 +25,9 @@ from conclave.compiler.symbolic_values import (
     SelfReference,
     Static,
     Value,
-    describe,
-    from_plain,
-    has_type,
-    integer,
-    is_instance_type,
 )
 from conclave.compiler.tabulation import tabulate
+from conclave.compiler.typed_values import from_plain, integer
 from conclave.frontend.core import Node
 from conclave.frontend.names import missing_member
 from conclave.frontend.source import is_foreign

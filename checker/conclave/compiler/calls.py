@@ -11,6 +11,7 @@ from conclave.compiler.environment import is_up
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import to_list
+from conclave.compiler.kinds import describe, enum_of, is_iterator
 from conclave.compiler.methods import call_method
 from conclave.compiler.symbolic_values import (
     NONE,
@@ -23,12 +24,9 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Text,
     Value,
-    describe,
-    integer,
-    is_iterator,
-    truth,
 )
 from conclave.compiler.tabulation import is_enumerable, positional_call, tabulate
+from conclave.compiler.typed_values import integer, truth
 from conclave.frontend import core
 from conclave.frontend.core import Node
 from conclave.frontend.library import is_tabulated, lower_call
@@ -100,7 +98,7 @@ def _call_static(
         raise node.refuse("a record made outside of the model", "write self.Message(...)")
     if is_record_class(function):
         return records.make_instance(evaluator, function, arguments, keywords, node)
-    if evaluator.enum_of(Static(function)) is not None:
+    if enum_of(Static(function)) is not None:
         return records.member_of_value(evaluator, function, arguments, keywords, node)
     if function is timers.runs or function is timers.count_down:
         return any_timer_running(evaluator, arguments) if function is timers.runs else count_down(evaluator, arguments)

@@ -17,6 +17,20 @@ from conclave.compiler.conversion import (
 )
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
+from conclave.compiler.kinds import (
+    base_type,
+    describe,
+    enum_of,
+    has_type,
+    is_counter,
+    is_dict,
+    is_float,
+    is_none,
+    is_sequence,
+    is_set,
+    is_set_literal,
+    is_string,
+)
 from conclave.compiler.sequences import dense, select_entries
 from conclave.compiler.special_methods import (
     AS_KEY,
@@ -28,36 +42,21 @@ from conclave.compiler.special_methods import (
     require_consistent_hash,
     require_hashable,
 )
-from conclave.compiler.symbolic_values import (
-    NOTHING,
-    Aggregate,
-    Alias,
-    Cases,
-    LocalSetType,
-    Opaque,
-    Static,
-    Value,
-    describe,
+from conclave.compiler.symbolic_values import NOTHING, Aggregate, Alias, Cases, LocalSetType, Opaque, Static, Value
+from conclave.compiler.tabulation import possible_values, tabulate
+from conclave.compiler.typed_values import (
     field_of,
     from_plain,
-    has_type,
     integer,
-    is_dict,
-    is_none,
-    is_sequence,
-    is_set,
-    is_set_literal,
     map_values,
     ordinal_of,
     to_instance,
     truth,
     unwrap,
-    without_optional,
 )
-from conclave.compiler.tabulation import is_float, possible_values, tabulate
 from conclave.frontend.core import Node
 from conclave.language import types
-from conclave.language.data_types import ClassType, LiteralType, WideSetType
+from conclave.language.data_types import ClassType, WideSetType
 
 Entries = list[tuple[Any, Expr]]
 """The items of a collection, each with the condition under which it is present."""
@@ -97,29 +96,12 @@ def _identical(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
         return evaluator.test_pairs(a, b, lambda x, y: _identical(evaluator, x, y, node), node)
     if is_none(a) or is_none(b) or all(isinstance(arg, Static) and isinstance(arg.value, type) for arg in (a, b)):
         return equal(evaluator, a, b, node)
-    type_a, type_b = (_base_type(arg) for arg in (a, b))
+    type_a, type_b = (base_type(arg) for arg in (a, b))
     if isinstance(type_a, types.EnumType | types.BoolType) and type_a == type_b:
         return equal(evaluator, a, b, node)
     if types.BoolType() in (type_a, type_b):
         return evaluator.terms.false
     raise node.refuse("is between values", "write ==")
-
-
-def _base_type(value: Any) -> types.Type | None:
-    return without_optional(value.type) if isinstance(value, Value) else None
-
-
-def is_string(value: Any) -> bool:
-    """Return whether a value is a string or an optional string."""
-    value_type = _base_type(value)
-    if isinstance(value, Static):
-        return isinstance(value.value, str)
-    is_str_enum = isinstance(value_type, types.EnumType) and issubclass(value_type.element_type, str)
-    return is_str_enum or isinstance(value_type, LiteralType)
-
-
-def is_counter(value: Any) -> bool:
-    return isinstance(_base_type(value), types.CounterType)
 
 
 def comparable_pair(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[Expr, Expr]:
@@ -180,7 +162,7 @@ def _less_non_integer(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: 
             raise node.would_raise("a list and a tuple have no order", "make both tuples: tuple(...)")
         x, y = _dense_entries(evaluator, a, node), _dense_entries(evaluator, b, node)
         return _less_sequence(evaluator, x, y, strict, node)
-    if any(isinstance(value_type := _base_type(arg), types.EnumType) and not is_int_enum(value_type) for arg in (a, b)):
+    if any(isinstance(value_type := base_type(arg), types.EnumType) and not is_int_enum(value_type) for arg in (a, b)):
         raise node.refuse("enum members have no order", "derive the enum from IntEnum, or compare their .value")
     return None
 
@@ -365,7 +347,7 @@ def _equal_values(evaluator: Evaluator, a: Value, b: Value, node: Node) -> Expr:
 
 
 def _remedy(*values: Any) -> str:
-    for value_type in map(_base_type, values):
+    for value_type in map(base_type, values):
         if isinstance(value_type, types.EnumType):
             return f"compare with a member: {value_type}.{value_type.members[0].name}"
     return "compare values of one type"
@@ -399,7 +381,7 @@ def contains(evaluator: Evaluator, container: Any, element: Any, node: Node) -> 
     if is_string(container):
         return evaluator.truth(tabulate(evaluator, operator.contains, [container, element], node), node)
     domain = container.value if isinstance(container, Static) else None
-    if (members := evaluator.enum_of(container)) is not None:
+    if (members := enum_of(container)) is not None:
         domain = types.EnumType(members)
         if type(members) is not EnumMeta or not has_type(element, types.EnumType) or element.type != domain:
             return evaluator.truth(tabulate(evaluator, lambda value: value in members, [element], node), node)

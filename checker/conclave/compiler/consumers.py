@@ -18,7 +18,8 @@ from conclave.compiler.conversion import NO_ORDER, SORT_REMEDY
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import Filler, is_ordered, to_list, visit
-from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Method, cases_of, is_iterator, is_set
+from conclave.compiler.kinds import cases_of, is_iterator, is_mapping, is_set
+from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Method
 from conclave.frontend.core import Node
 from conclave.language.values import STOP_WHEN_COVERED
 
@@ -140,7 +141,7 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
 def _forget_order(evaluator: Evaluator, receiver: Any, added: Aggregate, node: Node) -> Any:
     """Record that a collection received its elements in an unknown order."""
     content = evaluator.rvalue(receiver, node) if isinstance(receiver, Box) else evaluator.peek(receiver)
-    if dicts.is_mapping(content):
+    if is_mapping(content):
         dicts.with_pairs(evaluator, added, node)  # rejects duplicate keys
     elif not isinstance(content, Aggregate) and not is_set(evaluator.rvalue(receiver, node)):
         raise node.refuse(NO_ORDER, SORT_REMEDY)

@@ -8,6 +8,7 @@ from itertools import product, zip_longest
 from typing import Any
 
 from conclave.compiler.expr import Expr, Terms
+from conclave.compiler.kinds import cases_of, describe, has_type, is_none, is_set, is_set_literal, without_optional
 from conclave.compiler.known_bits import known_bits
 from conclave.compiler.packing import bag_add, pack, packed_elements, queue_elements, queue_of, unpack
 from conclave.compiler.symbolic_values import (
@@ -20,22 +21,17 @@ from conclave.compiler.symbolic_values import (
     Opaque,
     Static,
     Value,
-    cases_of,
+    from_cases,
+)
+from conclave.compiler.typed_values import (
     constant,
-    describe,
     field_of,
     first_value,
-    from_cases,
     from_plain,
-    has_type,
     integer,
-    is_none,
-    is_set,
-    is_set_literal,
     ordinal_of,
     scalar_index,
     unwrap,
-    without_optional,
 )
 from conclave.language import types
 from conclave.language.counters import counters_in

@@ -13,7 +13,7 @@ from conclave.compiler.environment import never_returns
 from conclave.compiler.expr import Expr, Op, Sort, cell_of, postorder
 from conclave.compiler.substitution import substitute
 from conclave.compiler.symbolic_execution import SymbolicExecution
-from conclave.compiler.symbolic_values import constant
+from conclave.compiler.typed_values import constant
 from conclave.language.formula import Atom, Formula
 from conclave.language.model import Model
 from conclave.runs.property_selection import state_properties, temporal_properties

@@ -14,6 +14,7 @@ from conclave.compiler.conversion import SORT_REMEDY, ConversionError, convert, 
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import Visitor, WantsMore, reject_map, to_list, visit
+from conclave.compiler.kinds import describe, has_type, is_dict, is_mapping, is_none, is_sequence
 from conclave.compiler.lists import constant_key
 from conclave.compiler.sequences import select_entries, sliced
 from conclave.compiler.sorting import sort_elements
@@ -30,14 +31,8 @@ from conclave.compiler.symbolic_values import (
     Static,
     Stream,
     Value,
-    describe,
-    has_type,
-    integer,
-    is_dict,
-    is_none,
-    is_sequence,
-    scalar_index,
 )
+from conclave.compiler.typed_values import integer, scalar_index
 from conclave.frontend.core import Builtin, Node
 from conclave.language import types
 
@@ -94,10 +89,6 @@ def assign(evaluator: Evaluator, base: Any, key: Any, value: Any, node: Node) ->
     if len(new.items) > len(old.items) and evaluator.context.is_shared(box):
         new = replace(new, is_ordered=False)
     evaluator.store_item(box, new, constant_key(key))
-
-
-def is_mapping(value: Any) -> bool:
-    return is_dict(value) or has_type(value, types.MapType)
 
 
 def _as_dict(evaluator: Evaluator, source: Any, node: Node) -> Any:

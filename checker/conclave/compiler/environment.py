@@ -5,7 +5,9 @@ from typing import Any
 from conclave.compiler import parts
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.symbolic_values import SelfReference, Value, has_type, scalar_index
+from conclave.compiler.kinds import has_type
+from conclave.compiler.symbolic_values import SelfReference, Value
+from conclave.compiler.typed_values import scalar_index
 from conclave.frontend.core import Node
 from conclave.frontend.lowering import lower
 from conclave.language import types

@@ -13,6 +13,7 @@ from conclave.compiler.expr import Expr
 from conclave.compiler.functions import BUILTINS
 from conclave.compiler.iteration import generator, to_list
 from conclave.compiler.iterators import fixed_arguments
+from conclave.compiler.kinds import has_type, is_iterator
 from conclave.compiler.reductions import reduce
 from conclave.compiler.symbolic_values import (
     DICT,
@@ -26,13 +27,9 @@ from conclave.compiler.symbolic_values import (
     Static,
     Stream,
     Value,
-    from_plain,
-    has_type,
-    is_iterator,
-    truth,
-    unwrap,
 )
 from conclave.compiler.truth_tests import check_condition
+from conclave.compiler.typed_values import from_plain, truth, unwrap
 from conclave.frontend import core
 from conclave.language import types
 from conclave.language.domains import Record

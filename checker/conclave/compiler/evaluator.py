@@ -10,7 +10,6 @@ import inspect
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from enum import Enum
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
@@ -28,6 +27,7 @@ from conclave.compiler.conversion import (
     merge_cases,
 )
 from conclave.compiler.expr import Expr
+from conclave.compiler.kinds import describe, has_type, is_instance_type, is_none, without_optional
 from conclave.compiler.loop_limits import NestedLoops
 from conclave.compiler.symbolic_values import (
     NONE,
@@ -45,18 +45,8 @@ from conclave.compiler.symbolic_values import (
     Static,
     Stream,
     Value,
-    as_rule_value,
-    describe,
-    first_value,
-    from_plain,
-    has_type,
-    integer,
-    is_instance_type,
-    is_none,
-    truth,
-    unwrap,
-    without_optional,
 )
+from conclave.compiler.typed_values import as_rule_value, first_value, from_plain, integer, truth, unwrap
 from conclave.frontend.core import Expression, Node, Target, WouldRaise
 from conclave.language import types
 from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType
@@ -198,10 +188,6 @@ class Evaluator(ABC):
 
     def box(self, content: Any) -> Box:
         return Box(content, self.context.path)
-
-    def enum_of(self, value: Any) -> type[Enum] | None:
-        cls = value.value if isinstance(value, Static) else None
-        return cls if isinstance(cls, type) and issubclass(cls, Enum) else None
 
     # Branches.
 

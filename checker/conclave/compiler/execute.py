@@ -16,6 +16,7 @@ from conclave.compiler.context import Fork
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Sort, TooLarge
 from conclave.compiler.iteration import is_ordered, visit
+from conclave.compiler.kinds import has_type, is_iterator, is_none
 from conclave.compiler.local_variables import Names, merge_names
 from conclave.compiler.loop_limits import RunningStates
 from conclave.compiler.sequences import require_order
@@ -30,9 +31,6 @@ from conclave.compiler.symbolic_values import (
     Frame,
     Stream,
     Value,
-    has_type,
-    is_iterator,
-    is_none,
 )
 from conclave.compiler.truth_tests import NO_RESULT, check_result, forgets_return, is_predicate
 from conclave.frontend import core

@@ -11,22 +11,11 @@ from itertools import product
 from typing import Any
 
 from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.kinds import has_type, is_deque, is_dict, is_sequence
 from conclave.compiler.special_methods import custom_method
-from conclave.compiler.symbolic_values import (
-    Aggregate,
-    Alias,
-    Cases,
-    Opaque,
-    Static,
-    Text,
-    Value,
-    has_type,
-    is_deque,
-    is_dict,
-    is_sequence,
-    unwrap,
-)
+from conclave.compiler.symbolic_values import Aggregate, Alias, Cases, Opaque, Static, Text, Value
 from conclave.compiler.tabulation import MAX_ROWS, Rows, expand_cases, guarded_rows, tabulate_rows
+from conclave.compiler.typed_values import unwrap
 from conclave.frontend.core import Node
 from conclave.language import types
 

@@ -10,36 +10,27 @@ from typing import Any
 
 from conclave.compiler import dicts, iterators, records
 from conclave.compiler.attributes import attribute
-from conclave.compiler.comparison import is_string
 from conclave.compiler.conversion import ConversionError, as_set
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.formatting import format_values
 from conclave.compiler.iteration import to_list, visit
+from conclave.compiler.kinds import (
+    describe,
+    enum_of,
+    has_type,
+    is_deque,
+    is_float,
+    is_sequence,
+    is_set_literal,
+    is_string,
+)
 from conclave.compiler.queues import size_of
 from conclave.compiler.sequences import require_order
 from conclave.compiler.special_methods import SEQUENCE, as_builtin, classes_of, dispatch
-from conclave.compiler.symbolic_values import (
-    DICT,
-    NONE,
-    NOTHING,
-    Aggregate,
-    Cases,
-    Static,
-    Stream,
-    Text,
-    Value,
-    describe,
-    from_plain,
-    has_type,
-    integer,
-    is_deque,
-    is_sequence,
-    is_set_literal,
-    truth,
-    unwrap,
-)
-from conclave.compiler.tabulation import is_float, tabulate
+from conclave.compiler.symbolic_values import DICT, NONE, NOTHING, Aggregate, Cases, Static, Stream, Text, Value
+from conclave.compiler.tabulation import tabulate
+from conclave.compiler.typed_values import from_plain, integer, truth, unwrap
 from conclave.frontend.core import Builtin
 from conclave.language import types
 from conclave.language.data_types import WideSetType
@@ -72,7 +63,7 @@ def _len(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
     terms = evaluator.terms
     if (result := dispatch(evaluator, "len", [obj], node, partial(_len, evaluator, node))) is not None:
         return result
-    if isinstance(obj, Static) and (isinstance(obj.value, types.Type | range) or evaluator.enum_of(obj)):
+    if isinstance(obj, Static) and (isinstance(obj.value, types.Type | range) or enum_of(obj)):
         return from_plain(terms, len(obj.value))
     if has_type(obj, types.MapType):
         return from_plain(terms, len(obj.type.keys))

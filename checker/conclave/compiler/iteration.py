@@ -9,11 +9,23 @@ from functools import lru_cache, partial
 from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.comparison import Entries, entries_of, equals_any, is_string
+from conclave.compiler.comparison import Entries, entries_of, equals_any
 from conclave.compiler.context import unrecorded
 from conclave.compiler.conversion import SORT_REMEDY, ConversionError, as_set, count_present, singleton
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Sort
+from conclave.compiler.kinds import (
+    cases_of,
+    describe,
+    enum_of,
+    has_type,
+    is_deque,
+    is_dict,
+    is_iterator,
+    is_set,
+    is_set_literal,
+    is_string,
+)
 from conclave.compiler.packing import packed_elements, unpack
 from conclave.compiler.special_methods import as_builtin, custom_method, dispatch
 from conclave.compiler.substitution import substitute_each
@@ -33,17 +45,8 @@ from conclave.compiler.symbolic_values import (
     Static,
     Stream,
     Value,
-    cases_of,
-    describe,
-    from_plain,
-    has_type,
-    is_deque,
-    is_dict,
-    is_iterator,
-    is_set,
-    is_set_literal,
-    truth,
 )
+from conclave.compiler.typed_values import from_plain, truth
 from conclave.frontend import core
 from conclave.frontend.core import Node
 from conclave.language import types
@@ -277,7 +280,7 @@ def _as_constant(evaluator: Evaluator, item: Any) -> _Constant | None:
 
 
 def _static_elements(evaluator: Evaluator, container: Static, node: Node) -> Aggregate:
-    terms, domain, members = evaluator.terms, container.value, evaluator.enum_of(container)
+    terms, domain, members = evaluator.terms, container.value, enum_of(container)
     if members is not None:
         domain = types.EnumType(members)
     if not isinstance(domain, types.Type | range | str):

@@ -26,24 +26,12 @@ from conclave.compiler.iteration import (
     to_list,
     visit,
 )
+from conclave.compiler.kinds import cases_of, is_iterator, is_none, is_sequence, is_set
 from conclave.compiler.sequences import at_rank, dense, require_order
 from conclave.compiler.special_methods import SEQUENCE, as_builtin
-from conclave.compiler.symbolic_values import (
-    BOX_NUMBERS,
-    LIST,
-    NOTHING,
-    Aggregate,
-    Box,
-    Static,
-    Stream,
-    cases_of,
-    integer,
-    is_iterator,
-    is_none,
-    is_sequence,
-    is_set,
-)
+from conclave.compiler.symbolic_values import BOX_NUMBERS, LIST, NOTHING, Aggregate, Box, Static, Stream
 from conclave.compiler.tabulation import guarded_rows
+from conclave.compiler.typed_values import integer
 from conclave.frontend.core import Builtin, Node
 
 

@@ -11,9 +11,11 @@ from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import to_list
+from conclave.compiler.kinds import has_type, is_deque
 from conclave.compiler.sequences import SliceBounds, checked_index, dense, ranks, select_entries, sliced
 from conclave.compiler.sorting import sort_elements
-from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Place, has_type, integer, is_deque, truth
+from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Place
+from conclave.compiler.typed_values import integer, truth
 from conclave.frontend.core import Node
 from conclave.language.types import EnumType, IntType
 

@@ -9,12 +9,12 @@ from functools import cache
 from typing import Any
 
 from conclave.compiler import dicts, lists, queues, records, sets
-from conclave.compiler.comparison import is_string
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.formatting import format_values
 from conclave.compiler.iteration import to_list
+from conclave.compiler.kinds import describe, has_type, is_string
 from conclave.compiler.special_methods import tabulate_checked
-from conclave.compiler.symbolic_values import Aggregate, Method, Opaque, Static, Stream, Text, describe, has_type
+from conclave.compiler.symbolic_values import Aggregate, Method, Opaque, Static, Stream, Text
 from conclave.compiler.tabulation import is_enumerable, positional_call, tabulate
 from conclave.frontend.core import Node
 from conclave.language import types

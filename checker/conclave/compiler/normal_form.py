@@ -16,8 +16,9 @@ from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.packing import pack, queue_of, slot_content, unpack
 from conclave.compiler.symbolic_execution import SymbolicExecution
-from conclave.compiler.symbolic_values import Value, constant, field_of, first_value, map_values, unwrap
+from conclave.compiler.symbolic_values import Value
 from conclave.compiler.system import LinkNormalizer, Normalizer
+from conclave.compiler.typed_values import constant, field_of, first_value, map_values, unwrap
 from conclave.language import types
 from conclave.language.counters import CounterVariable, counter_minima, counter_types, counters_in
 from conclave.language.model import Model

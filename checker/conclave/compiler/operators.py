@@ -9,31 +9,28 @@ from types import UnionType
 from typing import Any
 
 from conclave.compiler import dicts, sets
-from conclave.compiler.comparison import comparable_pair, is_counter, is_string
+from conclave.compiler.comparison import comparable_pair
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Terms, TooLarge
 from conclave.compiler.formatting import format_values
 from conclave.compiler.iteration import require_unrollable, to_list
+from conclave.compiler.kinds import (
+    describe,
+    has_type,
+    is_counter,
+    is_deque,
+    is_dict,
+    is_float,
+    is_sequence,
+    is_set,
+    is_string,
+)
 from conclave.compiler.methods import require_string
 from conclave.compiler.records import copy_object
 from conclave.compiler.special_methods import as_builtin, dispatch
-from conclave.compiler.symbolic_values import (
-    Aggregate,
-    Cases,
-    Opaque,
-    Static,
-    Text,
-    Value,
-    describe,
-    has_type,
-    integer,
-    is_deque,
-    is_dict,
-    is_sequence,
-    is_set,
-    truth,
-)
-from conclave.compiler.tabulation import is_enumerable, is_float, tabulate
+from conclave.compiler.symbolic_values import Aggregate, Cases, Opaque, Static, Text, Value
+from conclave.compiler.tabulation import is_enumerable, tabulate
+from conclave.compiler.typed_values import integer, truth
 from conclave.frontend.core import Node
 from conclave.language import types
 

@@ -9,7 +9,8 @@ from collections.abc import Iterable
 
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.expr import Expr, Terms
-from conclave.compiler.symbolic_values import Value, typed_leaves
+from conclave.compiler.symbolic_values import Value
+from conclave.compiler.typed_values import typed_leaves
 from conclave.language.types import FifoLeaf, FifoType, Type
 
 

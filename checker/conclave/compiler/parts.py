@@ -7,7 +7,8 @@ from typing import Any
 
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
-from conclave.compiler.symbolic_values import Alias, Place, Value, field_of, map_values
+from conclave.compiler.symbolic_values import Alias, Place, Value
+from conclave.compiler.typed_values import field_of, map_values
 from conclave.frontend.core import Node
 from conclave.language import types
 

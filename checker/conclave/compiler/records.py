@@ -12,28 +12,11 @@ from conclave.compiler import dicts
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import to_list
+from conclave.compiler.kinds import describe, has_type, is_none
 from conclave.compiler.special_methods import as_builtin, classes_of, unsupported
-from conclave.compiler.symbolic_values import (
-    Aggregate,
-    Alias,
-    Box,
-    Cases,
-    LocalSetType,
-    Opaque,
-    Place,
-    Static,
-    Value,
-    describe,
-    first_value,
-    from_index,
-    from_plain,
-    has_type,
-    instance,
-    is_none,
-    to_builtin,
-    unwrap,
-)
+from conclave.compiler.symbolic_values import Aggregate, Alias, Box, Cases, LocalSetType, Opaque, Place, Static, Value
 from conclave.compiler.tabulation import positional_call, tabulate
+from conclave.compiler.typed_values import first_value, from_index, from_plain, instance, to_builtin, unwrap
 from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.counters import counters_in

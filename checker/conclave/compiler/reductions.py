@@ -6,29 +6,18 @@ from collections.abc import Callable
 from typing import Any
 
 from conclave.compiler import dicts, sets
-from conclave.compiler.comparison import Entries, is_string
+from conclave.compiler.comparison import Entries
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import reject_map, scanning, to_list, visit
+from conclave.compiler.kinds import cases_of, describe, has_type, is_float, is_iterator, is_opaque, is_string
 from conclave.compiler.operators import binary
 from conclave.compiler.sequences import require_order
 from conclave.compiler.sorting import extreme, sort_elements
 from conclave.compiler.special_methods import custom_method
-from conclave.compiler.symbolic_values import (
-    NOTHING,
-    Aggregate,
-    Frame,
-    Value,
-    cases_of,
-    describe,
-    has_type,
-    integer,
-    is_iterator,
-    is_opaque,
-    truth,
-)
-from conclave.compiler.tabulation import is_float
+from conclave.compiler.symbolic_values import NOTHING, Aggregate, Frame, Value
 from conclave.compiler.truth_tests import check_condition
+from conclave.compiler.typed_values import integer, truth
 from conclave.frontend.core import Reduce
 from conclave.language import types
 

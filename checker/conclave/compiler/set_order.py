@@ -12,7 +12,8 @@ from typing import Any
 
 from conclave.compiler.context import READ, WRITE, Footprint
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.symbolic_values import BOX_NUMBERS, Aggregate, Cases, Frame, Poison, is_set
+from conclave.compiler.kinds import is_set
+from conclave.compiler.symbolic_values import BOX_NUMBERS, Aggregate, Cases, Frame, Poison
 from conclave.frontend import core
 
 

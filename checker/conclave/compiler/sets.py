@@ -15,29 +15,14 @@ from conclave.compiler.conversion import ConversionError, possible_ordinals, to_
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Sort, Terms
 from conclave.compiler.iteration import to_list
+from conclave.compiler.kinds import describe, is_declared, is_none
 from conclave.compiler.sequences import element, select_entries
 from conclave.compiler.special_methods import lookup_key, require_consistent_hash, require_hashable
-from conclave.compiler.symbolic_values import (
-    NONE,
-    SET,
-    Aggregate,
-    LocalSetType,
-    Value,
-    describe,
-    first_value,
-    has_type,
-    is_none,
-    ordinal_of,
-    truth,
-)
+from conclave.compiler.symbolic_values import NONE, SET, Aggregate, Value
+from conclave.compiler.typed_values import first_value, ordinal_of, truth
 from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.data_types import WideSetType
-
-
-def is_declared(value: Any) -> bool:
-    """Return whether a value is a set from a state variable, or is computed from one."""
-    return has_type(value, types.SetType) and not isinstance(value.type, LocalSetType)
 
 
 def _members(evaluator: Evaluator, entries: Entries, node: Node) -> Entries:

@@ -12,9 +12,11 @@ from conclave.compiler.comparison import compare, equal, less
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import visit
+from conclave.compiler.kinds import has_type, is_none, is_set
 from conclave.compiler.sequences import arranged, require_order
 from conclave.compiler.special_methods import ORDER, custom_method
-from conclave.compiler.symbolic_values import LIST, NOTHING, Aggregate, Cases, has_type, integer, is_none, is_set, truth
+from conclave.compiler.symbolic_values import LIST, NOTHING, Aggregate, Cases
+from conclave.compiler.typed_values import integer, truth
 from conclave.frontend.core import Node
 from conclave.language.types import EnumType
 

@@ -14,6 +14,7 @@ from typing import Any
 
 from conclave.compiler.conversion import SORT_REMEDY
 from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.kinds import cases_of, describe, has_type, is_none, is_opaque, is_set_literal
 from conclave.compiler.symbolic_values import (
     NONE,
     Aggregate,
@@ -26,15 +27,9 @@ from conclave.compiler.symbolic_values import (
     Static,
     Stream,
     Value,
-    cases_of,
-    describe,
-    has_type,
-    is_none,
-    is_opaque,
-    is_set_literal,
-    to_builtin,
 )
 from conclave.compiler.tabulation import is_enumerable, tabulate
+from conclave.compiler.typed_values import to_builtin
 from conclave.frontend.core import Node
 from conclave.frontend.source import is_foreign
 from conclave.language import types

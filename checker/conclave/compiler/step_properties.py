@@ -14,6 +14,7 @@ from conclave.compiler.context import Cells, Context
 from conclave.compiler.execute import execute_function
 from conclave.compiler.execution_log import ReachedCall
 from conclave.compiler.expr import Expr, Sort, Terms
+from conclave.compiler.kinds import cases_of, describe
 from conclave.compiler.substitution import substitute
 from conclave.compiler.symbolic_execution import SymbolicExecution
 from conclave.compiler.symbolic_values import (
@@ -29,13 +30,9 @@ from conclave.compiler.symbolic_values import (
     Static,
     Stream,
     Value,
-    cases_of,
-    constant,
-    describe,
-    first_value,
-    map_values,
 )
 from conclave.compiler.system import Check, Instance, Predicate, TransitionSystem, count_initial
+from conclave.compiler.typed_values import constant, first_value, map_values
 from conclave.frontend import core
 from conclave.frontend.lowering import lower
 from conclave.language import types

@@ -6,31 +6,23 @@ from functools import partial
 from typing import Any
 
 from conclave.compiler import dicts, lists, queues, sequences
-from conclave.compiler.comparison import is_string
 from conclave.compiler.evaluator import Evaluator, constant_changed
 from conclave.compiler.iteration import to_list
 from conclave.compiler.iterators import constant_int
-from conclave.compiler.sequences import SliceBounds
-from conclave.compiler.special_methods import as_builtin, dispatch
-from conclave.compiler.symbolic_values import (
-    NONE,
-    Alias,
-    Box,
-    Cases,
-    Frame,
-    Method,
-    Opaque,
-    Place,
-    Static,
-    Value,
+from conclave.compiler.kinds import (
     describe,
+    enum_of,
     has_type,
     is_deque,
     is_dict,
     is_instance_type,
     is_none,
     is_sequence,
+    is_string,
 )
+from conclave.compiler.sequences import SliceBounds
+from conclave.compiler.special_methods import as_builtin, dispatch
+from conclave.compiler.symbolic_values import NONE, Alias, Box, Cases, Frame, Method, Opaque, Place, Static, Value
 from conclave.compiler.tabulation import tabulate
 from conclave.frontend.core import Attribute, Index, Slice
 from conclave.language import types
@@ -67,7 +59,7 @@ def element(evaluator: Evaluator, base: Any, key: Any, node: Index) -> Any:
         return sequences.element(evaluator, to_list(evaluator, base, node), key, node)
     if is_string(content):
         return tabulate(evaluator, operator.getitem, [base, key], node)
-    if evaluator.enum_of(base):
+    if enum_of(base):
         return tabulate(evaluator, base.value.__getitem__, [key], node)
     raise _not_indexable(base, node)
 

@@ -15,19 +15,9 @@ from conclave.compiler.execute import execute_function
 from conclave.compiler.execution_log import ExecutionLog, ReachedCall
 from conclave.compiler.expr import Expr
 from conclave.compiler.special_methods import dispatch
-from conclave.compiler.symbolic_values import (
-    Aggregate,
-    Alias,
-    Box,
-    Cases,
-    Closure,
-    Frame,
-    SelfReference,
-    Static,
-    Value,
-    truth,
-)
+from conclave.compiler.symbolic_values import Aggregate, Alias, Box, Cases, Closure, Frame, SelfReference, Static, Value
 from conclave.compiler.system import Check
+from conclave.compiler.typed_values import truth
 from conclave.frontend.core import Expression, Node, Target
 from conclave.frontend.lowering import lower
 

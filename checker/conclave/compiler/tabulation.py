@@ -11,18 +11,9 @@ from typing import Any
 from conclave.compiler.conversion import merge_cases
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr, Terms
-from conclave.compiler.symbolic_values import (
-    NOTHING,
-    Aggregate,
-    Cases,
-    Opaque,
-    Static,
-    Value,
-    describe,
-    from_cases,
-    from_plain,
-    scalar_index,
-)
+from conclave.compiler.kinds import describe
+from conclave.compiler.symbolic_values import NOTHING, Aggregate, Cases, Opaque, Static, Value, from_cases
+from conclave.compiler.typed_values import from_plain, scalar_index
 from conclave.frontend.core import Node
 from conclave.language import types
 from conclave.language.counters import counters_in
@@ -30,13 +21,6 @@ from conclave.language.counters import counters_in
 MAX_ROWS = 4096
 
 Rows = list[tuple[Any, Expr]]
-
-
-def is_float(value: Any) -> bool:
-    """Return whether any case of a value is a float."""
-    if isinstance(value, Cases):
-        return any(is_float(case) for case, _ in value.cases)
-    return isinstance(value, Static) and isinstance(value.value, float)
 
 
 def is_enumerable(value: Any) -> bool:

@@ -6,6 +6,7 @@ from typing import Any
 from conclave.base.errors import ModelMistake
 from conclave.compiler.comparison import contains
 from conclave.compiler.evaluator import Evaluator
+from conclave.compiler.kinds import describe, has_type, is_none
 from conclave.compiler.symbolic_values import (
     Aggregate,
     Box,
@@ -16,11 +17,8 @@ from conclave.compiler.symbolic_values import (
     Static,
     Stream,
     Value,
-    describe,
-    has_type,
-    is_none,
-    truth,
 )
+from conclave.compiler.typed_values import truth
 from conclave.frontend import core
 from conclave.language import types
 from conclave.language.ever_sent import SentSetType

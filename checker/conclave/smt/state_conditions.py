@@ -13,7 +13,7 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.symbolic_values import bool_leaves
+from conclave.compiler.typed_values import bool_leaves
 from conclave.language import types
 from conclave.language.data_types import UnionType
 from conclave.language.model import InitialKind, InitialValues

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from conclave.compiler.expr import Expr
 from conclave.compiler.packing import unpack
-from conclave.compiler.symbolic_values import bool_leaves
+from conclave.compiler.typed_values import bool_leaves
 from conclave.every_n.invariants.structures import element_type, is_enumeration
 from conclave.every_n.translation.signature import COPIES, Leaf
 from conclave.every_n.translation.vocabulary import StateVariable

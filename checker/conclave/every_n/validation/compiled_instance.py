@@ -12,8 +12,8 @@ import z3
 from conclave.compiler.compile import compile_model
 from conclave.compiler.expr import Expr, Sort, Terms, cells_in
 from conclave.compiler.substitution import substitute
-from conclave.compiler.symbolic_values import bool_leaves
 from conclave.compiler.system import TransitionSystem
+from conclave.compiler.typed_values import bool_leaves
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.errors import Inconclusive
 from conclave.language.model import InitialKind, InitialValues, Model

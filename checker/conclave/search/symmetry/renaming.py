@@ -10,8 +10,9 @@ from typing import Any
 
 from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.packing import pack, slot_content, unpack
-from conclave.compiler.symbolic_values import Value, leaf_expr
+from conclave.compiler.symbolic_values import Value
 from conclave.compiler.system import TransitionSystem
+from conclave.compiler.typed_values import leaf_expr
 from conclave.language import domains, types
 from conclave.language.data_types import LiteralType, WideSetType
 from conclave.language.domains import Domain, is_same_domain
