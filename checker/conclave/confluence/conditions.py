@@ -40,13 +40,11 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
-from functools import reduce
 from itertools import groupby
-from operator import and_
+from operator import methodcaller
 from typing import NamedTuple
 
 from oxidd.bcdd import BCDDFunction as Bdd
-from oxidd.bcdd import BCDDSubstitution
 
 from conclave.bdd.diagrams import AND
 from conclave.compiler.expr import Expr, cells_in
@@ -54,7 +52,7 @@ from conclave.compiler.system import Instance, Reduction, TransitionSystem
 from conclave.confluence.abstract_steps import Abstraction, AbstractStep, LinkEffect, Slot, appended, side_by_side
 from conclave.confluence.dead_variables import dead_cells, reset_step
 from conclave.confluence.invariant import LocalInvariant
-from conclave.confluence.variables import SHARED, Variables, process_of
+from conclave.confluence.variables import SHARED, Preimage, Variables, process_of
 from conclave.language.tables import has_tables
 from conclave.runs.horizon import HORIZONS
 
@@ -85,7 +83,8 @@ def find_reduction(
         resets[states][cell] = value
     decisions = prover.variables.decisions
     eager = {k: decisions(condition) for k, condition in conditions.items() if condition.satisfiable()}
-    return Reduction(eager, [(decisions(states), values) for states, values in resets.items()])
+    initially = frozenset(k for k in eager if prover.may_hold_initially(k, conditions[k]))
+    return Reduction(eager, [(decisions(states), values) for states, values in resets.items()], initially)
 
 
 class _Sequence(NamedTuple):
@@ -112,6 +111,7 @@ class ConfluenceProver:
         self.variables = variables = Variables(system, instances, memory)
         abstraction = Abstraction(variables, open_links)
         self._invariant = LocalInvariant(abstraction)
+        self._initial = LocalInvariant(abstraction)
         is_growing = True
         while is_growing:  # the steps of actors are known only within the invariant, so both grow in turns
             variables.begin_task()
@@ -130,15 +130,27 @@ class ConfluenceProver:
         self._invariant.close([*self._steps, *resets], self._shifts)
         self._sequences: dict[tuple[AbstractStep, AbstractStep], _Sequence] = {}
         self._no_effect = LinkEffect(variables.false, variables.false, [])
+        self._preimages: dict[tuple[AbstractStep, frozenset[int]], Preimage] = {}
+        self._heads: dict[AbstractStep, frozenset[int]] = {}
+        """For each step that is ever enabled or a model error, the links from which it receives."""
         self._local_cells = {process: set(cells) for process, cells in variables.scalars.items()}
         for instance, step in zip(instances, self._steps, strict=True):
+            heads = frozenset(c for c in step.links if step.succeeds.imp(variables.links[c].has_head).valid())
+            if (self._invariant.about(step.reads, heads) & (step.succeeds | step.fails)).satisfiable():
+                self._heads[step] = heads
             scalars = step.reads & variables.bits.keys() - variables.links.keys()
             self._local_cells.setdefault(process_of(system, instance), set()).update(scalars)
 
     def may_be_eager(self, k: int) -> bool:
         """Return whether a step is of a kind that can be eager. The slots of an unordered link keep changing places."""
-        instance = self._instances[k]
-        return self._system.rules[instance.rule].is_fair and instance.message_code is None and not self._steps[k].frozen
+        instance, step = self._instances[k], self._steps[k]
+        is_possible = step in self._heads and not step.frozen
+        return is_possible and self._system.rules[instance.rule].is_fair and instance.message_code is None
+
+    def may_hold_initially(self, k: int, condition: Bdd) -> bool:
+        """Return whether the k-th step may be enabled in an initial state in which its condition holds."""
+        step = self._steps[k]
+        return (self._initial.about(step.reads) & step.succeeds & condition).satisfiable()
 
     def condition(self, k: int) -> Bdd:
         """Return the condition of the k-th step."""
@@ -149,67 +161,71 @@ class ConfluenceProver:
         key |= {link} & variables.links.keys()  # type: ignore[arg-type]
         hidden = variables.all_but(bit for cell in key for bit in variables.of(cell))
         enabled = self._invariant.about(key | step.reads) & step.succeeds
-        condition, after = enabled.exists(hidden), self._after(step, step)
+        condition = possible = enabled.exists(hidden)
+        after = self._after(step, step)
         for holds, cells in self._visible:
             if cells & step.writes:
-                hides = step.succeeds & holds & ~holds.substitute(after)
-                condition &= ~hides.apply_exists(AND, self._invariant.about(key | step.reads | cells), hidden)
+                hides = step.succeeds & holds & ~after(holds)
+                condition &= ~hides.apply_exists(AND, self._invariant.about(key | step.reads | cells, key), hidden)
         must_stay = [self._after_shift(shift, link, enabled) for shift in self._shifts]
-        for other in self._steps:
+        for other, heads in self._heads.items():
             interferes = other.writes & (key | step.reads | step.writes) or step.writes & (other.reads | other.frozen)
             if other is not step and interferes and condition.satisfiable():
                 variables.check_effort(condition, condition)
-                states = self._invariant.about(key | step.reads | other.reads) & condition & step.succeeds
-                conflict, diamond = self._compare(step, other, states)
+                known = self._invariant.about(key | step.reads | other.reads, key | heads)
+                conflict, diamond = self._compare(step, other, known & condition & step.succeeds)
                 condition &= ~conflict.exists(hidden)
                 if other.writes & key and diamond.satisfiable():
                     must_stay.append((diamond, self._after(other, step)))
-        return variables.greatest_stable(condition, must_stay, hidden)
+        return variables.simplified(variables.greatest_stable(condition, must_stay, hidden), possible)
 
-    def _after(self, first: AbstractStep, second: AbstractStep) -> BCDDSubstitution:
-        """Return the substitution that applies the first step, right for the states in which the second succeeds.
+    def _after(self, first: AbstractStep, second: AbstractStep) -> Preimage:
+        """Return the effect of the first step, right for the states in which both succeed.
 
         It uses that the links from which the second receives are not empty: sending then leaves their heads alone.
         """
-        links = self.variables.links
-        heads = [links[c].has_head for c in second.links if second.succeeds.imp(links[c].has_head).valid()]
-        cube = self.variables.conjunction(heads)
-        return Bdd.make_substitution((bit, value.apply_exists(AND, cube, cube)) for bit, value in first.after.items())
+        heads = self._heads[second].intersection(first.links)
+        if (first, heads) not in self._preimages:
+            cube = self.variables.conjunction(self.variables.links[link].has_head for link in heads)
+            values = {bit: value.apply_exists(AND, cube, cube) for bit, value in first.after.items()}
+            self._preimages[first, heads] = self.variables.preimage(values, first.succeeds)
+        return self._preimages[first, heads]
 
-    def _after_shift(self, shift: AbstractStep, link: int | None, enabled: Bdd) -> tuple[Bdd, BCDDSubstitution]:
+    def _after_shift(self, shift: AbstractStep, link: int | None, enabled: Bdd) -> tuple[Bdd, Preimage]:
         """Return the states in which counters can be lowered, and what that does to the variables of a condition."""
         states, new_bits = enabled & shift.succeeds, dict(shift.scalars)
         if link is not None and link in shift.links:
             is_possible, new_bits[link] = shift.links[link].appends[0]
             states &= is_possible
-        return states, self.variables.assignment(new_bits)
+        return states, methodcaller("substitute", self.variables.assignment(new_bits))
 
     def _compare(self, step: AbstractStep, other: AbstractStep, states: Bdd) -> tuple[Bdd, Bdd]:
         """Return the ``states`` in which ``other`` conflicts with ``step``, and those after which it must be eager."""
         variables = self.variables
-        fails_later = other.fails.substitute(self._after(step, step))
+        fails_later = self._after(step, step)(other.fails)
         hides_error = states & (other.fails & ~fails_later)
         both = states & (other.succeeds & ~fails_later)
         if other.frozen & step.writes or other.frozen & other.writes & step.reads or not both.satisfiable():
             return hides_error | both, variables.false
         eager_first, eager_last = self._sequence(step, other), self._sequence(other, step)
 
-        def agreeing(result: _Sequence | AbstractStep, care: Bdd) -> Bdd:
-            """Return the states of ``care`` in which ``result`` is that of the eager step first, but for dead cells."""
+        def agreeing(result: _Sequence | AbstractStep, same: Bdd) -> Bdd:
+            """Return where in ``same`` the ``result`` is that of the eager step first, but for dead cells."""
             for cell, effect in eager_first.links.items():
-                care &= self._is_same(cell, effect, result.links.get(cell, self._no_effect))
+                same = self._where_same(cell, effect, result.links.get(cell, self._no_effect), same)
             state = dict(eager_first.scalars)  # it turns into the other result, cell by cell
             for cell, bits in eager_first.scalars.items():
                 other_bits = result.scalars.get(cell) or variables.of(cell)
-                is_same = reduce(and_, map(Bdd.equiv, bits, other_bits), care)
-                if cell in self.dead and is_same != care:
-                    is_same |= care & self.dead[cell].states.substitute(variables.assignment(state))
+                is_same = _where_equal(bits, other_bits, same)
+                if cell in self.dead and is_same != same:
+                    is_same |= same & self.dead[cell].states.substitute(variables.assignment(state))
                     state[cell] = other_bits
-                care = is_same
-            return care
+                same = is_same
+            return same
 
-        absorbs = agreeing(other, both & eager_first.succeeds)
-        commutes = agreeing(eager_last, both & ~absorbs & eager_first.succeeds & eager_last.succeeds)
+        # The states are added last, since their BDD is large.
+        absorbs = both & agreeing(other, eager_first.succeeds)
+        commutes = both & ~absorbs & agreeing(eager_last, eager_first.succeeds & eager_last.succeeds)
         return hides_error | (both & ~absorbs & ~commutes), commutes
 
     def _sequence(self, first: AbstractStep, second: AbstractStep) -> _Sequence:
@@ -217,23 +233,37 @@ class ConfluenceProver:
         if (first, second) in self._sequences:
             return self._sequences.pop((first, second))
         after, links = self._after(first, second), {}
-        succeeds = second.succeeds.substitute(after)
-        scalars = {cell: [bit.substitute(after) for bit in bits] for cell, bits in second.scalars.items()}
+        succeeds = after(second.succeeds)
+        scalars = {cell: [*map(after, bits)] for cell, bits in second.scalars.items()}
         for cell in first.links.keys() | second.links.keys():
-            early, late = (step.links.get(cell, self._no_effect) for step in (first, second))
-            clears, pops = late.clears.substitute(after), late.pops.substitute(after)
-            slots = [Slot(is_used & ~clears, [bit & ~clears for bit in bits]) for is_used, bits in early.appends]
+            early, late = first.links.get(cell, self._no_effect), second.links.get(cell)
+            if late is None:
+                links[cell] = early
+                continue
+            clears, pops = after(late.clears), after(late.pops)
+            slots = list(early.appends)
+            if clears.satisfiable():
+                slots = [Slot(is_used & ~clears, [bit & ~clears for bit in bits]) for is_used, bits in slots]
             for is_used, bits in late.appends:
-                slots = appended(slots, Slot(is_used.substitute(after), [bit.substitute(after) for bit in bits]))
+                slots = appended(slots, Slot(after(is_used), [*map(after, bits)]))
             links[cell] = LinkEffect(early.clears | clears, early.pops | pops, slots)
             succeeds &= pops.imp(self.variables.links[cell].has_head & ~early.clears & ~early.pops)
         sequence = self._sequences[first, second] = _Sequence(succeeds, {**first.scalars, **scalars}, links)
         return sequence
 
-    def _is_same(self, cell: int, first: LinkEffect, second: LinkEffect) -> Bdd:
-        """Return when two effects leave the same messages on a link."""
+    def _where_same(self, cell: int, first: LinkEffect, second: LinkEffect, states: Bdd) -> Bdd:
+        """Return the ``states`` in which two effects leave the same messages on a link."""
+        if first == second or not states.satisfiable():
+            return states
         keeps_same = first.clears.equiv(second.clears) & (first.clears | first.pops.equiv(second.pops))
-        same = keeps_same | ~self.variables.links[cell].has_head
+        states &= keeps_same | ~self.variables.links[cell].has_head
         for x, y in side_by_side(first.appends, second.appends, self.variables.false):
-            same &= x.is_used.equiv(y.is_used) & self.variables.conjunction(map(Bdd.equiv, x.bits, y.bits))
-        return same
+            states = _where_equal([x.is_used, *x.bits], [y.is_used, *y.bits], states)
+        return states
+
+
+def _where_equal(first: Sequence[Bdd], second: Sequence[Bdd], states: Bdd) -> Bdd:
+    for x, y in zip(first, second, strict=True):
+        if x != y and states.satisfiable():
+            states &= x.equiv(y)
+    return states

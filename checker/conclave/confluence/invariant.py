@@ -6,7 +6,7 @@ that are closed under all steps if any local states and messages may occur toget
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import reduce
 from operator import or_
@@ -39,6 +39,7 @@ class LocalInvariant:
     def __init__(self, abstraction: Abstraction) -> None:
         self._abstraction, self._variables = abstraction, abstraction.variables
         self._sets = dict(self._initial_sets())
+        self._projections: dict[tuple[Bdd, tuple[int, ...]], Bdd] = {}
         self._facts = {part: self._fact(part) for part in self._sets}
 
     def close(self, steps: Sequence[AbstractStep], shifts: Sequence[AbstractStep]) -> bool:
@@ -62,14 +63,22 @@ class LocalInvariant:
                     todo |= dict.fromkeys(j for j, parts in enumerate(inputs) if part in parts)
         return self._sets != before
 
-    def about(self, cells: Iterable[int]) -> Bdd:
-        """Return the part of the invariant that concerns some cells."""
-        variables, cells = self._variables, set(cells)
-        facts = []
-        for part in sorted(self._parts(cells), reverse=True):
-            unused = [cell for cell in variables.scalars[part[1]] if cell not in cells] if part[0] == "process" else []
-            facts.append(self._facts[part].exists(variables.conjunction(b for c in unused for b in variables.of(c))))
+    def about(self, cells: Iterable[int], heads: Container[int] | None = None) -> Bdd:
+        """Return the part of the invariant that concerns some cells, and of the links among them only these heads."""
+        variables, cells, facts = self._variables, set(cells), []
+        for kind, number in sorted(self._parts(cells), reverse=True):
+            if kind == "process":
+                unused = tuple(cell for cell in variables.scalars[number] if cell not in cells)
+            else:
+                unused = () if heads is None or number in heads else (number,)
+            facts.append(self._without(self._facts[kind, number], unused))
         return variables.conjunction(facts)
+
+    def _without(self, fact: Bdd, cells: tuple[int, ...]) -> Bdd:
+        if cells and (fact, cells) not in self._projections:
+            bits = (bit for cell in cells for bit in self._variables.of(cell))
+            self._projections[fact, cells] = fact.exists(self._variables.conjunction(bits))
+        return self._projections[fact, cells] if cells else fact
 
     def _split(self, shift: AbstractStep) -> Iterator[AbstractStep]:
         """Yield what a shift does to each process and each link, since all together are too large."""

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from functools import reduce
+from functools import cache, reduce
 from math import prod
-from operator import and_
+from operator import and_, methodcaller, or_
+from typing import cast
 
 from oxidd.bcdd import BCDDFunction as Bdd
 from oxidd.bcdd import BCDDSubstitution
@@ -32,10 +33,18 @@ NODES_PER_TASK = 3_000_000
 MAX_PRODUCT = 200_000_000
 """Limit on the product of the sizes of two operands. An operation cannot be stopped, and may take that many steps."""
 
+_CACHE_ENTRIES = 1 << 16
+"""Most operations are small, and faster with a cache that fits the processor's."""
+_MAX_SUBSTITUTED = 64
+"""Nodes of a value that is substituted directly."""
 _FLAGS_PER_LINK = 8
 """Variables that are set aside beside each link, for what steps ask about its messages."""
 _MAX_GLOBAL_FLAGS = 8
 """Flags that several processes read, such as who is alive, come first in the order if there are at most so many."""
+
+
+Preimage = Callable[[Bdd], Bdd]
+"""Turns a function of the state after a step into one of the state before it."""
 
 
 @dataclass(frozen=True)
@@ -70,7 +79,10 @@ class Variables:
     """
 
     def __init__(self, system: TransitionSystem, instances: Sequence[Instance], memory: int) -> None:
-        self.system, self.manager = system, new_manager(min(2 * NODES_PER_TASK, memory // BYTES_PER_NODE))
+        self.system, self.manager = (
+            system,
+            new_manager(min(2 * NODES_PER_TASK, memory // BYTES_PER_NODE), _CACHE_ENTRIES),
+        )
         self._node_limit = NODES_PER_TASK
         self.true, self.false = self.manager.true(), self.manager.false()
         self._cube, self._in_cube = self.true, 0
@@ -93,6 +105,7 @@ class Variables:
             self._spare |= {link: self.fresh(_FLAGS_PER_LINK) for link in links if self.owner[link] == process}
             for cell, bit in (place for place in order if self.owner[place[0]] == process):
                 self.bits[cell][bit] = self.manager.add_vars(3)[0]
+        self._places = {bit: (cell, k) for cell, bits in self.bits.items() for k, bit in enumerate(bits)}
         self.links = {link: LinkVariables(self.of(link), self.of(link, SECOND), *self.fresh(2, link)) for link in links}
         self.scalars: defaultdict[int, list[int]] = defaultdict(list)
         """The scalar cells of each process."""
@@ -145,7 +158,27 @@ class Variables:
             p for cell, bits in new_bits.items() for p in zip(self.bits[cell], bits, strict=True)
         )
 
-    def greatest_stable(self, states: Bdd, moves: Sequence[tuple[Bdd, BCDDSubstitution]], hidden: Bdd) -> Bdd:
+    def preimage(self, values: Mapping[int, Bdd], care: Bdd) -> Preimage:
+        """Return the effect of giving some variables new values. It is right for the states in ``care``.
+
+        Substitution works bottom-up, and makes many times the nodes of its result if the values are large. These are
+        therefore replaced by their ``NEXT`` copies, which a relational product eliminates top-down.
+        """
+        large = [bit for bit, value in values.items() if bit in self._places and value.node_count() > _MAX_SUBSTITUTED]
+        copies = {bit: self.manager.var(bit + NEXT) for bit in sorted(large, reverse=True)}
+        substitution = Bdd.make_substitution({**values, **copies}.items())
+        if not copies:
+            return methodcaller("substitute", substitution)
+        relation = reduce(and_, (copy.equiv(values[bit]) for bit, copy in copies.items()), care)
+        cube = self.conjunction(copies.values())
+
+        def before(function: Bdd) -> Bdd:
+            renamed = function.substitute(substitution)
+            return function if renamed == function else renamed.apply_exists(AND, relation, cube)
+
+        return before
+
+    def greatest_stable(self, states: Bdd, moves: Sequence[tuple[Bdd, Preimage]], hidden: Bdd) -> Bdd:
         """Return the greatest subset of ``states`` that no move leaves, whatever the ``hidden`` variables are.
 
         A move consists of the states in which it is possible, and its effect.
@@ -154,20 +187,36 @@ class Variables:
             previous = states
             for is_possible, effect in moves:
                 self.check_effort(states, is_possible)
-                states &= ~is_possible.apply_exists(AND, states & ~states.substitute(effect), hidden)
+                states &= ~is_possible.apply_exists(AND, states & ~effect(states), hidden)
             if states == previous:
                 return states
 
+    def simplified(self, function: Bdd, care: Bdd) -> Bdd:
+        """Return a function that agrees with ``function`` on ``care``, and mostly tests fewer bits.
+
+        This is *restrict* (O. Coudert, J. C. Madre, ICCAD 1990).
+        """
+
+        @cache
+        def restrict(function: Bdd, care: Bdd) -> Bdd:
+            level, care_level = function.node_level(), care.node_level()
+            if level is None or care_level is None:
+                return function
+            if care_level < level:
+                return restrict(function, or_(*_children(care)))
+            cares = _children(care) if care_level == level else (care, care)
+            parts = [restrict(*pair) for pair in zip(_children(function), cares, strict=True) if pair[1].satisfiable()]
+            return self.manager.var(self.manager.level_to_var(level)).ite(parts[0], parts[-1])
+
+        return restrict(function, care)
+
     def decisions(self, condition: Bdd) -> Condition:
         """Return a function of scalars and heads as plain data."""
-        places = {bit: (cell, k) for cell, bits in self.bits.items() for k, bit in enumerate(bits)}
         numbers, decisions = {self.false: 0, self.true: 1}, []
 
         def number(node: Bdd) -> int:
             if node not in numbers:
-                children, variable = node.cofactors(), node.node_var()
-                assert children is not None and variable is not None
-                decisions.append(Decision(*places[variable], *map(number, children)))
+                decisions.append(Decision(*self._places[cast(int, node.node_var())], *map(number, _children(node))))
                 numbers[node] = len(numbers)
             return numbers[node]
 
@@ -178,6 +227,10 @@ class Variables:
         """Replace one copy of the variables of some cells by another."""
         pairs = [(bit + source, self.manager.var(bit + target)) for cell in cells for bit in self.bits[cell]]
         return function.substitute(Bdd.make_substitution(pairs))
+
+
+def _children(node: Bdd) -> tuple[Bdd, Bdd]:
+    return cast("tuple[Bdd, Bdd]", node.cofactors())
 
 
 def _owners(

@@ -1,21 +1,28 @@
 """Emits ``reduced_step``, the successor function that goes on with eager steps (``confluence/conditions.py``).
 
 The conditions are decision diagrams in a constant table, which one small loop walks: as code, they would take LLVM
-longer to compile than the search takes.
+longer to compile than the search takes. A stored state has no eager step, so only those steps and resets are tried
+that read a cell which has changed since. They are *pending*, each as a bit of one word.
 """
 
-from collections.abc import Mapping
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from functools import reduce
+from operator import or_
 
-from conclave.compiler.expr import Terms
+from conclave.compiler.expr import Terms, cells_in
 from conclave.compiler.system import Condition, TransitionSystem
 from conclave.language.types import FifoLeaf
-from conclave.native.assembly import FunctionBuilder, ModuleBuilder
+from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
 from conclave.native.changes import changed_words
 from conclave.native.expressions import NativeTranslator
 from conclave.native.layout import StateLayout
+from conclave.native.queues import WORD
 
 MAX_EAGER_RUN = 256
 """After this many eager steps in a row, the state is stored. They may form a cycle."""
+_MAX_UNCHECKED_TASKS = 4
+"""Trying this many tasks in vain is cheaper than finding out which cells a step has really changed."""
 
 _PROGRAM = """
 define internal fastcc i1 @decide(ptr %state, ptr %table, i64 %root) nounwind {{
@@ -41,6 +48,45 @@ leaf:
   %holds = trunc i64 %child to i1
   ret i1 %holds
 }}
+define internal fastcc i64 @affected(ptr %old, ptr %new) nounwind {{
+entry:
+  %olds = load <{words} x i64>, ptr %old, align 8
+  %news = load <{words} x i64>, ptr %new, align 8
+  %differ = icmp ne <{words} x i64> %olds, %news
+  %all_words = bitcast <{words} x i1> %differ to i{words}
+  br label %test
+test:
+  %words = phi i{words} [ %all_words, %entry ], [ %other_words, %field ]
+  %found = phi i64 [ 0, %entry ], [ %more, %field ]
+  %is_done = icmp eq i{words} %words, 0
+  br i1 %is_done, label %end, label %word
+word:
+  %lowered = sub i{words} %words, 1
+  %other_words = and i{words} %words, %lowered
+  %wide = zext i{words} %words to i{wide}
+  %lowest = call i{wide} @llvm.cttz.i{wide}(i{wide} %wide, i1 true)
+  %index = trunc i{wide} %lowest to i64
+  %old_at = getelementptr i64, ptr %old, i64 %index
+  %new_at = getelementptr i64, ptr %new, i64 %index
+  %old_word = load i64, ptr %old_at
+  %new_word = load i64, ptr %new_at
+  %all_bits = xor i64 %old_word, %new_word
+  br label %field
+field:
+  %bits = phi i64 [ %all_bits, %word ], [ %other_bits, %field ]
+  %so_far = phi i64 [ %found, %word ], [ %more, %field ]
+  %bit = call i64 @llvm.cttz.i64(i64 %bits, i1 true)
+  %readers_at = getelementptr [64 x [2 x i64]], ptr {fields}, i64 %index, i64 %bit, i64 0
+  %others_at = getelementptr i64, ptr %readers_at, i64 1
+  %readers = load i64, ptr %readers_at
+  %others = load i64, ptr %others_at
+  %more = or i64 %so_far, %readers
+  %other_bits = and i64 %bits, %others
+  %is_last = icmp eq i64 %other_bits, 0
+  br i1 %is_last, label %test, label %field
+end:
+  ret i64 %found
+}}
 define i64 @reduced_step(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds) {{
 entry:
   %taken = alloca [{run} x i32]
@@ -53,7 +99,7 @@ test:
   br i1 %has_more, label %body, label %end
 body:
   %successor = getelementptr [{words} x i64], ptr %out, i64 %k
-  %steps = call i64 @settle(ptr %successor, ptr %taken, ptr %kinds)
+  %steps = call i64 @settle(ptr %state, ptr %successor, ptr %taken, ptr %kinds)
   %next = add i64 %k, 1
   br label %test
 end:
@@ -61,65 +107,158 @@ end:
 }}
 """
 
+_SETTLE_START = """%second = alloca [{words} x i64]
+  %pending = alloca i64
+  %changed = call fastcc i64 @affected(ptr %parent, ptr %first)
+  %at_first = or i64 %changed, {initially}
+  store i64 %at_first, ptr %pending
+  br label %turn
+turn:
+  %state = phi ptr [ %first, %entry ], [ %spare, %taken ]
+  %spare = phi ptr [ %second, %entry ], [ %state, %taken ]
+  %count = phi i64 [ 0, %entry ], [ %new_count, %taken ]
+  %label = getelementptr i32, ptr %labels, i64 %count
+  %is_short = icmp ult i64 %count, {run}
+  br i1 %is_short, label %next, label %end
+next:
+  %tasks = load i64, ptr %pending
+  %bit = call i64 @llvm.cttz.i64(i64 %tasks, i1 false)
+  %lowered = sub i64 %tasks, 1
+  %others = and i64 %tasks, %lowered
+  store i64 %others, ptr %pending"""
+
+_SETTLE_END = """
+taken:
+  %new_count = add i64 %count, 1
+  br label %turn
+end:
+  %is_in_place = icmp eq ptr %state, %first
+  br i1 %is_in_place, label %exit, label %copy
+copy:
+  call void @llvm.memcpy.p0.p0.i64(ptr align 8 %first, ptr align 8 %state, i64 {bytes}, i1 false)
+  br label %exit
+exit:
+  ret i64 %count"""
+
 
 def add_reduced_step(
     module: ModuleBuilder, system: TransitionSystem, layout: StateLayout, chunks: Mapping[int, str]
 ) -> None:
     """Emit ``reduced_step``, which is like ``step``, and ``settle``. If ``skip`` is not 0, only its labels are right.
 
-    ``int64 settle(uint64* state, uint32* labels, const uint32* kinds)`` resets cells and takes eager steps in
-    place, writes their labels and returns their number. It leaves a step with a model error to the search.
+    ``int64 settle(const uint64* parent, uint64* state, uint32* labels, const uint32* kinds)`` resets cells and takes
+    eager steps in place, writes their labels and returns their number. It takes no step with a model error.
 
     chunks: for each eager instance, the function that takes it alone.
     """
-    module.define(_PROGRAM.format(run=MAX_EAGER_RUN + len(chunks), words=layout.words))
-    function, terms = FunctionBuilder(module, "i64 @settle(ptr %state, ptr %labels, ptr %kinds)"), Terms()
-    successor, counter = function.emit(f"alloca [{layout.words} x i64]"), function.emit("alloca i64")
-    function.emit_void(f"store i64 0, ptr {counter}")
-    function.jump("pass")
-    function.start_block("pass")
-    count_before = function.emit(f"load i64, ptr {counter}")
-    assert system.reduction is not None
-    for condition, values in system.reduction.resets:
-        reset, done = map(function.new_block, ("reset", "done"))
-        function.branch(_holds(function, condition, layout), reset, done)
-        function.start_block(reset)
-        updates = {cell: terms.int(int(value)) for cell, value in values.items()}
-        for word, value in changed_words(NativeTranslator(function, layout), updates).items():
-            function.emit_void(f"store i64 {value}, ptr {function.emit(f'getelementptr i64, ptr %state, i64 {word}')}")
-        function.jump(done)
-        function.start_block(done)
-    for index, chunk in chunks.items():
-        link = system.block_of(system.instances[index].label).queue
-        decide, attempt, take, done = map(function.new_block, ("decide", "attempt", "take", "done"))
-        has_message = "true"
-        if link is not None and isinstance(leaf := system.cells[link].leaf, FifoLeaf):
-            length = terms.length(terms.fifo_cell(link, leaf.bits, leaf.capacity))
-            has_message = NativeTranslator(function, layout).scalar(terms.lt(terms.int(0), length))
-        function.branch(has_message, decide, done)
-        function.start_block(decide)
-        function.branch(_holds(function, system.reduction.eager[index], layout), attempt, done)
-        function.start_block(attempt)
-        count = function.emit(f"load i64, ptr {counter}")
-        label = function.emit(f"getelementptr i32, ptr %labels, i64 {count}")
-        arguments = f"ptr %state, ptr {successor}, ptr {label}, i64 0, ptr %kinds, i64 0, i64 0"
-        counts = function.emit(f"call fastcc {{ i64, i64 }} {chunk}({arguments})")
-        steps = function.emit(f"extractvalue {{ i64, i64 }} {counts}, 0")
-        function.branch(function.emit(f"icmp eq i64 {steps}, 1"), take, done)
-        function.start_block(take)
+    _SettleEmitter(module, system, layout, chunks).write()
+
+
+class _SettleEmitter:
+    """Emits ``settle``, which always takes the first pending task: resets come before steps.
+
+    A step writes its successor to the spare state, which then becomes the current one.
+    """
+
+    def __init__(
+        self, module: ModuleBuilder, system: TransitionSystem, layout: StateLayout, chunks: Mapping[int, str]
+    ) -> None:
+        assert system.reduction is not None
+        self._system, self._layout, self._chunks, self._reduction = system, layout, chunks, system.reduction
+        self._function = FunctionBuilder(module, "i64 @settle(ptr %parent, ptr %first, ptr %labels, ptr %kinds)")
+        reads = [{*values, *(decision.cell for decision in condition)} for condition, values in self._reduction.resets]
+        for index in chunks:
+            step, condition = system.instances[index], self._reduction.eager[index]
+            reads.append({*cells_in([step.guard, step.error]), *(decision.cell for decision in condition)})
+        self._tasks_per_bit = -(-len(reads) // WORD)
+        self._readers = defaultdict[int, int](int)
+        """For each cell, the mask of the tasks that depend on it."""
+        for task, cells in enumerate(reads):
+            for cell in cells:
+                self._readers[cell] |= self._mask([task])
+
+    def _mask(self, tasks: Iterable[int]) -> int:
+        return sum({1 << task // self._tasks_per_bit for task in tasks})
+
+    def _readers_of(self, cells: Iterable[int]) -> int:
+        return reduce(or_, (self._readers[cell] for cell in cells), 0)
+
+    def write(self) -> None:
+        function, words, resets = self._function, self._layout.words, self._reduction.resets
+        steps = dict(enumerate(self._chunks, len(resets)))
+        self._define_helpers()
+        initially = self._mask(task for task, index in steps.items() if index in self._reduction.initially_eager)
+        function.emit_void(_SETTLE_START.format(words=words, run=MAX_EAGER_RUN, initially=const_i64(initially)))
+        tasks = range(len(resets) + len(steps))
+        cases = " ".join(f"i64 {bit}, label %task{task}" for bit, task in enumerate(tasks[:: self._tasks_per_bit]))
+        function.emit_void(f"switch i64 %bit, label %end [ {cases} ]")
+        for task in tasks:
+            function.start_block(f"task{task}")
+            shares_bit = task + 1 in tasks and (task + 1) % self._tasks_per_bit
+            following = f"task{task + 1}" if shares_bit else "next"
+            if task in steps:
+                self._emit_step(steps[task], following, self._mask([task]) if shares_bit else 0)
+            else:
+                self._emit_reset(*resets[task], following)
+        function.emit_void(_SETTLE_END.format(bytes=8 * words))
+        function.module.add(function)
+
+    def _define_helpers(self) -> None:
+        module, words = self._function.module, self._layout.words
+        fields = [0] * (2 * WORD * words)  # for each bit of a state: its readers, and the bits of the other fields
+        for cell, place in self._layout.places.items():
+            for field in place.fields:
+                start = 2 * (WORD * field.word + field.shift)
+                fields[start : start + 2 * field.width] = [self._readers[cell], ~field.shifted_mask] * field.width
+        wide = WORD + words  # wider than both, so that it can be extended to and truncated from
         module.declare("void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)")
-        copy = f"ptr align 8 %state, ptr align 8 {successor}, i64 {8 * layout.words}, i1 false"
-        function.emit_void(f"call void @llvm.memcpy.p0.p0.i64({copy})")
-        function.emit_void(f"store i64 {function.emit(f'add i64 {count}, 1')}, ptr {counter}")
-        function.jump(done)
-        function.start_block(done)
-    count = function.emit(f"load i64, ptr {counter}")
-    has_moved = function.emit(f"icmp ne i64 {count}, {count_before}")
-    is_short = function.emit(f"icmp ult i64 {count}, {MAX_EAGER_RUN}")
-    function.branch(function.emit(f"and i1 {has_moved}, {is_short}"), "pass", "end")
-    function.start_block("end")
-    function.emit_void(f"ret i64 {count}")
-    module.add(function)
+        for bits in (WORD, wide):
+            module.declare(f"i{bits} @llvm.cttz.i{bits}(i{bits}, i1)")
+        sizes = {"run": MAX_EAGER_RUN, "words": words, "wide": wide}
+        module.define(_PROGRAM.format(fields=module.table(tuple(fields)), **sizes))
+
+    def _require(self, condition: str, otherwise: str) -> None:
+        block = self._function.new_block("on")
+        self._function.branch(condition, block, otherwise)
+        self._function.start_block(block)
+
+    def _add_pending(self, mask: str) -> None:
+        function = self._function
+        pending = function.emit(f"or i64 {function.emit('load i64, ptr %pending')}, {mask}")
+        function.emit_void(f"store i64 {pending}, ptr %pending")
+
+    def _emit_reset(self, condition: Condition, values: Mapping[int, int], following: str) -> None:
+        function, translator, terms = self._function, NativeTranslator(self._function, self._layout), Terms()
+        new_words = changed_words(translator, {cell: terms.int(int(value)) for cell, value in values.items()})
+        changes = "false"
+        for word, value in new_words.items():
+            differs = function.emit(f"icmp ne i64 {value}, {translator.load_word(word)}")
+            changes = function.emit(f"or i1 {changes}, {differs}")
+        self._require(changes, following)
+        self._require(_holds(function, condition, self._layout), following)
+        for word, value in new_words.items():
+            function.emit_void(f"store i64 {value}, ptr {function.emit(f'getelementptr i64, ptr %state, i64 {word}')}")
+        self._add_pending(const_i64(self._readers_of(values)))
+        function.jump(following)
+
+    def _emit_step(self, index: int, following: str, untried: int) -> None:
+        function, system, terms = self._function, self._system, Terms()
+        link = system.block_of(system.instances[index].label).queue
+        if link is not None and isinstance(leaf := system.cells[link].leaf, FifoLeaf):
+            has_message = terms.lt(terms.int(0), terms.length(terms.fifo_cell(link, leaf.bits, leaf.capacity)))
+            self._require(NativeTranslator(function, self._layout).scalar(has_message), following)
+        self._require(_holds(function, self._reduction.eager[index], self._layout), following)
+        arguments = "ptr %state, ptr %spare, ptr %label, i64 0, ptr %kinds, i64 0, i64 0"
+        counts = function.emit(f"call fastcc {{ i64, i64 }} {self._chunks[index]}({arguments})")
+        steps = function.emit(f"extractvalue {{ i64, i64 }} {counts}, 0")
+        self._require(function.emit(f"icmp eq i64 {steps}, 1"), following)
+        readers = self._readers_of(system.instances[index].updates)
+        self._add_pending(const_i64(untried))
+        if readers.bit_count() <= _MAX_UNCHECKED_TASKS:
+            self._add_pending(const_i64(readers))
+        else:
+            self._add_pending(function.emit("call fastcc i64 @affected(ptr %state, ptr %spare)"))
+        function.jump("taken")
 
 
 def _holds(function: FunctionBuilder, condition: Condition, layout: StateLayout) -> str:

@@ -36,22 +36,21 @@ def with_eager_steps(
         return _successor(system, state, label)
 
     for state, label in zip(stored, labels.tolist(), strict=False):
-        if system.rules[system.block_of(label).rule] not in HORIZONS:
-            state = take(state, label)
-        reduce(take, eager_labels(native, native.layout.pack(state)), state)
+        after = state if system.rules[system.block_of(label).rule] in HORIZONS else take(state, label)
+        reduce(take, eager_labels(native, native.layout.pack(state), native.layout.pack(after)), after)
     return sources, np.array(taken, np.uint32)
 
 
-def eager_labels(native: NativeSystem, state: Words) -> list[int]:
-    """Return the labels of the eager steps that follow a packed state."""
+def eager_labels(native: NativeSystem, stored: Words, successor: Words) -> list[int]:
+    """Return the labels of the eager steps that follow a step from a stored state."""
     import numpy as np
 
     from conclave.native.eager import MAX_EAGER_RUN
 
-    settle = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * 3)(native.address("settle"))
-    labels, kinds = np.empty(MAX_EAGER_RUN + native.fanout, np.uint32), np.zeros(native.system.labels + 1, np.uint32)
-    copy = state.copy()
-    return list(map(int, labels[: settle(copy.ctypes.data, labels.ctypes.data, kinds.ctypes.data)]))
+    settle = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * 4)(native.address("settle"))
+    labels, kinds = np.empty(MAX_EAGER_RUN, np.uint32), np.zeros(native.system.labels + 1, np.uint32)
+    arrays = stored.copy(), successor.copy(), labels, kinds
+    return list(map(int, labels[: settle(*(array.ctypes.data for array in arrays))]))
 
 
 def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | None:
@@ -64,8 +63,10 @@ def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | Non
 
     kinds = np.zeros(native.system.labels + 1, np.uint32)
     states = map(search.state, range(search.states // 2, search.states, search.states // (2 * _SAMPLE)))
-    expansions = (successors(native.address("step"), state, native.fanout, kinds.ctypes.data) for state in states)
-    goes_on = [bool(eager_labels(native, state)) for expansion in expansions if expansion for state in expansion[0]]
+    goes_on = []
+    for state in states:
+        if expansion := successors(native.address("step"), state, native.fanout, kinds.ctypes.data):
+            goes_on += [bool(eager_labels(native, state, successor)) for successor in expansion[0]]
     return sum(goes_on) >= _MIN_EAGER_SHARE * len(goes_on)
 
 

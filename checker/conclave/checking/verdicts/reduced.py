@@ -130,11 +130,13 @@ class ReducedCheck:
         def is_stored(condition: Condition) -> bool:
             return all(decision.cell not in system.constants for decision in condition)
 
-        eager = {
-            indices[key]: condition
+        kept = {
+            k: indices[key]
             for k, condition in reduction.eager.items()
             if (key := (proved.instances[k].rule, proved.instances[k].arguments)) in indices and is_stored(condition)
         }
+        eager = {index: reduction.eager[k] for k, index in kept.items()}
+        initially_eager = frozenset(kept[k] for k in reduction.initially_eager & kept.keys())
         resets = [
             (condition, {cell: value for cell, value in values.items() if cell not in system.constants})
             for condition, values in reduction.resets
@@ -143,7 +145,7 @@ class ReducedCheck:
         if not eager and not resets:
             raise Unsupported("no step commutes with all others")
         self._hides_full_link = not open_links.issuperset(links_of(proved))
-        return replace(system, reduction=Reduction(eager, resets))
+        return replace(system, reduction=Reduction(eager, resets, initially_eager))
 
     def _questions(self, system: TransitionSystem) -> tuple[list[Expr], list[Expr]]:
         """Return the conditions that an eager step must not make false, and all that is asked of a state."""

@@ -21,7 +21,7 @@ from conclave.language.formula import TRUE, Atom, Formula, Implies, atoms_of, is
 from conclave.language.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
 from conclave.language.properties import TemporalProperty
 from conclave.liveness.decide import find_vacuity
-from conclave.liveness.graph.csr import BoolArray
+from conclave.liveness.graph.csr import BoolArray, Int64Array
 from conclave.liveness.graph.stuttering import idle_states
 from conclave.liveness.graph.valuation import initially_met_goal
 from conclave.liveness.resolve import resolve_atoms
@@ -71,7 +71,7 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
         trace = replay(runs.exploration.model, initial, steps, None if is_ctl(formula) else len(steps))
         with suppress(ReplayError):  # an earlier state of the run satisfies the formula
             return confirm_violation(holds, trace, prop, formula)
-    if not is_proved or _may_be_vacuous(runs, prop, formula):
+    if not is_proved or _may_be_vacuous(runs, prop, formula, ends):
         raise NeedsFullGraph
     if downgrade_without_progress(runs, formula, valuation, holds) is not holds:
         raise NeedsFullGraph
@@ -97,8 +97,13 @@ def _is_symmetric(runs: RunGraph, formula: Formula) -> bool:
     return True
 
 
-def _may_be_vacuous(runs: RunGraph, prop: TemporalProperty, formula: Formula) -> bool:
+def _may_be_vacuous(runs: RunGraph, prop: TemporalProperty, formula: Formula, ends: Int64Array) -> bool:
     witness = witness_of(runs, prop)
     if witness is not None and not runs.holds_somewhere(witness, valuation_of(runs, witness)):
         return True
-    return find_vacuity(formula, lambda never: decide(runs, never).holds) is not None
+
+    def holds(never: Formula) -> bool:
+        is_refuted = not is_ctl(never) and _values(runs, final_condition(to_nnf(~never)))[ends].any()
+        return not is_refuted and decide(runs, never).holds
+
+    return find_vacuity(formula, holds) is not None
