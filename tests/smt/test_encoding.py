@@ -14,6 +14,7 @@ from conclave.compiler.system import CellState, TransitionSystem
 from conclave.language.properties import Scope
 from conclave.runs.interpreter import Interpreter
 from conclave.smt.encoding import Encoding, Substitution
+from conclave.smt.goal import SafetyGoal
 from conclave.smt.variables import StateVector
 from tests.random_cases import cases
 from tests.smt.sample_models import SAMPLES, encoding_of, sample
@@ -134,7 +135,8 @@ def test_scope_and_violation_conditions(name: str, data: st.DataObject) -> None:
         assert z3.is_true(known(encoding, cells, encoding.in_scope(scope))[0]) == expected
         for predicate in system.predicates:
             value, fault = evaluate([predicate.value, predicate.error], cells)
-            terms = encoding.violated(predicate, scope), encoding.undefined(predicate, scope)
+            goal = SafetyGoal(encoding, predicate, scope)
+            terms = goal.violated, goal.undefined
             violated, undefined = (z3.is_true(term) for term in known(encoding, cells, *terms))
             assert violated == (expected and not fault and not value)
             assert undefined == (expected and bool(fault))

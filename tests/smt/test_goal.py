@@ -47,7 +47,7 @@ def test_bad_states(name: str, scope: Scope, data: st.DataObject) -> None:
         expected = [wrong(system, cells, number, scope) for cells in states]
         batches = BatchEvaluator(system)
         rows = batches.rows(states)
-        judged = goal.failure_masks(batches, rows, goal.evaluate_guards(batches, rows))
+        judged, _ = goal.evaluate(batches, rows)
         assert np.logical_or.reduce(list(judged.values())).tolist() == expected
         terms = [z3.simplify(z3.substitute(goal.bad, *assignment(encoding.now, cells))) for cells in states]
         assert [z3.is_true(term) for term in terms] == expected

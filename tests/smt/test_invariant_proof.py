@@ -15,7 +15,7 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.verdict import Outcome
 from conclave.smt import invariant_proof
 from conclave.smt.batch import BatchEvaluator
-from conclave.smt.certificate import first_unmet, full_invariant, obligations
+from conclave.smt.certificate import first_unmet, full_invariant
 from conclave.smt.encoding import Encoding
 from conclave.smt.goal import SafetyGoal
 from conclave.smt.invariant_proof import Mdd, build_mdd, encode_state_set, prove_by_enumeration
@@ -38,8 +38,7 @@ def test_all_states_are_an_inductive_invariant() -> None:
     found = prove_by_enumeration(goal, Limits())
     assert found is not None and found.outcome is Outcome.HOLDS and found.invariant is not None
     assert "the set of all 150 reachable states" in found.reason
-    made = obligations(goal, full_invariant(goal, found.invariant), goal.encoding.vector("'"))
-    assert first_unmet(made, Limits()) is None
+    assert first_unmet(goal, full_invariant(goal, found.invariant), Limits()) is None
 
 
 def test_a_violation_is_found_by_a_shortest_run() -> None:
@@ -67,7 +66,7 @@ MODELS: dict[str, Model] = {
 def rows_of(found: Mdd) -> set[tuple[int, ...]]:
     """All paths from the beginning to the end."""
     paths: list[list[tuple[int, ...]]] = [[()]]
-    for level in found.levels:
+    for level in found:
         paths = [[(value, *rest) for value, target in node for rest in paths[target]] for node in level]
     assert len(paths) == 1
     return set(paths[0])
@@ -78,14 +77,14 @@ def rows_of(found: Mdd) -> set[tuple[int, ...]]:
 def test_paths_are_the_rows(table: list[tuple[int, ...]]) -> None:
     found = build_mdd(np.array(table, np.int64))
     assert rows_of(found) == set(table)
-    for level in found.levels:
+    for level in found:
         assert len(set(level)) == len(level)
         assert all(node and list(node) == sorted(node) for node in level)
 
 
 def test_equal_continuations_are_shared() -> None:
     every = np.array(np.meshgrid(*[range(3)] * 5)).reshape(5, -1).T
-    assert build_mdd(every).size == 5
+    assert sum(map(len, build_mdd(every))) == 5
 
 
 def reachable(model: Model) -> tuple[SafetyGoal, BatchEvaluator, set[tuple[object, ...]]]:
@@ -109,13 +108,12 @@ def test_the_set_holds_in_exactly_its_states(name: str) -> None:
 def test_closed_if_and_only_if_nothing_is_left_out(name: str) -> None:
     goal, batches, states = reachable(MODELS[name])
     initial = set(goal.encoding.system.initial_states())
-    later = goal.encoding.vector("'")
     ordered = sorted(states)
     parts, _ = encode_state_set(goal.encoding, batches, batches.rows(ordered))
-    assert first_unmet(obligations(goal, full_invariant(goal, parts), later), Limits()) is None
+    assert first_unmet(goal, full_invariant(goal, parts), Limits()) is None
     for missing in (ordered[0], ordered[-1], ordered[len(ordered) // 2]):
         parts, _ = encode_state_set(
             goal.encoding, batches, batches.rows(cells for cells in ordered if cells != missing)
         )
-        unmet = first_unmet(obligations(goal, full_invariant(goal, parts), later), Limits())
+        unmet = first_unmet(goal, full_invariant(goal, parts), Limits())
         assert unmet is not None and (unmet == "initiation") == (missing in initial)

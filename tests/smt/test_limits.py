@@ -46,10 +46,10 @@ class Silent:
         return self.reason
 
 
-@pytest.mark.parametrize("kind", ["solver", "plain_solver"])
-def test_out_of_time(kind: str) -> None:
+@pytest.mark.parametrize("logic", ["QF_FD", "QF_BV"])
+def test_out_of_time(logic: str) -> None:
     limits = Limits(seconds=0.2)
-    solver = getattr(limits, kind)()
+    solver = limits.solver(logic)
     hard(solver)
     with pytest.raises(GaveUp, match="out of time"):
         limits.is_sat(solver)
@@ -133,10 +133,10 @@ def pigeons(solver: Any, count: int) -> None:
         solver.add(*(z3.Or(z3.Not(a[hole]), z3.Not(b[hole])) for a, b in combinations(is_in, 2)))
 
 
-@pytest.mark.parametrize("kind", [Limits.solver, Limits.plain_solver])
-def test_a_query_is_stopped(kind: Any) -> None:
+@pytest.mark.parametrize("logic", ["QF_FD", "QF_BV"])
+def test_a_query_is_stopped(logic: str) -> None:
     limits = Limits(100.0)
-    solver = kind(limits)
+    solver = limits.solver(logic)
     pigeons(solver, 14)
     with interruptible(limits), interrupted_soon(), pytest.raises(Interrupted):
         limits.is_sat(solver)

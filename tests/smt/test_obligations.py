@@ -59,18 +59,17 @@ def expected(lemmas: list[list[tuple[int, bool]]]) -> str | None:
 @RELAXED
 def test_unmet_as_by_definition(lemmas: list[list[tuple[int, bool]]]) -> None:
     invariant = full_invariant(GOAL, [term(clause) for clause in lemmas])
-    made = obligations(GOAL, invariant, GOAL.encoding.vector("'"))
-    assert [one.name for one in made][:: len(made) - 1] == ["initiation", "safety"]
+    made = obligations(GOAL, invariant)
+    assert [name for name, _ in made][:: len(made) - 1] == ["initiation", "safety"]
     assert len(made) == 2 + len(SYSTEM.instances)
-    found = first_unmet(made, Limits())
+    found = first_unmet(GOAL, invariant, Limits())
     wanted = expected(lemmas)
     assert (found is None) == (wanted is None)
     assert found == wanted
 
 
 def test_an_invariant_that_does_not_imply_the_property() -> None:
-    made = obligations(GOAL, GOAL.encoding.well_typed, GOAL.encoding.vector("'"))
-    assert first_unmet(made, Limits()) == "safety"
+    assert first_unmet(GOAL, GOAL.encoding.well_typed, Limits()) == "safety"
 
 
 @pytest.mark.parametrize("name", SAMPLES)
@@ -84,4 +83,4 @@ def test_every_instance_has_a_name_of_its_own(name: str) -> None:
 
 def test_no_time_left() -> None:
     with pytest.raises(GaveUp, match="out of time"):
-        first_unmet(obligations(GOAL, GOAL.encoding.well_typed, GOAL.encoding.vector("'")), Limits(seconds=0))
+        first_unmet(GOAL, GOAL.encoding.well_typed, Limits(seconds=0))

@@ -47,7 +47,7 @@ class ConfirmationScript:
     def certificate(self, origin: CertificateSubject) -> str:
         """Return the script as text. It also embeds the proof as JSON, from which it can be regenerated."""
         config = {"room": self._subject.counter_limit, "sizes": dict(size_overrides(self._subject.system.model))}
-        data = json.dumps({**config, **_to_json(self._proof)}, separators=(",", ":"))
+        data = json.dumps({**config, **vars(self._proof)}, default=_to_json, separators=(",", ":"))
         return self.smtlib.text([*header(TITLE, origin), _PROOF_PREFIX + data])
 
     @property
@@ -115,16 +115,10 @@ def _require_proved(confirmation: Confirmation) -> None:
         raise Refused(f"an obligation fails: {confirmation.refuted or 'the script has none'}")
 
 
-def _to_json(value: Any) -> Any:
+def _to_json(value: Diagram | Argument | Rank | RankKind) -> Any:
     if isinstance(value, Diagram):
         return [value.root, value.nodes]
-    if isinstance(value, Proof | Argument | Rank):
-        return {name: _to_json(part) for name, part in vars(value).items()}
-    if isinstance(value, dict):
-        return {name: _to_json(part) for name, part in value.items()}
-    if isinstance(value, list | tuple):
-        return [*map(_to_json, value)]
-    return value.value if isinstance(value, RankKind) else value
+    return value.value if isinstance(value, RankKind) else vars(value)
 
 
 def _parse_diagram(data: Any) -> Diagram:

@@ -17,8 +17,7 @@ from conclave.bdd.proof import Argument, Diagram, Proof, Rank, RankKind
 from conclave.bdd.properties import BadRuns, FairnessConstraint, NegatedProperty, fairness_constraints
 from conclave.bdd.queues import contains
 from conclave.bdd.variables import EncodedVariable
-from conclave.compiler import expr as expressions
-from conclave.compiler.expr import Expr
+from conclave.compiler.expr import Expr, Sort
 from conclave.smt.numbers import Number, rebase
 from conclave.smt.script import Obligation
 from conclave.smt.smtlib import symbol
@@ -36,7 +35,7 @@ class _LazyConstants(dict[int, Any]):
 
     def __missing__(self, number: int) -> Any:
         var = self._variables[number]
-        if var.expr.kind is expressions.Sort.BOOL:
+        if var.expr.kind is Sort.BOOL:
             self[number] = z3.Bool(f"v{number}")
         else:
             bits = z3.BitVec(f"v{number}", var.width) if var.width else None
@@ -167,7 +166,7 @@ class Obligations:
             self._constants[variable.expr.data]
             return _name(variable)
         new = step.updates[variable]
-        if variable.expr.kind is expressions.Sort.BOOL:
+        if variable.expr.kind is Sort.BOOL:
             return self._truth(new)
         low, width = variable.expr.low, variable.width
         return self._define(
@@ -198,7 +197,7 @@ class Obligations:
             var = self._named[name]
             if not 0 <= k < var.width or min(high, low) < 0:
                 raise LookupError(f"bit {k} of {name}")
-            is_bool = var.expr.kind is expressions.Sort.BOOL
+            is_bool = var.expr.kind is Sort.BOOL
             bit = _name(var) if is_bool else f"(= ((_ extract {k} {k}) {_name(var)}) #b1)"
             heights.append(1 + max(heights[high], heights[low]))
             layers[heights[-1]].append(f"(n{len(names)} (ite {bit} {names[high]} {names[low]}))")
@@ -212,7 +211,7 @@ def _name(variable: EncodedVariable) -> str:
 
 
 def _sort(variable: EncodedVariable) -> str:
-    return "Bool" if variable.expr.kind is expressions.Sort.BOOL else f"(_ BitVec {variable.width})"
+    return "Bool" if variable.expr.kind is Sort.BOOL else f"(_ BitVec {variable.width})"
 
 
 def _not(a: str) -> str:

@@ -89,16 +89,13 @@ class Attempt:
                 return "a run may end without it"
         return ""
 
-    def arguments(self, prop: NegatedProperty) -> list[Argument]:
-        """Prove that no bad run exists. The search must be complete. Raises ``NotProved``."""
-        return [self._refute_runs(shape) for shape in prop.runs]
-
     def proof(self, arguments: dict[str, list[Argument]]) -> Proof:
         cells = self.encoding.system.cells
         alphabets = {cells[link].name: messages for link, messages in self.encoding.alphabets.items()}
         return Proof(alphabets, self.search.diagrams.export_diagram(self.search.states), arguments)
 
-    def _refute_runs(self, shape: BadRuns) -> Argument:
+    def refute_runs(self, shape: BadRuns) -> Argument:
+        """Prove that no such run exists. The search must be complete. Raises ``NotProved``."""
         encoding, diagrams, steps = self.encoding, self.search.diagrams, shape.loop_steps(self.encoding)
         end, region = shape.end(encoding), None
         general = self._termination_ranks(steps)
@@ -330,7 +327,7 @@ class BddProver:
         names = [name for name in self._undecided(task) if name in props]
         for name in names:
             try:
-                arguments[name] = attempt.arguments(props[name])
+                arguments[name] = [attempt.refute_runs(shape) for shape in props[name].runs]
             except NotProved as error:
                 self._rule_out(task, [name], f"with {task.title}, {error}")
         task.subject.require_capacity_independence(attempt.encoding)

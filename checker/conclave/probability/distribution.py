@@ -8,7 +8,7 @@ arbitrarily distant quantiles can be computed.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 from decimal import Decimal, localcontext
 from fractions import Fraction
@@ -52,10 +52,10 @@ def cost_distribution(
     return result
 
 
-def _round_numbers(below: int) -> Iterator[int]:
+def _round_numbers(below: int) -> list[int]:
     """Return the last twelve of 1, 2, 5, 10, 20, ... that are less than ``below``."""
     numbers = takewhile(below.__gt__, (first * 10**power for power in count() for first in (1, 2, 5)))
-    return iter([*numbers][-12:])
+    return [*numbers][-12:]
 
 
 # Large MDPs.

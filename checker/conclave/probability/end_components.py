@@ -133,7 +133,7 @@ def select_branches(mdp: Mdp, choices: Int64Array) -> tuple[Int64Array, Int64Arr
 
 
 def collapse(
-    mdp: Mdp, before_goal: BoolArray, goal: BoolArray, components: EndComponents, trap: BoolArray | None = None
+    mdp: Mdp, before_goal: BoolArray, goal: BoolArray, components: EndComponents, trap: BoolArray
 ) -> QuotientMdp:
     """Collapse the goal, the ``trap`` states, and each end component before the goal into one state each."""
     state_map: Int64Array = np.full(mdp.states, -1, np.int64)
@@ -143,15 +143,13 @@ def collapse(
         first = np.full(int(components.of_state.max()) + 1, mdp.states)
         np.minimum.at(first, components.of_state[member], state_map[member])
         state_map[member] = first[components.of_state[member]]
-    if trap is not None:
-        state_map[trap] = -1
+    state_map[trap] = -1
     is_kept = state_map >= 0
     used = np.zeros(mdp.states, np.bool_)
     used[state_map[is_kept]] = True
     state_map[is_kept] = (np.cumsum(used) + 1)[state_map[is_kept]]
     state_map[goal] = GOAL
-    if trap is not None:
-        state_map[trap] = TRAP
+    state_map[trap] = TRAP
     sources = state_map[mdp.sources]
     kept = np.flatnonzero((sources > TRAP) & ~components.stays)
     if member.size:

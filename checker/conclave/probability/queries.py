@@ -145,12 +145,12 @@ class ReachabilityQuery:
         quotient = self._plain_quotient
         if self.components.exist:
             free = maximal_end_components(self.mdp, self.before_goal, weights == 0)
-            quotient = collapse(self.mdp, self.before_goal, self.goal, free)
+            quotient = collapse(self.mdp, self.before_goal, self.goal, free, np.zeros_like(self.goal))
         return quotient, weights[quotient.origin], bool(self.costly_cycle_states(costs).any())
 
     @cached_property
     def _plain_quotient(self) -> QuotientMdp:
-        return collapse(self.mdp, self.before_goal, self.goal, self.components)
+        return collapse(self.mdp, self.before_goal, self.goal, self.components, np.zeros_like(self.goal))
 
 
 def uniform_chain(mdp: ModelMdp) -> ModelMdp:

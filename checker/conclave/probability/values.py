@@ -14,8 +14,7 @@ import math
 from collections.abc import Callable
 from dataclasses import dataclass
 from fractions import Fraction
-from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -50,8 +49,6 @@ MAX_SWEEPS = 2048
 """This many sweeps take about as long as an exact solution."""
 
 MAX_VALUE = 1 << 62
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -137,15 +134,38 @@ class MdpSolver:
 def _iterate(
     mdp: QuotientMdp, weights: UInt32Array, maximize: bool, trap_value: int, on_sweep: Callable[[Int64Array, int], None]
 ) -> Solution | None:
+    """Solve by value iteration. Return None if the MDP is small, or its values overflow or converge too slowly."""
     if mdp.states <= MAX_EXACT_STATES or not mdp.fits_kernels:
         return None
-    guess = partial(_guess_exact, mdp, weights, maximize)
-    result = iterate_values(mdp, weights, maximize, trap_value, guess, on_sweep)
-    if result is None:
-        return None
-    values, scale, exact = result
-    values, scale = exact or (values, scale)
-    return Solution(mdp, weights, maximize, values, scale, exact is not None)
+    limit = MAX_VALUE // int(mdp.totals.max(initial=1))
+    arrays = *mdp.arrays, weights, mdp.states, maximize
+    for bits in FRACTION_BITS:
+        scale = 1 << bits
+        headroom = limit - int(weights.max(initial=0)) * scale
+        values = np.zeros(mdp.states, np.int64)
+        values[TRAP] = trap_value * scale
+        previous = last = values
+        for sweep in range(1, MAX_SWEEPS + 1):
+            check_deadlines()
+            previous, last = last, values.copy()
+            on_sweep(last, scale)
+            grown = call(bellman_sweep, *arrays, scale, 0, 0, headroom, values) if headroom > 0 else TOO_LARGE
+            if grown == TOO_LARGE:
+                break
+            if grown == 0 or (sweep >= 4 and sweep & (sweep - 1) == 0):
+                exact = _guess_exact(mdp, weights, maximize, _extrapolate(previous, last, values) / scale, scale)
+                if grown == 0 or exact is not None:
+                    return exact or Solution(mdp, weights, maximize, values, scale, is_exact=False)
+        else:
+            return None
+    return None
+
+
+def _extrapolate(first: Int64Array, second: Int64Array, third: Int64Array) -> NDArray[np.float64]:
+    """Estimate the limit of a geometric sequence by Aitken's delta-squared method (A. C. Aitken, 1926)."""
+    old, new = (second - first).astype(np.float64), (third - second).astype(np.float64)
+    shrinks = old > new
+    return np.asarray(third + np.divide(new * new, old - new, out=np.zeros_like(new), where=shrinks), np.float64)
 
 
 def _error_bound(solution: Solution, initial: Int64Array) -> Fraction | None:
@@ -162,14 +182,15 @@ def _error_bound(solution: Solution, initial: Int64Array) -> Fraction | None:
 
 def _guess_exact(
     mdp: QuotientMdp, weights: UInt32Array, maximize: bool, estimate: NDArray[np.float64], scale: int
-) -> tuple[ValueArray, int] | None:
-    """Round ``estimate`` to fractions, and return their numerators and denominator if they solve the equations."""
+) -> Solution | None:
+    """Round ``estimate`` to fractions, and return them if they solve the equations."""
     common = common_denominator(estimate, ASSUMED_RUN_LENGTH / scale)
     largest = float(estimate.max()) + int(weights.max(initial=0))
     if common is None or largest * common * int(mdp.totals.max(initial=1)) > MAX_VALUE:
         return None
     values = np.rint(estimate * common).astype(np.int64)
-    return (values, common) if is_fixpoint(mdp, weights, maximize, values, common) else None
+    is_solution = is_fixpoint(mdp, weights, maximize, values, common)
+    return Solution(mdp, weights, maximize, values, common, is_exact=True) if is_solution else None
 
 
 # The Bellman equations: the value of a state is that of its best choice.
@@ -194,20 +215,17 @@ def is_fixpoint(mdp: QuotientMdp, weights: UInt32Array, maximize: bool, values: 
 # Rational reconstruction.
 
 
-def common_denominator(numbers: NDArray[Any], uncertainty: float, scale: int = 1) -> int | None:
-    """Return a factor that makes all numbers integral within their uncertainty, or None if none is convincing.
-
-    ``numbers`` are floats or integers of any size. They and ``uncertainty`` are in units of ``1 / scale``.
-    """
+def common_denominator(numbers: NDArray[np.float64], uncertainty: float) -> int | None:
+    """Return a factor that makes all numbers integral within their uncertainty, or None if none is convincing."""
     common = 1
-    while uncertainty * common <= MAX_UNCERTAINTY * scale:
+    while uncertainty * common <= MAX_UNCERTAINTY:
         scaled = numbers * common
-        distance = np.minimum(scaled % scale, -scaled % scale)
+        distance = np.minimum(scaled % 1, -scaled % 1)
         worst = int(np.argmax(distance))
         if distance[worst] <= uncertainty * common:
             return common
         middle, radius = Fraction(scaled[worst]), Fraction(uncertainty * common)
-        common *= simplest_fraction((middle - radius) / scale, (middle + radius) / scale).denominator
+        common *= simplest_fraction(middle - radius, middle + radius).denominator
     return None
 
 
@@ -217,51 +235,3 @@ def simplest_fraction(low: Fraction, high: Fraction) -> Fraction:
     if ceiling <= high:
         return Fraction(ceiling)
     return ceiling - 1 + 1 / simplest_fraction(1 / (high - ceiling + 1), 1 / (low - ceiling + 1))
-
-
-def iterate_values(
-    mdp: QuotientMdp,
-    weights: UInt32Array,
-    maximize: bool,
-    trap_value: int,
-    guess: Callable[[NDArray[np.float64], int], T | None],
-    on_sweep: Callable[[Int64Array, int], None],
-) -> tuple[Int64Array, int, T | None] | None:
-    """Approximate the maximum or minimum expected total weight from each state.
-
-    Return the values, the integer ``scale`` that represents 1, and the result of ``guess``; or None if the values
-    overflow or converge too slowly.
-
-    trap_value: the value of the ``TRAP`` state.
-    guess: called occasionally with the extrapolated limit. A result other than None ends the iteration.
-    on_sweep: called with the current values.
-    """
-    limit = MAX_VALUE // int(mdp.totals.max(initial=1))
-    arrays = *mdp.arrays, weights, mdp.states, maximize
-    for bits in FRACTION_BITS:
-        scale = 1 << bits
-        headroom = limit - int(weights.max(initial=0)) * scale
-        values = np.zeros(mdp.states, np.int64)
-        values[TRAP] = trap_value * scale
-        previous = last = values
-        for sweep in range(1, MAX_SWEEPS + 1):
-            check_deadlines()
-            previous, last = last, values.copy()
-            on_sweep(last, scale)
-            grown = call(bellman_sweep, *arrays, scale, 0, 0, headroom, values) if headroom > 0 else TOO_LARGE
-            if grown == TOO_LARGE:
-                break
-            if grown == 0 or (sweep >= 4 and sweep & (sweep - 1) == 0):
-                exact = guess(_extrapolate(previous, last, values) / scale, scale)
-                if grown == 0 or exact is not None:
-                    return values, scale, exact
-        else:
-            return None
-    return None
-
-
-def _extrapolate(first: Int64Array, second: Int64Array, third: Int64Array) -> NDArray[np.float64]:
-    """Estimate the limit of a geometric sequence by Aitken's delta-squared method (A. C. Aitken, 1926)."""
-    old, new = (second - first).astype(np.float64), (third - second).astype(np.float64)
-    shrinks = old > new
-    return np.asarray(third + np.divide(new * new, old - new, out=np.zeros_like(new), where=shrinks), np.float64)

@@ -4,8 +4,11 @@ A batch is a matrix with one row per state. A scalar cell takes one column. A qu
 slot, head first, with 0 in unused slots. Constant cells have no columns.
 """
 
-from collections.abc import Iterable, Sequence
+import operator
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
+from functools import reduce
+from itertools import accumulate
 from typing import Any
 
 import numpy as np
@@ -18,6 +21,7 @@ from conclave.language.types import FifoLeaf
 
 Rows = NDArray[np.int64]
 """A batch, of shape (states, columns)."""
+Mask = NDArray[np.bool_]
 Column = NDArray[Any]
 """One value per state, or a single value that is broadcast."""
 
@@ -37,13 +41,12 @@ class BatchEvaluator:
         self.system = system
         self.columns: dict[int, slice] = {}
         """The columns of each cell, by cell number."""
-        offset = 0
+        self.width = 0
         for number in system.variable_cells:
             leaf = system.cells[number].leaf
             width = 1 + leaf.capacity if isinstance(leaf, FifoLeaf) else 1
-            self.columns[number] = slice(offset, offset + width)
-            offset += width
-        self.width = offset
+            self.columns[number] = slice(self.width, self.width + width)
+            self.width += width
 
     def rows(self, states: Iterable[CellState]) -> Rows:
         """Convert states, given as cell values, to a batch."""
@@ -90,15 +93,12 @@ class BatchEvaluator:
         if expr.op is Op.FIFO_CELL:
             columns = self.columns[expr.data[0]]
             return QueueColumn(rows[:, columns.start], rows[:, columns.start + 1 : columns.stop])
-        if expr.kind is Sort.FIFO:
-            return _queue(expr, args, len(rows))
-        return _scalar(expr, args)
+        return _queue(expr, args, len(rows)) if expr.kind is Sort.FIFO else _scalar(expr, args)
 
     def successors(self, instance: Instance, rows: Rows) -> Rows:
         """Apply ``instance``, which must be enabled, to each state."""
-        numbers = list(instance.updates)
         result = rows.copy()
-        for number, value in zip(numbers, self._evaluate([instance.updates[n] for n in numbers], rows), strict=True):
+        for number, value in zip(instance.updates, self._evaluate([*instance.updates.values()], rows), strict=True):
             columns = self.columns[number]
             if isinstance(value, QueueColumn):
                 result[:, columns.start] = value.length
@@ -107,78 +107,31 @@ class BatchEvaluator:
                 result[:, columns.start] = value
         return result
 
-    def enabled(self, instance: Instance, rows: Rows) -> NDArray[np.bool_]:
+    def masks(self, conditions: Sequence[Expr], rows: Rows) -> list[Mask]:
+        return [np.broadcast_to(np.asarray(value, bool), len(rows)) for value in self.evaluate(conditions, rows)]
+
+    def enabled(self, instance: Instance, rows: Rows) -> Mask:
         """Return the mask of the states in which ``instance`` is enabled and has no model error."""
-        guard, error = self.evaluate([instance.guard, instance.error], rows)
-        return np.broadcast_to(guard & ~np.asarray(error), len(rows))
+        guard, error = self.masks([instance.guard, instance.error], rows)
+        return guard & ~error
 
 
 def _scalar(expr: Expr, args: list[Any]) -> Any:
-    op = expr.op
-    if op is Op.CONST:
+    if expr.op is Op.CONST:
         return np.bool_(bool(expr.data)) if expr.kind is Sort.BOOL else np.int64(expr.data)
-    if op is Op.NOT:
-        return ~args[0]
-    if op in (Op.AND, Op.OR):
-        joined = args[0]
-        for arg in args[1:]:
-            joined = joined & arg if op is Op.AND else joined | arg
-        return joined
-    if op is Op.EQ:
-        return args[0] == args[1]
-    if op is Op.LT:
-        return args[0] < args[1]
-    if op is Op.LE:
-        return args[0] <= args[1]
-    if op is Op.ITE:
-        return np.where(args[0], args[1], args[2])
-    if op is Op.PICK:
-        return np.choose(np.clip(args[0], 0, len(args) - 2), args[1:]) if len(args) < 33 else _pick(args[0], args[1:])
-    if op is Op.LENGTH:
-        return args[0].length
-    if op is Op.ITEM:
-        return _item(args[0], args[1])
-    return _arithmetic(expr, args)
-
-
-def _arithmetic(expr: Expr, args: list[Any]) -> Any:
-    op = expr.op
-    if op is Op.NARROW:
-        return args[0]
-    if op is Op.ADD:
-        return args[0] + args[1]
-    if op is Op.SUB:
-        return args[0] - args[1]
-    if op is Op.MUL:
-        return args[0] * args[1]
-    if op in (Op.FLOORDIV, Op.MOD):
-        divisor = np.where(args[1] == 0, 1, args[1])
-        return args[0] // divisor if op is Op.FLOORDIV else args[0] % divisor
-    if op is Op.BITAND:
-        return args[0] & args[1]
-    if op is Op.BITOR:
-        return args[0] | args[1]
-    if op is Op.BITXOR:
-        return args[0] ^ args[1]
-    if op is Op.BIT:
-        return np.int64(1) << np.clip(args[0], 0, 62)
-    if op is Op.POPCOUNT:
-        return np.bitwise_count(args[0]).astype(np.int64)
-    if op is Op.EXTRACT:
+    if expr.op is Op.EXTRACT:
         shift, width = expr.data
         return args[0] >> shift & ((1 << width) - 1)
-    if op is Op.CONCAT:
-        value: Any = np.int64(0)
-        offset = 0
-        for arg, width in zip(args, expr.data, strict=True):
-            value = value | (arg & ((1 << width) - 1)) << offset
-            offset += width
-        return value
-    raise AssertionError(op)
+    if expr.op is Op.CONCAT:
+        fields = zip(args, expr.data, accumulate(expr.data, initial=0), strict=False)
+        return sum(((arg & ((1 << width) - 1)) << offset for arg, width, offset in fields), np.int64(0))
+    return _OPERATORS[expr.op](*args)
 
 
-def _pick(index: Column, items: list[Any]) -> Column:
-    picked: Column = items[0]
+def _pick(index: Column, *items: Any) -> Any:
+    if len(items) < 32:  # the limit of np.choose
+        return np.choose(np.clip(index, 0, len(items) - 1), items)
+    picked = items[0]
     for k, item in enumerate(items[1:], start=1):
         picked = np.where(index == k, item, picked)
     return picked
@@ -188,6 +141,31 @@ def _item(queue: QueueColumn, index: Any) -> Column:
     capacity = queue.items.shape[1]
     slot = np.broadcast_to(np.clip(index, 0, capacity - 1), len(queue.items))
     return np.take_along_axis(queue.items, slot[:, None], axis=1)[:, 0]
+
+
+_OPERATORS: dict[Op, Callable[..., Any]] = {
+    Op.NOT: operator.invert,
+    Op.AND: lambda *parts: reduce(operator.and_, parts),
+    Op.OR: lambda *parts: reduce(operator.or_, parts),
+    Op.EQ: operator.eq,
+    Op.LT: operator.lt,
+    Op.LE: operator.le,
+    Op.ITE: np.where,
+    Op.PICK: _pick,
+    Op.LENGTH: lambda queue: queue.length,
+    Op.ITEM: _item,
+    Op.NARROW: lambda a: a,
+    Op.ADD: operator.add,
+    Op.SUB: operator.sub,
+    Op.MUL: operator.mul,
+    Op.FLOORDIV: lambda a, b: a // np.where(b == 0, 1, b),
+    Op.MOD: lambda a, b: a % np.where(b == 0, 1, b),
+    Op.BITAND: operator.and_,
+    Op.BITOR: operator.or_,
+    Op.BITXOR: operator.xor,
+    Op.BIT: lambda k: np.int64(1) << np.clip(k, 0, 62),
+    Op.POPCOUNT: lambda a: np.bitwise_count(a).astype(np.int64),
+}
 
 
 def _queue(expr: Expr, args: list[Any], count: int) -> QueueColumn:
@@ -208,11 +186,9 @@ def _queue(expr: Expr, args: list[Any], count: int) -> QueueColumn:
     if op is Op.PREPEND:
         items[:, 1:] = queue.items[:, :-1]
         items[:, 0] = args[1]
-        return QueueColumn(np.minimum(queue.length + 1, items.shape[1]), items)
-    if op is Op.PUSH:
+    else:
+        assert op is Op.PUSH
         items[:] = queue.items
         is_open = queue.length < items.shape[1]
-        open_rows = np.arange(count)[is_open]
-        items[open_rows, queue.length[is_open]] = np.broadcast_to(args[1], count)[is_open]
-        return QueueColumn(np.minimum(queue.length + 1, items.shape[1]), items)
-    raise AssertionError(op)
+        items[is_open, queue.length[is_open]] = np.broadcast_to(args[1], count)[is_open]
+    return QueueColumn(np.minimum(queue.length + 1, items.shape[1]), items)

@@ -69,8 +69,7 @@ class BoundedSearch:
         rounds.clauses.solver.max_conflicts = self._max_conflicts
         while True:
             try:
-                result = self._check_last_round() or self._conclude(depth)
-                if result is not None:
+                if result := self._check_last_round() or self._conclude(depth):
                     return result
                 if not rounds.extend():
                     return self._proved(f"no run has more than {len(rounds)} rounds, and all have been searched")
@@ -78,8 +77,7 @@ class BoundedSearch:
                 if not self._can_enumerate:
                     raise
                 rounds.clauses.solver.max_conflicts = NO_LIMIT
-                result = self._enumerate(MAX_ENUMERATED)
-                if result is not None:
+                if result := self._enumerate(MAX_ENUMERATED):
                     return result
 
     def _check_last_round(self) -> SymbolicResult | None:
@@ -94,9 +92,7 @@ class BoundedSearch:
             return None
         for literal in failures:  # in order of priority
             if rounds.clauses.is_sat(literal):
-                start, run = rounds.decode_run()
-                failure = shrink_run(goal, start, run)
-                assert failure is not None, "nothing is wrong at the end of a run that was to show it"
+                failure = shrink_run(goal, *rounds.decode_run())
                 failure, is_shortest = minimize_run(goal, rounds, failure, self._safe_depth)
                 return failure_result(goal.encoding, failure, self._safe_depth, is_shortest)
         raise AssertionError("a disjunction is satisfiable, but none of its parts")

@@ -24,7 +24,7 @@ from conclave.base.version import VERSION
 from conclave.smt.encoding import EncodedInstance
 from conclave.smt.goal import SafetyGoal
 from conclave.smt.limits import Limits
-from conclave.smt.numbers import Term, simplified
+from conclave.smt.numbers import Term
 from conclave.smt.script import Obligation, ProofScript
 from conclave.smt.smtlib import sort_of, symbol
 from conclave.smt.state_conditions import well_typed
@@ -68,7 +68,7 @@ def _preamble(goal: SafetyGoal, lemmas: Sequence[Term], now: StateVector, after:
     for instance in encoding.instances:
         yield from definition(instance_name(goal, instance), [now, after], [encoding.relation(instance, after)])
     yield "\n; the property where it is asked, and no step is a fault of the model"
-    yield from definition("good", [now], [simplified(z3.Not(goal.bad))])
+    yield from definition("good", [now], [z3.simplify(z3.Not(goal.bad))])
     yield "\n; type-correct states, the property, and what else holds in all reachable states"
     parts = [*well_typed(now), application("good", symbols(now)), *lemmas]
     yield from definition("invariant", [now], parts)
@@ -130,14 +130,6 @@ def parse_subject(text: str, title: str = TITLE) -> CertificateSubject:
         raise UsageError(f"the parameters in this certificate cannot be read: {error}") from None
 
 
-@dataclass(frozen=True)
-class Z3Obligation:
-    """A named formula that must be unsatisfiable."""
-
-    name: str
-    formula: Term
-
-
 def instance_name(goal: SafetyGoal, instance: EncodedInstance) -> str:
     """Return a name such as ``stand(i=0)``, plus the slot for a delivery from an unordered link."""
     system = goal.encoding.system
@@ -153,30 +145,24 @@ def full_invariant(goal: SafetyGoal, lemmas: Sequence[Term]) -> Term:
     return z3.And(goal.encoding.well_typed, z3.Not(goal.bad), *lemmas)
 
 
-def obligations(goal: SafetyGoal, invariant: Term, after: StateVector) -> list[Z3Obligation]:
-    """Return all obligations of an invariant over ``now``, in a fixed order."""
-    encoding = goal.encoding
+def obligations(goal: SafetyGoal, invariant: Term) -> list[tuple[str, Term]]:
+    """Return the name and the formula of each obligation of an invariant over ``now``, in a fixed order."""
+    encoding, after = goal.encoding, goal.encoding.vector("'")
     primed = encoding.at(invariant, after)
-    result = [Z3Obligation("initiation", z3.And(encoding.initial, z3.Not(invariant)))]
+    result = [("initiation", z3.And(encoding.initial, z3.Not(invariant)))]
     for instance in encoding.instances:
         escapes = z3.And(invariant, encoding.relation(instance, after), z3.Not(primed))
-        result.append(Z3Obligation(f"consecution of {instance_name(goal, instance)}", escapes))
-    result.append(Z3Obligation("safety", z3.And(invariant, goal.bad)))
-    return result
+        result.append((f"consecution of {instance_name(goal, instance)}", escapes))
+    return [*result, ("safety", z3.And(invariant, goal.bad))]
 
 
-def first_unmet(pending: Sequence[Z3Obligation], limits: Limits) -> str | None:
+def first_unmet(goal: SafetyGoal, invariant: Term, limits: Limits) -> str | None:
     """Return the name of the first obligation that fails, or None. Each gets a fresh solver. May raise ``GaveUp``."""
-    for obligation in pending:
-        solver = limits.plain_solver()
-        solver.add(obligation.formula)
-        if limits.is_sat(solver):
-            return obligation.name
-    return None
+    return next((name for name, formula in obligations(goal, invariant) if limits.is_satisfiable(formula)), None)
 
 
 def verify_inductive(goal: SafetyGoal, parts: Sequence[Term], limits: Limits) -> None:
     """Raise ``GaveUp`` unless fresh solvers confirm the invariant that ``parts`` strengthen."""
-    unmet = first_unmet(obligations(goal, full_invariant(goal, parts), goal.encoding.vector("'")), limits)
+    unmet = first_unmet(goal, full_invariant(goal, parts), limits)
     if unmet is not None:
         raise GaveUp(f"a second look refutes the invariant that was found: {unmet}")

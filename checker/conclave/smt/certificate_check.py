@@ -18,17 +18,10 @@ import z3
 from conclave.base.deadline import interruptible
 from conclave.compiler.system import TransitionSystem
 from conclave.runs.horizon import HORIZON, HORIZONS
-from conclave.smt.certificate import (
-    application,
-    first_unmet,
-    instance_name,
-    invariant_script,
-    obligations,
-    script_obligations,
-)
+from conclave.smt.certificate import application, first_unmet, instance_name, invariant_script, script_obligations
 from conclave.smt.goal import SafetyGoal
 from conclave.smt.limits import Limits
-from conclave.smt.numbers import Term, simplified
+from conclave.smt.numbers import Term
 from conclave.smt.script import ProofScript, Refused, certificate_check
 from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, tokenize
 from conclave.smt.solvers import session
@@ -43,8 +36,7 @@ def verify(text: str, goal: SafetyGoal, limits: Limits) -> str:
     """Check a certificate against the property of the model that it names."""
     with session(), interruptible(limits):
         comparison = _ModelComparison(read_certificate(text), goal, limits)
-        unmet = first_unmet(obligations(goal, comparison.invariant, comparison.after), limits)
-        if unmet is not None:
+        if unmet := first_unmet(goal, comparison.invariant, limits):
             raise Refused(f"{unmet} fails: the invariant does not prove the property")
         comparison.check_definitions()
         script = invariant_script(goal, [comparison.invariant])
@@ -78,7 +70,7 @@ class _ModelComparison:
         """Whether the model has non-constant variables that the certificate lacks."""
         if self._extra and self._model_has_more:
             raise Refused(f"the model has no variable {self._extra[0]}")
-        self._typed = simplified(z3.And(encoding.well_typed, *fixed))
+        self._typed = z3.simplify(z3.And(encoding.well_typed, *fixed))
         self._fixed_after = [encoding.at(equation, self.after) for equation in fixed]
         self.invariant = z3.And(invariant, self._typed) if unmatched else invariant
 
@@ -112,13 +104,8 @@ class _ModelComparison:
         self._require_unsat(name, z3.And(inside, differs))
 
     def _require_unsat(self, name: str, difference: Term) -> None:
-        if self._is_sat(difference):
+        if self._limits.is_satisfiable(difference):
             raise Refused(f"what the certificate takes for {name} is not what the model says")
-
-    def _is_sat(self, *parts: Term) -> bool:
-        solver = self._limits.plain_solver()
-        solver.add(*parts)
-        return self._limits.is_sat(solver)
 
     def _translate(self, stored: Term) -> Term:
         return z3.substitute(stored, *self._substitution)
@@ -136,16 +123,16 @@ class _ModelComparison:
     def _constant_equations(self, invariant: Term, variables: Sequence[Term]) -> list[Term]:
         """Return ``v == value`` for each of ``variables`` that never changes. The certificate omits such constants."""
         encoding = self._goal.encoding
-        solver = self._limits.plain_solver()
+        solver = self._limits.solver("QF_BV")
         solver.add(encoding.initial)
         if not variables or not self._limits.is_sat(solver):
             return []
         fixed = [v == solver.model().eval(v, model_completion=True) for v in variables]
-        fixed = [eq for eq in fixed if not self._is_sat(encoding.initial, z3.Not(eq))]
+        fixed = [eq for eq in fixed if not self._limits.is_satisfiable(encoding.initial, z3.Not(eq))]
 
         def may_change(eq: Term) -> bool:
             steps = [z3.And(step.enabled, z3.Not(encoding.after(eq, step))) for step in encoding.instances]
-            return self._is_sat(invariant, encoding.well_typed, *fixed, z3.Or(steps))
+            return self._limits.is_satisfiable(invariant, encoding.well_typed, *fixed, z3.Or(steps))
 
         while len(rest := [eq for eq in fixed if not may_change(eq)]) < len(fixed):
             fixed = rest

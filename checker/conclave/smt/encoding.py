@@ -7,6 +7,7 @@ or equates them with a second vector.
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import accumulate
 from typing import Any
 
 import z3
@@ -14,16 +15,16 @@ from z3 import z3core
 
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.system import Instance, Predicate, TransitionSystem
+from conclave.compiler.system import Instance, TransitionSystem
 from conclave.language.properties import Scope, is_checked_if_enabled
 from conclave.language.steps import Step
-from conclave.smt.numbers import Term, simplified
+from conclave.smt.numbers import Term
 from conclave.smt.state_conditions import initial_conditions, well_typed
 from conclave.smt.translate import Translator
 from conclave.smt.variables import StateVector, flatten, state_vector
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class EncodedInstance:
     """A rule instance as terms over the current state.
 
@@ -48,40 +49,30 @@ class Encoding:
         self.now: StateVector = state_vector(system)
         self.translator = Translator(self.now.values)
         self.well_typed: Term = z3.And(well_typed(self.now))
-        self.initial: Term = z3.And(*initial_conditions(self.now), *self._start_condition())
-        self._state_substitutions: dict[int, tuple[StateVector, Substitution]] = {}
-        self._step_substitutions: dict[int, tuple[EncodedInstance, Substitution]] = {}
+        initial, start, truth = initial_conditions(self.now), system.start, self.translator.truth
+        if start is not None:  # states in which the model's condition is an error are kept, for replay to report
+            initial.append(z3.simplify(z3.Or(truth(start.value), truth(start.error))))
+        self.initial: Term = z3.And(*initial)
+        cells = self.now.cell_terms
+        self._first_index = dict(zip(cells, accumulate(map(len, cells.values()), initial=0), strict=False))
+        self._substitutions: dict[StateVector | EncodedInstance, Substitution] = {}
         self.instances: tuple[EncodedInstance, ...] = tuple(self._encode(i) for i in system.instances)
-
-    def _start_condition(self) -> list[Term]:
-        """Encode the model's condition on initial states. States in which it fails are kept, for replay to report."""
-        start, truth = self.system.start, self.translator.truth
-        return [] if start is None else [simplified(z3.Or(truth(start.value), truth(start.error)))]
 
     def _encode(self, instance: Instance) -> EncodedInstance:
         truth = self.translator.truth
-        error = simplified(truth(instance.error))
-        enabled = simplified(z3.And(truth(instance.guard), z3.Not(error)))
+        error = z3.simplify(truth(instance.error))
+        enabled = z3.simplify(z3.And(truth(instance.guard), z3.Not(error)))
         updates: dict[int, Term] = {}
         for number, expr in instance.updates.items():
             check_deadlines()
             cell = self.system.cells[number]
-            terms = [simplified(term) for term in flatten(cell, self.translator.value(expr))]
-            for index, term in zip(self._indices[number], terms, strict=True):
+            terms = [z3.simplify(term) for term in flatten(cell, self.translator.value(expr))]
+            for index, term in enumerate(terms, self._first_index[number]):
                 if not term.eq(self.now.terms[index]):
                     updates[index] = term
         rule = self.system.rules[instance.rule]
         scopes = frozenset(scope for scope in Scope if is_checked_if_enabled(rule, scope))
         return EncodedInstance(instance, enabled, error, updates, scopes)
-
-    @cached_property
-    def _indices(self) -> dict[int, range]:
-        """The indices of the Z3 constants of each cell."""
-        indices, offset = {}, 0
-        for number, terms in self.now.cell_terms.items():
-            indices[number] = range(offset, offset + len(terms))
-            offset += len(terms)
-        return indices
 
     def vector(self, suffix: str) -> StateVector:
         """Create a state vector whose constants carry ``suffix``."""
@@ -89,24 +80,16 @@ class Encoding:
 
     def at(self, term: Term, state: StateVector) -> Term:
         """Substitute ``state`` for ``now`` in ``term``."""
-        return self.at_all([term], state)[0]
-
-    def at_all(self, terms: Sequence[Term], state: StateVector) -> list[Term]:
-        if state is self.now or not self.now.terms:
-            return list(terms)
-        cached = self._state_substitutions.get(id(state))
-        if cached is None or cached[0] is not state:
-            cached = self._state_substitutions[id(state)] = (state, Substitution(self.now.terms, state.terms))
-        return [cached[1](term) for term in terms]
+        if state not in self._substitutions:
+            self._substitutions[state] = Substitution(self.now.terms, state.terms)
+        return self._substitutions[state](term)
 
     def after(self, term: Term, instance: EncodedInstance) -> Term:
         """Return the value of ``term`` after a step of ``instance``, as a term over ``now``."""
-        cached = self._step_substitutions.get(id(instance))
-        if cached is None or cached[0] is not instance:
+        if instance not in self._substitutions:
             changed = [self.now.terms[index] for index in instance.updates]
-            substitution = Substitution(changed, list(instance.updates.values()))
-            cached = self._step_substitutions[id(instance)] = (instance, substitution)
-        return cached[1](term)
+            self._substitutions[instance] = Substitution(changed, list(instance.updates.values()))
+        return self._substitutions[instance](term)
 
     def step(self, index: int, cells: Sequence[Any]) -> Step:
         """Decode the step that instance ``index`` takes from a concrete state."""
@@ -123,23 +106,14 @@ class Encoding:
     @cached_property
     def error(self) -> Term:
         """The condition that some step from the current state has a model error."""
-        return simplified(z3.Or([i.error for i in self.instances]))
+        return z3.simplify(z3.Or([i.error for i in self.instances]))
 
     def in_scope(self, scope: Scope) -> Term:
         """Return the condition under which properties of ``scope`` are checked in the current state."""
         if scope is Scope.ALWAYS:
             return z3.BoolVal(True)
         steps = [i.enabled for i in self.instances if scope not in i.checked_scopes]
-        return z3.And(z3.Not(self.error), *[z3.Not(step) for step in steps])
-
-    def violated(self, predicate: Predicate, scope: Scope) -> Term:
-        """Return the condition that the property is in scope and false."""
-        truth = self.translator.truth
-        return simplified(z3.And(self.in_scope(scope), z3.Not(truth(predicate.error)), z3.Not(truth(predicate.value))))
-
-    def undefined(self, predicate: Predicate, scope: Scope) -> Term:
-        """Return the condition that the property is in scope and has a model error."""
-        return simplified(z3.And(self.in_scope(scope), self.translator.truth(predicate.error)))
+        return z3.And(z3.Not(self.error), *map(z3.Not, steps))
 
 
 class Substitution:

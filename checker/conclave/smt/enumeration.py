@@ -20,8 +20,6 @@ MAX_INITIAL_STATES = 5000
 BATCH_SIZE = 16_384
 
 Indices = NDArray[np.int64]
-
-
 Words = NDArray[np.uint64]
 """Packed states, of shape (states, words)."""
 
@@ -77,12 +75,12 @@ class StateEnumerator:
         for start in range(self._start, len(self._words), BATCH_SIZE):
             self._limits.check_time()
             rows = self._packer.unpack(self._words[start : start + BATCH_SIZE])
-            steps = self._goal.evaluate_guards(self.batches, rows)
-            for kind, mask in self._goal.failure_masks(self.batches, rows, steps).items():
+            failures, enabled = self._goal.evaluate(self.batches, rows)
+            for kind, mask in failures.items():
                 if mask.any():
                     failing.setdefault(kind, start + int(mask.argmax()))
             if not failing and not self.is_full:
-                chunks.append(self._successors(rows, [guard & ~error for guard, error in steps], start))
+                chunks.append(self._successors(rows, enabled, start))
                 total += len(chunks[-1][0])
                 self.is_full = total > self._max_states
         if failing:
@@ -146,8 +144,8 @@ class StateEnumerator:
         rows = self._packer.unpack(self._words[states[::-1]])
         run = instances[-2::-1]
         if kind == "fault":
-            errors = [error.any() for _, error in self._goal.evaluate_guards(self.batches, rows[-1:])]
-            run.append(int(np.argmax(errors)))
+            errors = [instance.error for instance in self.batches.system.instances]
+            run.append(int(np.argmax(self.batches.masks(errors, rows[-1:]))))
         return FailingRun(kind, tuple(self.batches.cells(row) for row in rows), tuple(run))
 
 

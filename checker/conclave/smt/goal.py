@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 import numpy as np
 import z3
-from numpy.typing import NDArray
 
 from conclave.base.deadline import Cause
 from conclave.compiler.system import CellState, Predicate
@@ -16,9 +14,9 @@ from conclave.language.model import State
 from conclave.language.properties import Scope
 from conclave.language.steps import Step
 from conclave.runs.verdict import Outcome
-from conclave.smt.batch import BatchEvaluator, Column, Rows
+from conclave.smt.batch import BatchEvaluator, Mask, Rows
 from conclave.smt.encoding import Encoding
-from conclave.smt.numbers import Term, simplified
+from conclave.smt.numbers import Term
 
 FAILURE_KINDS = {
     "violated": (Outcome.VIOLATED, "the last state violates the property"),
@@ -53,12 +51,14 @@ class SafetyGoal:
     @cached_property
     def violated(self) -> Term:
         """The condition that the property is in scope and false."""
-        return self.encoding.violated(self.predicate, self.scope)
+        error, value = self.encoding.translator.values([self.predicate.error, self.predicate.value])
+        return z3.simplify(z3.And(self.encoding.in_scope(self.scope), z3.Not(error), z3.Not(value)))
 
     @cached_property
     def undefined(self) -> Term:
         """The condition that the property is in scope and has a model error."""
-        return self.encoding.undefined(self.predicate, self.scope)
+        encoding = self.encoding
+        return z3.simplify(z3.And(encoding.in_scope(self.scope), encoding.translator.truth(self.predicate.error)))
 
     @property
     def error(self) -> Term:
@@ -68,37 +68,20 @@ class SafetyGoal:
     @cached_property
     def bad(self) -> Term:
         """The condition that the state fails in any way."""
-        return simplified(z3.Or(self.violated, self.undefined, self.error))
+        return z3.simplify(z3.Or(self.violated, self.undefined, self.error))
 
-    def evaluate_guards(self, batches: BatchEvaluator, rows: Rows) -> list[tuple[NDArray[np.bool_], NDArray[np.bool_]]]:
-        """Return, for each instance, the masks of the states in which its guard holds and in which it has an error."""
-        masks = []
-        for instance in self.encoding.system.instances:
-            guard, error = batches.evaluate([instance.guard, instance.error], rows)
-            masks.append((_broadcast(guard, rows), _broadcast(error, rows)))
-        return masks
-
-    def failure_masks(
-        self, batches: BatchEvaluator, rows: Rows, steps: Sequence[tuple[NDArray[np.bool_], NDArray[np.bool_]]]
-    ) -> dict[str, NDArray[np.bool_]]:
-        """Return the mask of the failing states for each key of ``FAILURE_KINDS``, given ``evaluate_guards``."""
-        has_error, is_blocked = np.zeros(len(rows), bool), np.ones(len(rows), bool)
-        for instance, (guard, error) in zip(self.encoding.instances, steps, strict=True):
+    def evaluate(self, batches: BatchEvaluator, rows: Rows) -> tuple[dict[str, Mask], list[Mask]]:
+        """Return the states that fail, for each key of ``FAILURE_KINDS``, and those that enable each instance."""
+        has_error, is_blocked, enabled = np.zeros(len(rows), bool), np.ones(len(rows), bool), []
+        for encoded in self.encoding.instances:
+            guard, error = batches.masks([encoded.instance.guard, encoded.instance.error], rows)
+            enabled.append(guard & ~error)
             has_error |= error
-            if self.scope not in instance.checked_scopes:
+            if self.scope not in encoded.checked_scopes:
                 is_blocked &= ~guard
-        value, predicate_error = batches.evaluate([self.predicate.value, self.predicate.error], rows)
+        value, error = batches.masks([self.predicate.value, self.predicate.error], rows)
         in_scope = np.ones(len(rows), bool) if self.scope is Scope.ALWAYS else is_blocked & ~has_error
-        undefined = in_scope & _broadcast(predicate_error, rows)
-        return {
-            "violated": in_scope & ~undefined & ~_broadcast(value, rows),
-            "undefined": undefined,
-            "fault": has_error,
-        }
-
-
-def _broadcast(value: Column, rows: Rows) -> NDArray[np.bool_]:
-    return np.broadcast_to(np.asarray(value, bool), len(rows))
+        return {"violated": in_scope & ~error & ~value, "undefined": in_scope & error, "fault": has_error}, enabled
 
 
 @dataclass(frozen=True)
@@ -150,11 +133,6 @@ def failure_result(
     states = failure.cells[: len(failure.instances)]
     steps = tuple(encoding.step(k, cells) for k, cells in zip(failure.instances, states, strict=True))
     initial = encoding.system.decode(failure.cells[0])
-    return SymbolicResult(
-        outcome,
-        reason,
-        safe_depth if safe_depth >= 0 else None,
-        initial,
-        steps,
-        is_shortest=is_shortest or len(failure.cells) <= safe_depth + 2,
-    )
+    is_shortest = is_shortest or len(failure.cells) <= safe_depth + 2
+    depth = safe_depth if safe_depth >= 0 else None
+    return SymbolicResult(outcome, reason, depth, initial, steps, is_shortest=is_shortest)

@@ -7,7 +7,7 @@ enumeration is not trusted: the proof obligations show that it is complete.
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from itertools import pairwise
 from typing import Any
 
 import numpy as np
@@ -47,8 +47,7 @@ def prove_by_enumeration(
     while not levels.is_complete:
         if levels.is_full or len(levels) > states or levels.safe_depth >= depth:
             return None
-        failure = levels.advance()
-        if failure is not None:
+        if failure := levels.advance():
             result = failure_result(goal.encoding, failure, levels.safe_depth, is_shortest=True)
             return result.with_method("a list of the nearest states")
     parts, size = encode_state_set(goal.encoding, levels.batches, levels.rows)
@@ -63,44 +62,25 @@ def prove_by_enumeration(
 MddNode = tuple[tuple[int, int], ...]
 """The edges of a diagram node: ascending values, each with the index of a child in the level below."""
 
-
-@dataclass(frozen=True)
-class Mdd:
-    """A decision diagram, stored bottom up. Level 0 points to the terminal *true*; the last level is the root."""
-
-    levels: tuple[tuple[MddNode, ...], ...]
-
-    @property
-    def size(self) -> int:
-        return sum(len(level) for level in self.levels)
+Mdd = list[list[MddNode]]
+"""The levels of a diagram, bottom up. Level 0 points to the terminal *true*; the last level is the root."""
 
 
 def build_mdd(table: NDArray[np.int64]) -> Mdd:
     """Build the diagram of a table's rows, with one variable per column."""
     rows = np.unique(table, axis=0)
-    children = np.zeros(len(rows), np.int64)
+    children = [0] * len(rows)
     levels = []
     for column in reversed(range(table.shape[1])):
         check_deadlines()
         starts_group = np.ones(len(rows), bool)
         starts_group[1:] = (rows[1:, :column] != rows[:-1, :column]).any(axis=1)
         starts = np.flatnonzero(starts_group)
-        level, children = _share_nodes(rows[:, column], children, starts)
-        rows = rows[starts]
-        levels.append(level)
-    return Mdd(tuple(levels))
-
-
-def _share_nodes(
-    values: NDArray[np.int64], children: NDArray[np.int64], starts: NDArray[np.int64]
-) -> tuple[tuple[MddNode, ...], NDArray[np.int64]]:
-    """Return the distinct nodes among the groups of edges that begin at ``starts``, and the index of each group."""
-    pairs = list(zip(values.tolist(), children.tolist(), strict=True))
-    numbers: dict[MddNode, int] = {}
-    indices = []
-    for start, end in zip(starts.tolist(), [*starts[1:].tolist(), len(pairs)], strict=True):
-        indices.append(numbers.setdefault(tuple(pairs[start:end]), len(numbers)))
-    return tuple(numbers), np.array(indices, np.int64)
+        edges, numbers = list(zip(rows[:, column].tolist(), children, strict=True)), dict[MddNode, int]()
+        nodes = (tuple(edges[start:end]) for start, end in pairwise([*starts.tolist(), len(edges)]))
+        rows, children = rows[starts], [numbers.setdefault(node, len(numbers)) for node in nodes]
+        levels.append(list(numbers))
+    return levels
 
 
 def encode_state_set(encoding: Encoding, batches: BatchEvaluator, rows: Rows) -> tuple[list[Term], int]:
@@ -113,7 +93,7 @@ def encode_state_set(encoding: Encoding, batches: BatchEvaluator, rows: Rows) ->
     if not varying:
         return fixed, 0
     mdd = build_mdd(np.stack([columns[k] for k in varying], axis=1))
-    return [*fixed, _mdd_term(mdd, [constants[k] for k in varying])], mdd.size
+    return [*fixed, _mdd_term(mdd, [constants[k] for k in varying])], sum(map(len, mdd))
 
 
 def _columns(encoding: Encoding, batches: BatchEvaluator, rows: Rows) -> Iterator[tuple[Term, NDArray[np.int64]]]:
@@ -149,14 +129,13 @@ def _equals(constant: Term, value: int) -> Term:
 
 def _mdd_term(mdd: Mdd, constants: Sequence[Term]) -> Term:
     below = [z3.BoolVal(True)]
-    for constant, level in zip(reversed(constants), mdd.levels, strict=True):
-        below = [_node_term(constant, node, below) for node in level]
+    for constant, level in zip(reversed(constants), mdd, strict=True):
+        terms = []
+        for node in level:
+            check_deadlines()
+            by_target: dict[int, list[Term]] = {}
+            for value, target in node:
+                by_target.setdefault(target, []).append(_equals(constant, value))
+            terms.append(z3.Or([z3.And(z3.Or(values), below[target]) for target, values in by_target.items()]))
+        below = terms
     return below[0]
-
-
-def _node_term(constant: Term, node: MddNode, below: Sequence[Term]) -> Term:
-    check_deadlines()
-    by_target: dict[int, list[Term]] = {}
-    for value, target in node:
-        by_target.setdefault(target, []).append(_equals(constant, value))
-    return z3.Or([z3.And(z3.Or(values), below[target]) for target, values in by_target.items()])

@@ -7,6 +7,7 @@ ESC/Java*, FME 2001).
 """
 
 from collections.abc import Sequence
+from contextlib import suppress
 from itertools import combinations
 
 import z3
@@ -29,25 +30,19 @@ class KInduction:
         self._goal, self._limits = goal, limits
         self._unrolling = Unrolling(goal.encoding, limits)
         self._initial = self._unrolling.assumption(goal.encoding.initial, "initial", 0)
-        self._candidates = [self._term(lemma) for lemma in candidates]
+        goals = (SafetyGoal(goal.encoding, lemma, Scope.ALWAYS) for lemma in candidates)
+        self._candidates = [z3.Not(z3.Or(lemma.violated, lemma.undefined)) for lemma in goals]
         self._lemmas: list[Term] = []
         self._k = 1
-
-    def _term(self, predicate: Predicate) -> Term:
-        encoding = self._goal.encoding
-        return z3.Not(z3.Or(encoding.violated(predicate, Scope.ALWAYS), encoding.undefined(predicate, Scope.ALWAYS)))
 
     def prove(self, max_k: int, conflicts: int) -> SymbolicResult | None:
         """Continue up to ``max_k``. Return None if undecided or a query exceeds ``conflicts``. May raise ``GaveUp``."""
         self._unrolling.solver.set("max_conflicts", conflicts)
-        try:
+        with suppress(ConflictLimitReached):
             while self._k <= max_k:
-                result = self._base_case() or self._step_case()
-                if result is not None:
+                if result := self._base_case() or self._step_case():
                     return result
                 self._k += 1
-        except ConflictLimitReached:
-            pass
         return None
 
     def _base_case(self) -> SymbolicResult | None:
@@ -58,7 +53,6 @@ class KInduction:
         for condition, name in ((goal.violated, "violated"), (goal.bad, "bad")):  # in order of priority
             if self._limits.is_sat(unrolling.solver, self._initial, unrolling.assumption(condition, name, last)):
                 failure = shrink_run(goal, *unrolling.instances(unrolling.solver.model()))
-                assert failure is not None, "nothing is wrong at the end of a run that was to show it"
                 result = failure_result(goal.encoding, failure, last - 1, is_shortest=True)
                 return result.with_method("the base case of k-induction")
         unrolling.assert_at(z3.Not(goal.bad), last)
@@ -111,13 +105,11 @@ class KInduction:
             if self._limits.is_sat(initial_solver, z3.Bool(f"broken {k}")):
                 del kept[k]
         after = {k: unrolling.assumption(z3.Not(lemma), f"broken {k}", 1) for k, lemma in kept.items()}
-        is_stable = False
-        while not is_stable:
-            is_stable = True
+        count = None
+        while count != (count := len(kept)):
             for k in [*kept]:
                 if self._limits.is_sat(unrolling.solver, after[k], *(before[j] for j in kept)):
                     del kept[k]
-                    is_stable = False
         self._candidates, self._lemmas = [], [*kept.values()]
         for lemma in self._lemmas:
             unrolling.assert_at(lemma, 0)

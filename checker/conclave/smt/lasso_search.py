@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass
-from itertools import count
+from itertools import combinations, count, product
 
 import z3
 
@@ -37,7 +37,7 @@ from conclave.smt import queue_slots
 from conclave.smt.encoding import EncodedInstance, Encoding
 from conclave.smt.goal import SymbolicResult
 from conclave.smt.limits import Limits
-from conclave.smt.numbers import Number, Term, constant, equal, simplified
+from conclave.smt.numbers import Number, Term, constant, equal
 from conclave.smt.unrolling import Unrolling
 
 StepMatcher = Callable[[str, str, Sequence[Argument]], bool]
@@ -83,13 +83,10 @@ def fair_instances(encoding: Encoding) -> list[FairInstances]:
 def _message_code(encoding: Encoding, encoded: EncodedInstance) -> Number:
     instance = encoded.instance
     if instance.message_code is not None:
-        code = encoding.translator.value(instance.message_code)
-        assert isinstance(code, Number)
+        code: Number = encoding.translator.value(instance.message_code)
         return code
     queue = encoding.system.block_of(instance.label).queue
-    if queue is None:
-        return constant(0)
-    return queue_slots.item(encoding.now.values[queue], constant(0))
+    return constant(0) if queue is None else queue_slots.item(encoding.now.values[queue], constant(0))
 
 
 class UnrolledPositions:
@@ -105,11 +102,9 @@ class UnrolledPositions:
         self._match_cache: dict[tuple[str, int], bool | list[int]] = {}
 
     def flag(self, name: str) -> Term:
-        """Create a fresh Boolean constant."""
         return z3.Bool(f"{name} #{next(self._fresh)}")
 
     def enabled(self, instance: int, frame: int) -> Term:
-        """Return the flag for ``instance`` being enabled in ``frame``."""
         guard = self.unrolling.encoding.instances[instance].enabled
         return self._cached_flag(("enabled", instance, frame), guard, frame)
 
@@ -187,9 +182,9 @@ class LassoSearch:
         self._positions = UnrolledPositions(self._unrolling, matches)
         atom_errors = [self._positions.predicate(atom).error for atom in atoms_of(formula).values()]
         truth = encoding.translator.truth
-        self._error = simplified(z3.Or(encoding.error, *[truth(error) for error in atom_errors]))
+        self._error = z3.simplify(z3.Or(encoding.error, *[truth(error) for error in atom_errors]))
         self._error_free: list[Term] = []
-        self._safe_depth = -1
+        self._safe_depth: int | None = None
 
     def search(self, depth: int) -> SymbolicResult:
         """Search all lassos of up to ``depth`` steps. Reaching a limit gives ``UNKNOWN``."""
@@ -208,7 +203,8 @@ class LassoSearch:
                 if not self._limits.is_sat(unrolling.solver):
                     return self._conclude_exhausted()
         except GaveUp as error:
-            progress = f", no violation by a lasso of up to {self._safe_depth} steps" if self._safe_depth >= 0 else ""
+            safe = self._safe_depth
+            progress = "" if safe is None else f", no violation by a lasso of up to {safe} steps"
             return self._unknown(f"{error}{progress}", error.cause)
 
     def _assume_no_error(self) -> list[Term]:
@@ -235,12 +231,10 @@ class LassoSearch:
         initial, steps = self._unrolling.decode_run(model)
         closings = [z3.is_true(model.eval(flag, model_completion=True)) for flag in lasso.back_to]
         start = closings.index(True) if any(closings) else len(steps)
-        depth = self._safe_depth if self._safe_depth >= 0 else None
-        return SymbolicResult(Outcome.VIOLATED, "a fair run violates it", depth, initial, steps, start)
+        return SymbolicResult(Outcome.VIOLATED, "a fair run violates it", self._safe_depth, initial, steps, start)
 
     def _unknown(self, reason: str, cause: Cause = Cause.INCONCLUSIVE) -> SymbolicResult:
-        depth = self._safe_depth if self._safe_depth >= 0 else None
-        return SymbolicResult(Outcome.UNKNOWN, reason, depth, cause=cause)
+        return SymbolicResult(Outcome.UNKNOWN, reason, self._safe_depth, cause=cause)
 
 
 class _LassoConstraints:
@@ -274,9 +268,8 @@ class _LassoConstraints:
     def _close_loop(self) -> None:
         unrolling, closings = self._unrolling, [*self.back_to, self.stutters]
         self._imply(self.flag, *closings)
-        for k, a in enumerate(closings):
-            for b in closings[:k]:
-                unrolling.solver.add(z3.Or(z3.Not(a), z3.Not(b)))
+        for a, b in combinations(closings, 2):
+            self._imply(a, z3.Not(b))
         last = unrolling.frames[self._last]
         for k, loops_here in enumerate(self.back_to):
             for x, y in zip(last.terms, unrolling.frames[k].terms, strict=True):
@@ -292,10 +285,9 @@ class _LassoConstraints:
         """Require the loop to take each member, unless it is disabled somewhere (weak) or everywhere (strong)."""
         last = self._last
         if group.is_strong:
-            for k in range(last):
-                for a in range(len(group.members)):
-                    enabled = self._positions.enabled(group.members[a], k)
-                    self._imply(z3.And(self._in_loop[k], enabled), *self._taken_in_loop(group, a, k))
+            for k, (a, index) in product(range(last), enumerate(group.members)):
+                enabled = self._positions.enabled(index, k)
+                self._imply(z3.And(self._in_loop[k], enabled), *self._taken_in_loop(group, a, k))
             return
         for a in range(len(group.members)):
             enabled = self._positions.enabled(group.members[a], last)
@@ -324,55 +316,48 @@ class _LassoConstraints:
     def _holds(self, formula: Nnf, k: int) -> Term:
         """Return a flag that implies ``formula`` at position ``k``. The last position repeats the loop's first."""
         if (formula, k) not in self._flags:
-            flag = self._positions.flag(f"holds at {k}")
-            self._flags[formula, k] = flag
+            flag = self._flags[formula, k] = self._positions.flag(f"holds at {k}")
             self._define(formula, k, flag)
         return self._flags[formula, k]
 
     def _define(self, formula: Nnf, k: int, flag: Term) -> None:
-        is_last = k == self._last
         match formula:
             case NnfConstant(value):
                 self._unrolling.solver.add(flag == z3.BoolVal(value))
             case Literal(Atom() as atom, positive):
                 truth = self._positions.holds(atom, k)
                 self._imply(flag, truth if positive else z3.Not(truth))
-            case Literal(step, positive):
-                if not is_last:
-                    truth = self._positions.taken(step.name, k)
-                    self._imply(flag, truth if positive else z3.Not(truth))
-                else:
-                    self._wrap_around(formula, flag)
-                    if positive:  # stuttering matches no step atom
-                        self._imply(flag, z3.Not(self.stutters))
             case NnfAnd(parts):
                 for operand in parts:
                     self._imply(flag, self._holds(operand, k))
             case NnfOr(parts):
                 self._imply(flag, *[self._holds(operand, k) for operand in parts])
+            case _ if k == self._last:
+                self._wrap_around(formula, k, flag)
+            case Literal(step, positive):
+                truth = self._positions.taken(step.name, k)
+                self._imply(flag, truth if positive else z3.Not(truth))
             case NnfNext(inner):
-                if not is_last:
-                    self._imply(flag, self._holds(inner, k + 1))
-                else:
-                    self._wrap_around(formula, flag)
-                    self._imply(z3.And(flag, self.stutters), self._holds(inner, k))
+                self._imply(flag, self._holds(inner, k + 1))
             case NnfUntil(left, right):
-                if not is_last:
-                    self._imply(flag, self._holds(right, k), self._holds(left, k))
-                    self._imply(flag, self._holds(right, k), self._holds(formula, k + 1))
-                else:
-                    self._wrap_around(formula, flag)
-                    self._imply(z3.And(flag, self.stutters), self._holds(right, k))
-                    fulfilled = [z3.And(self._in_loop[i], self._holds(right, i)) for i in range(k)]
-                    self._imply(flag, self.stutters, *fulfilled)
+                self._imply(flag, self._holds(right, k), self._holds(left, k))
+                self._imply(flag, self._holds(right, k), self._holds(formula, k + 1))
             case NnfRelease(left, right):
                 self._imply(flag, self._holds(right, k))
-                if not is_last:
-                    self._imply(flag, self._holds(left, k), self._holds(formula, k + 1))
-                else:
-                    self._wrap_around(formula, flag)
+                self._imply(flag, self._holds(left, k), self._holds(formula, k + 1))
 
-    def _wrap_around(self, formula: Nnf, flag: Term) -> None:
-        """Require that ``flag``, at the last position, implies ``formula`` at the start of the loop."""
+    def _wrap_around(self, formula: Nnf, last: int, flag: Term) -> None:
+        """Define ``flag`` at the last position, which is the start of the loop unless the run stutters."""
         for k, loops_here in enumerate(self.back_to):
             self._imply(z3.And(loops_here, flag), self._holds(formula, k))
+        match formula:
+            case Literal(positive=True):  # stuttering matches no step atom
+                self._imply(flag, z3.Not(self.stutters))
+            case NnfNext(inner):
+                self._imply(z3.And(flag, self.stutters), self._holds(inner, last))
+            case NnfUntil(_, right):
+                self._imply(z3.And(flag, self.stutters), self._holds(right, last))
+                fulfilled = [z3.And(self._in_loop[k], self._holds(right, k)) for k in range(last)]
+                self._imply(flag, self.stutters, *fulfilled)
+            case NnfRelease(_, right):
+                self._imply(flag, self._holds(right, last))

@@ -40,9 +40,11 @@ class Limits(Deadline):
         solver.set("random_seed", SEED)
         return solver
 
-    def plain_solver(self) -> Any:
-        """Create a solver for a single query, of another kind than the engines use."""
-        return self.solver("QF_BV")
+    def is_satisfiable(self, *formulas: Term) -> bool:
+        """Like ``is_sat``, with a fresh solver of another kind than the engines use."""
+        solver = self.solver("QF_BV")
+        solver.add(*formulas)
+        return self.is_sat(solver)
 
     def is_sat(self, solver: Any, *assumptions: Term) -> bool:
         """Return whether the solver is satisfiable under ``assumptions``. Raise ``GaveUp`` if that is unknown."""

@@ -28,10 +28,6 @@ class Number:
         return width_of(self.low, self.high)
 
 
-def simplified(term: Term) -> Term:
-    return z3.simplify(term)
-
-
 def width_of(low: int, high: int) -> int:
     """Return the number of bits needed for the range ``[low, high]``."""
     return (high - low).bit_length()
@@ -78,13 +74,11 @@ def equal(a: Number, b: Number) -> Term:
 
 
 def less(a: Number, b: Number) -> Term:
-    x, y = _align(a, b)
-    return z3.ULT(x, y)
+    return z3.ULT(*_align(a, b))
 
 
 def at_most(a: Number, b: Number) -> Term:
-    x, y = _align(a, b)
-    return z3.ULE(x, y)
+    return z3.ULE(*_align(a, b))
 
 
 def _align(a: Number, b: Number) -> tuple[Term, Term]:
@@ -126,17 +120,13 @@ def _divmod(a: Number, b: Number, width: int) -> tuple[Term, Term]:
     if a.low >= 0 and b.low >= 0:
         wide = max(_unsigned_bits(a, b), width)
         return unsigned_divmod(rebase(a, 0, wide), rebase(b, 0, wide))
-    wide = max(_signed_bits(a, b), width)
+    # Two's complement must hold both numbers, even when they are divided by -1.
+    wide = max(2 + max(abs(bound).bit_length() for bound in (a.low, a.high, b.low, b.high)), width)
     return floor_divmod(rebase(a, 0, wide), rebase(b, 0, wide))
 
 
 def _unsigned_bits(a: Number, b: Number) -> int:
     return max(1, a.high.bit_length(), b.high.bit_length())
-
-
-def _signed_bits(a: Number, b: Number) -> int:
-    """Return a two's complement width that holds both numbers, even when divided by -1."""
-    return 2 + max(abs(bound).bit_length() for number in (a, b) for bound in (number.low, number.high))
 
 
 def _truncate(term: Term, width: int) -> Term:

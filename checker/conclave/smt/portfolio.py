@@ -15,7 +15,7 @@ from conclave.compiler.system import Predicate
 from conclave.runs.verdict import Outcome
 from conclave.smt import sat
 from conclave.smt.bmc import BoundedSearch
-from conclave.smt.effort import Effort
+from conclave.smt.effort import INDUCTION, Effort
 from conclave.smt.enumeration import StateEnumerator, can_enumerate
 from conclave.smt.goal import SafetyGoal, SymbolicResult
 from conclave.smt.invariant_proof import MAX_INVARIANT_STATES, prove_by_enumeration
@@ -37,6 +37,7 @@ GROWTH = 4
 INVARIANT_ATTEMPTS = 5
 """Enough attempts for every method to try once to find an invariant."""
 
+Method = Callable[[int], SymbolicResult | None]
 Attempts = Iterator[SymbolicResult | None]
 
 
@@ -56,15 +57,13 @@ class Portfolio:
         self._spacer = Spacer(goal, limits)
         self._safe_depth: int | None = None
 
-    def by_induction(self) -> SymbolicResult:
-        """Run the portfolio, starting with k-induction."""
+    def decide(self, method: str) -> SymbolicResult:
+        """Run the portfolio, starting with ``method``: k-induction or Spacer."""
+        if method != INDUCTION:
+            return self._first_result(self._alternate(self._try_pdr, self._try_induction))
         if not self._effort.use_lemmas:
             return self._first_result(self._without_lemmas())
         return self._first_result(self._alternate(self._try_induction, self._try_pdr))
-
-    def by_pdr(self) -> SymbolicResult:
-        """Run the portfolio, starting with Spacer."""
-        return self._first_result(self._alternate(self._try_pdr, self._try_induction))
 
     def _first_result(self, attempts: Attempts) -> SymbolicResult:
         """Return the first result. If an invariant is wanted, accept a proof without one only after more attempts."""
@@ -90,8 +89,7 @@ class Portfolio:
         search = BoundedSearch(self._goal, self._rounds(self._limits), self._limits, self._effort)
         yield search.search(ANY_DEPTH).with_method("bounded model checking")
 
-    def _alternate(self, *provers: Callable[[int], SymbolicResult | None]) -> Attempts:
-        first, second = provers
+    def _alternate(self, first: Method, second: Method) -> Attempts:
         yield first(1)
         if not self._effort.is_quick:
             yield self._try_enumeration(FIRST_STATES, FIRST_LEVELS)
@@ -124,8 +122,7 @@ class Portfolio:
         return StateEnumerator(self._goal, self._limits, MAX_INVARIANT_STATES) if can_enumerate(self._goal) else None
 
     def _try_enumeration(self, states: int, depth: int) -> SymbolicResult | None:
-        enumerator = self._enumerator
-        if enumerator is None:
+        if (enumerator := self._enumerator) is None:
             return None
         try:
             return prove_by_enumeration(self._goal, self._limits, enumerator, states, depth)

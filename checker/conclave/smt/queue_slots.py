@@ -21,10 +21,6 @@ class SlotQueue:
         return len(self.used)
 
 
-def empty(bits: int, capacity: int) -> SlotQueue:
-    return literal(bits, capacity, ())
-
-
 def literal(bits: int, capacity: int, elements: Sequence[int]) -> SlotQueue:
     """Return the constant queue with these packed elements, head first."""
     used = tuple(z3.BoolVal(k < len(elements)) for k in range(capacity))
@@ -36,14 +32,9 @@ def push(queue: SlotQueue, element: Number) -> SlotQueue:
     """Append an element. A full queue is unchanged."""
     if not queue.used:
         return queue
-    used = [z3.BoolVal(True), *queue.used[:-1]]
-    items = []
-    if queue.bits:
-        new = rebase(element, 0, queue.bits)
-        for k, item in enumerate(queue.items):
-            otherwise = z3.If(queue.used[k - 1], new, item) if k else new
-            items.append(z3.If(queue.used[k], item, otherwise))
-    return SlotQueue(queue.bits, tuple(used), tuple(items))
+    used, new = queue.used, rebase(element, 0, queue.bits) if queue.bits else None
+    items = (z3.If(used[k], item, z3.If(used[k - 1], new, item) if k else new) for k, item in enumerate(queue.items))
+    return SlotQueue(queue.bits, (z3.BoolVal(True), *used[:-1]), tuple(items))
 
 
 def prepend(queue: SlotQueue, element: Number) -> SlotQueue:

@@ -19,6 +19,7 @@ Disjoint read and write sets suffice. For other pairs, such as a send and a rece
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from typing import Any
 
 import z3
 
@@ -91,9 +92,9 @@ class RoundUnrolling:
         """Assumptions that the last round takes a step, which excludes runs with fewer rounds."""
         return [self._rounds[-1].any_taken] if self._rounds else []
 
-    def taken_in(self, number: int) -> Sequence[Literal]:
-        """Return, for each step, the literal for taking it in round ``number``."""
-        return self._rounds[number].taken
+    def taken_since(self, first: int) -> list[Literal]:
+        """Return the literals for taking each step, in each round from number ``first`` on."""
+        return [taken for round_ in self._rounds[first:] for taken in round_.taken]
 
     @cached_property
     def _dependent(self) -> list[list[int]]:
@@ -112,15 +113,12 @@ class RoundUnrolling:
         for j, step in enumerate(steps):
             check_deadlines()
             is_enabled, *after = self.system.at(step.cone, state, circuit)
-            fires = is_enabled
-            if fires != FALSE:
-                fires = circuit.and_(is_enabled, circuit.input())
+            fires = FALSE if is_enabled == FALSE else circuit.and_(is_enabled, circuit.input())
             if previous is not None and fires != FALSE and previous.enabled[j] != FALSE:
                 since = [(previous.taken if k >= j else taken)[k] for k in self._dependent[j]]
                 is_late = circuit.and_(previous.enabled[j], circuit.any_of(since) ^ 1)
                 fires = circuit.and_(fires, is_late ^ 1)
-            enabled[j] = is_enabled
-            taken[j] = fires
+            enabled[j], taken[j] = is_enabled, fires
             if fires != FALSE:
                 for bit, value in zip(step.writes, after, strict=True):
                     state[bit] = circuit.ite(fires, value, state[bit])
@@ -180,8 +178,11 @@ def dependent_steps(system: SystemCircuit) -> list[list[int]]:
     """Return, for each step, the indices of the steps that depend on it, including itself."""
     pairs = list(_conflicting_pairs(system.steps))
     if len(pairs) <= MAX_QUERIES:
-        prover = _CommutationProver(system.encoding)
-        pairs = [(j, k) for j, k in pairs if not prover.commute(system.steps[j], system.steps[k])]
+        encoding, solver = system.encoding, z3.SolverFor("QF_BV")
+        solver.set(random_seed=SEED, rlimit=MAX_RLIMIT)
+        solver.add(encoding.well_typed)
+        instances = [encoding.instances[step.instance] for step in system.steps]
+        pairs = [(j, k) for j, k in pairs if not _commute(solver, encoding, instances[j], instances[k])]
     dependent = [[k] for k in range(len(system.steps))]
     for j, k in pairs:
         dependent[j].append(k)
@@ -198,29 +199,15 @@ def _conflicting_pairs(steps: Sequence[CircuitStep]) -> Iterator[tuple[int, int]
                 yield j, k
 
 
-class _CommutationProver:
-    def __init__(self, encoding: Encoding) -> None:
-        self._encoding = encoding
-        self._solver = z3.SolverFor("QF_BV")
-        self._solver.set("random_seed", SEED)
-        self._solver.set("rlimit", MAX_RLIMIT)
-        self._solver.add(encoding.well_typed)
-
-    def commute(self, first: CircuitStep, second: CircuitStep) -> bool:
-        """Return whether, in all well-typed states that enable both steps, both orders exist and end in one state."""
-        a, b = (self._encoding.instances[step.instance] for step in (first, second))
-        self._solver.push()
-        self._solver.add(a.enabled, b.enabled, z3.Not(self._diamond(a, b)))
-        result = check(self._solver)
-        self._solver.pop()
-        return bool(result == z3.unsat)
-
-    def _diamond(self, a: EncodedInstance, b: EncodedInstance) -> z3.BoolRef:
-        encoding = self._encoding
-        now = encoding.now.terms
-        conditions = [encoding.after(b.enabled, a), encoding.after(a.enabled, b)]
-        for index in a.updates.keys() | b.updates.keys():
-            a_then_b = encoding.after(b.updates.get(index, now[index]), a)
-            b_then_a = encoding.after(a.updates.get(index, now[index]), b)
-            conditions.append(a_then_b == b_then_a)
-        return z3.And(conditions)
+def _commute(solver: Any, encoding: Encoding, a: EncodedInstance, b: EncodedInstance) -> bool:
+    """Return whether, in all well-typed states that enable both steps, both orders exist and end in one state."""
+    now, diamond = encoding.now.terms, [encoding.after(b.enabled, a), encoding.after(a.enabled, b)]
+    for index in a.updates.keys() | b.updates.keys():
+        a_then_b = encoding.after(b.updates.get(index, now[index]), a)
+        b_then_a = encoding.after(a.updates.get(index, now[index]), b)
+        diamond.append(a_then_b == b_then_a)
+    solver.push()
+    solver.add(a.enabled, b.enabled, z3.Not(z3.And(diamond)))
+    result = check(solver)
+    solver.pop()
+    return bool(result == z3.unsat)

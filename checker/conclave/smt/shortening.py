@@ -10,7 +10,7 @@ from conclave.base.deadline import GaveUp, Interrupted, check_deadlines
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.system import CellState
 from conclave.language.properties import Scope
-from conclave.smt.circuit import FALSE, TRUE, Literal
+from conclave.smt.circuit import FALSE, TRUE
 from conclave.smt.goal import FAILURE_KINDS, FailingRun, SafetyGoal
 from conclave.smt.rounds import RoundUnrolling
 
@@ -18,21 +18,19 @@ DELETION_SIZES = (8, 4, 2, 1)
 """Numbers of consecutive steps to try deleting."""
 
 
-def shrink_run(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> FailingRun | None:
-    """Delete steps from ``run`` while it fails in the same way. Return None if its last state does not fail."""
+def shrink_run(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> FailingRun:
+    """Delete steps from ``run`` while it fails in the same way. Its last state must fail."""
     best, states = _replay(goal, start, run)
-    kind = _failure_kind(goal, states[-1])
-    if kind is None:
-        return None
-    is_shorter = True
-    while is_shorter:
-        is_shorter = False
+    kind = next((kind for kind in FAILURE_KINDS if _fails_as(goal, states[-1], kind)), None)
+    assert kind is not None, "nothing is wrong at the end of a run that was to show it"
+    length = None
+    while length != (length := len(best)):
         for size in DELETION_SIZES:
             k = 0
             while k + size <= len(best):
                 rest, rest_states = _replay(goal, states[k], best[k + size :])
                 if _fails_as(goal, rest_states[-1], kind):
-                    best, states, is_shorter = best[:k] + rest, states[:k] + rest_states, True
+                    best, states = best[:k] + rest, states[:k] + rest_states
                 else:
                     k += 1
     if kind == "fault":
@@ -55,11 +53,6 @@ def _replay(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> tuple[lis
             states.append(tuple(after))
             taken.append(index)
     return taken, states
-
-
-def _failure_kind(goal: SafetyGoal, cells: CellState) -> str | None:
-    """Return the first key of ``FAILURE_KINDS`` that applies to a state, or None."""
-    return next((kind for kind in FAILURE_KINDS if _fails_as(goal, cells, kind)), None)
 
 
 def _fails_as(goal: SafetyGoal, cells: CellState, kind: str) -> bool:
@@ -91,7 +84,7 @@ def minimize_run(
 
     ``safe_depth`` is the depth known to be free of failures. May raise ``Interrupted``.
     """
-    counter = _StepCounter(rounds, len(best.cells) - 1)
+    at_least, counted = [FALSE] * (len(best.cells) - 1), 0  # a unary counter of the steps in the counted rounds
     saved_limit, rounds.clauses.solver.max_conflicts = rounds.clauses.solver.max_conflicts, MAX_CONFLICTS
     try:
         while len(best.cells) - 1 > safe_depth + 1:
@@ -99,10 +92,12 @@ def minimize_run(
             if len(rounds) and rounds.size * steps > MAX_GATES * len(rounds):
                 return best, False
             failures = rounds.at_end(rounds.system.cone(goal.violated, goal.undefined, goal.error))
-            if rounds.clauses.is_sat(failures[list(FAILURE_KINDS).index(best.kind)], counter.is_less_than(steps)):
-                shorter = shrink_run(goal, *rounds.decode_run())
-                assert shorter is not None
-                best = shorter
+            for taken in rounds.taken_since(counted):
+                pairs = zip(at_least, [TRUE, *at_least], strict=False)
+                at_least = [rounds.circuit.or_(reached, rounds.circuit.and_(taken, less)) for reached, less in pairs]
+            counted = len(rounds)
+            if rounds.clauses.is_sat(failures[list(FAILURE_KINDS).index(best.kind)], at_least[steps - 1] ^ 1):
+                best = shrink_run(goal, *rounds.decode_run())
             elif len(rounds) >= steps - 1 or not rounds.extend():
                 return best, True
     except Interrupted:
@@ -112,23 +107,3 @@ def minimize_run(
     finally:
         rounds.clauses.solver.max_conflicts = saved_limit
     return best, True
-
-
-class _StepCounter:
-    """A unary (sequential) counter of the steps taken in the unrolling, up to ``max_steps``."""
-
-    def __init__(self, rounds: RoundUnrolling, max_steps: int) -> None:
-        self._rounds = rounds
-        self._counted = 0
-        self._at_least: Sequence[Literal] = [FALSE] * max_steps
-
-    def is_less_than(self, count: int) -> Literal:
-        """Return the literal for taking fewer than ``count`` steps."""
-        circuit = self._rounds.circuit
-        for number in range(self._counted, len(self._rounds)):
-            for taken in self._rounds.taken_in(number):
-                one_less = [TRUE, *self._at_least[:-1]]
-                pairs = zip(self._at_least, one_less, strict=True)
-                self._at_least = [circuit.or_(reached, circuit.and_(taken, less)) for reached, less in pairs]
-        self._counted = len(self._rounds)
-        return self._at_least[count - 1] ^ 1

@@ -12,10 +12,10 @@ import z3
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import plural
 from conclave.runs.verdict import Outcome
-from conclave.smt.certificate import first_unmet, full_invariant, obligations
+from conclave.smt.certificate import first_unmet, full_invariant
 from conclave.smt.goal import SafetyGoal, SymbolicResult
 from conclave.smt.limits import NO_LIMIT, Limits
-from conclave.smt.numbers import Term, simplified
+from conclave.smt.numbers import Term
 from conclave.smt.solvers import new_context, stoppable
 
 _DISABLED_TRANSFORMS = ("xform.slice", "xform.inline_linear", "xform.inline_eager")
@@ -52,9 +52,9 @@ class Spacer:
             return None
         goal, encoding = self._goal, self._goal.encoding
         cover = engine.get_cover_delta(-1, reachable).translate(z3.main_ctx())
-        invariant = _to_standard_ops(simplified(z3.substitute_vars(cover, *encoding.now.terms)), {})
+        invariant = _to_standard_ops(z3.simplify(z3.substitute_vars(cover, *encoding.now.terms)), {})
         parts = [] if z3.is_true(invariant) else invariant.children() if z3.is_and(invariant) else [invariant]
-        if first_unmet(obligations(goal, full_invariant(goal, parts), encoding.vector("'")), self._limits) is not None:
+        if first_unmet(goal, full_invariant(goal, parts), self._limits) is not None:
             return None
         learned = f" and {plural(len(parts), 'learned clause')}" if parts else ""
         reason = f"every step preserves the property{learned}"

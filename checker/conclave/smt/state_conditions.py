@@ -19,7 +19,7 @@ from conclave.language.data_types import UnionType
 from conclave.language.model import InitialKind, InitialValues
 from conclave.language.types import Type
 from conclave.smt import numbers, queue_slots
-from conclave.smt.numbers import Number, Term, simplified
+from conclave.smt.numbers import Number, Term
 from conclave.smt.queue_slots import SlotQueue
 from conclave.smt.translate import Translated
 from conclave.smt.variables import StateVector
@@ -29,7 +29,7 @@ def well_typed(state: StateVector) -> list[Term]:
     """Return the conjuncts of the type invariant."""
     cells, variables = state.all_values, state.system.places.values()
     parts = [part for type_, indices in variables for part in type_constraints(type_, [cells[n] for n in indices])]
-    return [term for term in map(simplified, parts) if not z3.is_true(term)]
+    return [term for term in map(z3.simplify, parts) if not z3.is_true(term)]
 
 
 def type_constraints(type_: Type, leaves: Sequence[Translated]) -> list[Term]:
@@ -74,20 +74,16 @@ def _typed_union(value_type: UnionType, fields: Sequence[Sequence[Translated]]) 
     return parts
 
 
-def _typed_bag(value_type: types.BagType, slots: Sequence[Translated]) -> list[Term]:
+def _typed_bag(value_type: types.BagType, slots: Sequence[Number]) -> list[Term]:
     parts: list[Term] = []
     for k, slot in enumerate(slots):
-        assert isinstance(slot, Number)
         if k:
-            previous = slots[k - 1]
-            assert isinstance(previous, Number)
-            parts.append(numbers.at_most(slot, previous))
+            parts.append(numbers.at_most(slot, slots[k - 1]))
         if slot.term is not None:
             parts.append(z3.ULE(slot.term, slot.high - slot.low))
         element = numbers.rebound(slot, 1, slot.high) if slot.high > 1 else numbers.constant(1)
         packed = numbers.add(element, numbers.constant(-1), 0, max(slot.high, 1) - 1)
-        conditions = _typed_element(value_type.element_type, packed)
-        if conditions:
+        if conditions := _typed_element(value_type.element_type, packed):
             parts.append(z3.Or(numbers.equal(slot, numbers.constant(0)), z3.And(conditions)))
     return parts
 
@@ -100,8 +96,7 @@ def _typed_queue(value_type: types.FifoType, queue: SlotQueue) -> list[Term]:
         if queue.bits:
             packed = Number(queue.items[k], 0, (1 << queue.bits) - 1)
             parts.append(z3.Or(used, queue.items[k] == 0))
-            conditions = _typed_element(value_type.element_type, packed)
-            if conditions:
+            if conditions := _typed_element(value_type.element_type, packed):
                 parts.append(z3.Implies(used, z3.And(conditions)))
     return parts
 
@@ -143,11 +138,9 @@ def initial_conditions(state: StateVector) -> list[Term]:
     cells = state.all_values
     parts = well_typed(state)
     for name, (_, indices) in system.places.items():
-        if all(n in system.constants for n in indices):
-            continue
-        values = system.model.initial_values[name]
-        parts.append(_initial(values, [cells[n] for n in indices]))
-    return [part for part in map(simplified, parts) if not z3.is_true(part)]
+        if not all(n in system.constants for n in indices):
+            parts.append(_initial(system.model.initial_values[name], [cells[n] for n in indices]))
+    return [part for part in map(z3.simplify, parts) if not z3.is_true(part)]
 
 
 def _initial(values: InitialValues, leaves: Sequence[Translated]) -> Term:

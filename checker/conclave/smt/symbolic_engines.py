@@ -20,7 +20,7 @@ from conclave.runs.verdict import Outcome
 from conclave.smt import sat
 from conclave.smt.bit_blasting import SystemCircuit
 from conclave.smt.bmc import BoundedSearch
-from conclave.smt.effort import BOUNDED, INDUCTION, METHODS, Effort
+from conclave.smt.effort import BOUNDED, METHODS, Effort
 from conclave.smt.encoding import Encoding
 from conclave.smt.goal import SafetyGoal, SymbolicResult
 from conclave.smt.lasso_search import LassoSearch, StepMatcher
@@ -105,8 +105,7 @@ class SymbolicEngines:
             goal = self.goal(predicate, scope)
             if engine == BOUNDED:
                 return BoundedSearch(goal, self.rounds(limits), limits, effort).search(effort.depth)
-            portfolio = Portfolio(goal, effort, limits, self.rounds, lambda: self.lemmas(predicate.name))
-            return portfolio.by_induction() if engine == INDUCTION else portfolio.by_pdr()
+            return Portfolio(goal, effort, limits, self.rounds, lambda: self.lemmas(predicate.name)).decide(engine)
 
         return _run_limited(effort, decide)
 

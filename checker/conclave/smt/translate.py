@@ -1,6 +1,8 @@
 """Translates the compiler's expressions to Z3 terms."""
 
+import operator
 from collections.abc import Callable, Iterable, Mapping
+from functools import partial
 from typing import Any
 
 import z3
@@ -9,23 +11,34 @@ from conclave.base.deadline import check_deadlines
 from conclave.compiler.expr import Expr, Op, Sort, postorder
 from conclave.smt import numbers, queue_slots
 from conclave.smt.numbers import Number, Term
-from conclave.smt.queue_slots import SlotQueue
 
 Translated = Any
 """A Boolean term, a ``Number`` or a ``SlotQueue``."""
 
-_ARITHMETIC: dict[Op, Callable[[Number, Number, int, int], Number]] = {
+_LOGIC: dict[Op, Callable[..., Term]] = {Op.NOT: z3.Not, Op.AND: z3.And, Op.OR: z3.Or, Op.ITE: z3.If}
+_QUEUES: dict[Op, Callable[..., Translated]] = {
+    Op.PUSH: queue_slots.push,
+    Op.PREPEND: queue_slots.prepend,
+    Op.POP: queue_slots.pop,
+    Op.ITE: queue_slots.select,
+    Op.LENGTH: queue_slots.length,
+    Op.ITEM: queue_slots.item,
+}
+_ARITHMETIC: dict[Op, Callable[..., Number]] = {
     Op.ADD: numbers.add,
     Op.SUB: numbers.subtract,
     Op.MUL: numbers.multiply,
     Op.FLOORDIV: numbers.divide,
     Op.MOD: numbers.modulo,
+    Op.BITAND: partial(numbers.combine_masks, operator.and_),
+    Op.BITOR: partial(numbers.combine_masks, operator.or_),
+    Op.BITXOR: partial(numbers.combine_masks, operator.xor),
+    Op.BIT: numbers.bit_at,
+    Op.POPCOUNT: numbers.count_bits,
+    Op.NARROW: numbers.rebound,
+    Op.ITE: numbers.choose,
 }
-_BITWISE: dict[Op, Callable[[Term, Term], Term]] = {
-    Op.BITAND: lambda x, y: x & y,
-    Op.BITOR: lambda x, y: x | y,
-    Op.BITXOR: lambda x, y: x ^ y,
-}
+"""These functions take the bounds of the result after the operands."""
 _COMPARISONS: dict[Op, Callable[[Number, Number], Term]] = {
     Op.EQ: numbers.equal,
     Op.LT: numbers.less,
@@ -57,35 +70,32 @@ class Translator:
         return [self.value(expr) for expr in exprs]
 
     def _translate(self, expr: Expr, args: list[Any]) -> Translated:
-        if expr.kind is Sort.BOOL:
-            return self._truth(expr, args)
-        if expr.kind is Sort.FIFO:
-            return self._queue(expr, args)
-        return self._number(expr, args)
-
-    def _truth(self, expr: Expr, args: list[Any]) -> Term:
-        op = expr.op
-        if op is Op.CONST:
-            return z3.BoolVal(bool(expr.data))
-        if op is Op.CELL:
-            return self._cells[expr.data]
-        if op is Op.NOT:
-            return z3.Not(args[0])
-        if op is Op.AND:
-            return z3.And(args)
-        if op is Op.OR:
-            return z3.Or(args)
-        if op is Op.ITE:
-            return z3.If(args[0], args[1], args[2])
-        if op is Op.PICK:
-            index, *items = args
-            picked = items[0]
-            for k in range(1, len(items)):
-                picked = z3.If(numbers.equal(index, numbers.constant(k)), items[k], picked)
-            return picked
-        if op in _COMPARISONS:
-            return self._comparison(expr, args)
-        raise AssertionError(op)
+        is_bool, low, high = expr.kind is Sort.BOOL, expr.low, expr.high
+        match expr.op:
+            case Op.CONST:
+                return z3.BoolVal(bool(expr.data)) if is_bool else numbers.constant(expr.data)
+            case Op.CELL:
+                return self._cells[expr.data] if is_bool else numbers.rebound(self._cells[expr.data], low, high)
+            case Op.FIFO_CELL:
+                return self._cells[expr.data[0]]
+            case Op.FIFO_EMPTY:
+                return queue_slots.literal(expr.data[0], expr.data[1], ())
+            case Op.EXTRACT:
+                return numbers.extract(args[0], *expr.data)
+            case Op.CONCAT:
+                return numbers.concatenate(list(zip(args, expr.data, strict=True)))
+            case Op.PICK:
+                index, picked = args[0], args[1] if is_bool else numbers.rebound(args[1], low, high)
+                for k, item in enumerate(args[2:], start=1):
+                    if is_bool or index.low <= k <= index.high:
+                        hit = numbers.equal(index, numbers.constant(k))
+                        picked = z3.If(hit, item, picked) if is_bool else numbers.choose(hit, item, picked, low, high)
+                return picked
+            case op if op in _COMPARISONS:
+                return self._comparison(expr, args)
+            case op if expr.kind is Sort.INT and op in _ARITHMETIC:
+                return _ARITHMETIC[op](*args, low, high)
+        return (_LOGIC if is_bool else _QUEUES)[expr.op](*args)
 
     def _comparison(self, expr: Expr, args: list[Any]) -> Term:
         a, b = expr.args
@@ -102,58 +112,3 @@ class Translator:
             if expr.op is not Op.EQ:
                 return queue_slots.at_least(queue, k + 1 if expr.op is Op.LT else k)
         return _COMPARISONS[expr.op](args[0], args[1])
-
-    def _number(self, expr: Expr, args: list[Any]) -> Number:
-        op, low, high = expr.op, expr.low, expr.high
-        if op is Op.CONST:
-            return numbers.constant(expr.data)
-        if op is Op.CELL:
-            return numbers.rebound(self._cells[expr.data], low, high)
-        if op in _ARITHMETIC:
-            return _ARITHMETIC[op](args[0], args[1], low, high)
-        if op in _BITWISE:
-            return numbers.combine_masks(_BITWISE[op], args[0], args[1], low, high)
-        if op is Op.ITE:
-            return numbers.choose(args[0], args[1], args[2], low, high)
-        if op is Op.PICK:
-            return _pick(args[0], args[1:], low, high)
-        if op is Op.NARROW:
-            return numbers.rebound(args[0], low, high)
-        if op is Op.BIT:
-            return numbers.bit_at(args[0], low, high)
-        if op is Op.POPCOUNT:
-            return numbers.count_bits(args[0], low, high)
-        if op is Op.EXTRACT:
-            return numbers.extract(args[0], *expr.data)
-        if op is Op.CONCAT:
-            return numbers.concatenate(list(zip(args, expr.data, strict=True)))
-        if op is Op.LENGTH:
-            return queue_slots.length(args[0])
-        if op is Op.ITEM:
-            return queue_slots.item(args[0], args[1])
-        raise AssertionError(op)
-
-    def _queue(self, expr: Expr, args: list[Any]) -> SlotQueue:
-        op = expr.op
-        if op is Op.FIFO_EMPTY:
-            return queue_slots.empty(*expr.data)
-        if op is Op.FIFO_CELL:
-            cell: SlotQueue = self._cells[expr.data[0]]
-            return cell
-        if op is Op.PUSH:
-            return queue_slots.push(args[0], args[1])
-        if op is Op.PREPEND:
-            return queue_slots.prepend(args[0], args[1])
-        if op is Op.POP:
-            return queue_slots.pop(args[0])
-        if op is Op.ITE:
-            return queue_slots.select(args[0], args[1], args[2])
-        raise AssertionError(op)
-
-
-def _pick(index: Number, items: list[Number], low: int, high: int) -> Number:
-    picked = numbers.rebound(items[0], low, high)
-    for k in range(1, len(items)):
-        if index.low <= k <= index.high:
-            picked = numbers.choose(numbers.equal(index, numbers.constant(k)), items[k], picked, low, high)
-    return picked

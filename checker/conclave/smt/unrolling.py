@@ -12,7 +12,6 @@ from conclave.language.steps import Step
 from conclave.smt.encoding import Encoding
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Term
-from conclave.smt.variables import StateVector
 
 
 class Unrolling:
@@ -21,9 +20,8 @@ class Unrolling:
     def __init__(self, encoding: Encoding, limits: Limits) -> None:
         self.encoding = encoding
         self.solver = limits.solver()
-        self.frames: list[StateVector] = []
+        self.frames = [encoding.vector("@0")]
         self.selectors: list[list[Term]] = []
-        self._add_frame()
         self.assert_at(encoding.well_typed, 0)
 
     @property
@@ -44,16 +42,21 @@ class Unrolling:
         return flag
 
     def extend(self) -> None:
-        """Add one step."""
-        before, k = self.frames[-1], self.length
-        after = self._add_frame()
-        selectors = [z3.Bool(f"step {j}@{k}") for j in range(len(self.encoding.instances))]
-        add_step(self.solver, self.encoding, before, after, selectors, f"number@{k}")
+        """Add one step: exactly the selected instance leads to a new frame, and nothing else changes."""
+        encoding, solver, k = self.encoding, self.solver, self.length
+        before, after = self.frames[-1], encoding.vector(f"@{k + 1}")
+        self.frames.append(after)
+        selectors = [z3.Bool(f"step {j}@{k}") for j in range(len(encoding.instances))]
+        exactly_one(solver, selectors, f"number@{k}")
+        writers: dict[int, list[Term]] = {}
+        for selector, instance in zip(selectors, encoding.instances, strict=True):
+            solver.add(z3.Implies(selector, self.at(instance.enabled, k)))
+            for index, value in instance.updates.items():
+                solver.add(z3.Implies(selector, after.terms[index] == self.at(value, k)))
+                writers.setdefault(index, []).append(selector)
+        for index, (old, new) in enumerate(zip(before.terms, after.terms, strict=True)):
+            solver.add(z3.Or(new == old, *writers.get(index, [])))
         self.selectors.append(selectors)
-
-    def _add_frame(self) -> StateVector:
-        self.frames.append(self.encoding.vector(f"@{len(self.frames)}"))
-        return self.frames[-1]
 
     def instances(self, model: Any) -> tuple[CellState, list[int]]:
         """Return the first state and the instances taken in a Z3 model."""
@@ -68,27 +71,6 @@ class Unrolling:
         first, taken = self.instances(model)
         steps = (self.encoding.step(k, frame.read(model)) for k, frame in zip(taken, self.frames, strict=False))
         return self.encoding.system.decode(first), tuple(steps)
-
-
-def add_step(
-    solver: Any, encoding: Encoding, before: StateVector, after: StateVector, selectors: Sequence[Term], name: str
-) -> None:
-    """Assert that exactly the selected instance steps from ``before`` to ``after``, and that nothing else changes.
-
-    ``name`` is the prefix of the auxiliary constants of ``exactly_one``.
-    """
-    exactly_one(solver, selectors, name)
-    terms = [term for i in encoding.instances for term in (i.enabled, *i.updates.values())]
-    shifted = iter(encoding.at_all(terms, before))
-    writers: dict[int, list[Term]] = {}
-    for selector, instance in zip(selectors, encoding.instances, strict=True):
-        check_deadlines()
-        solver.add(z3.Implies(selector, next(shifted)))
-        for index in instance.updates:
-            solver.add(z3.Implies(selector, after.terms[index] == next(shifted)))
-            writers.setdefault(index, []).append(selector)
-    for index, (old, new) in enumerate(zip(before.terms, after.terms, strict=True)):
-        solver.add(z3.Or(new == old, *writers.get(index, [])))
 
 
 def exactly_one(solver: Any, selectors: Sequence[Term], name: str) -> None:

@@ -34,7 +34,7 @@ def flatten(cell: Cell, value: Translated) -> list[Term]:
     return [value]
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class StateVector:
     """A symbolic state. ``values`` maps the number of each non-constant cell to its translation."""
 
@@ -54,14 +54,13 @@ class StateVector:
     @cached_property
     def all_values(self) -> dict[int, Translated]:
         """The values of all cells, constants included."""
-        values = dict(self.values)
-        for number, value in self.system.constants.items():
-            values[number] = literal(self.system.cells[number], value)
-        return values
+        cells, constants = self.system.cells, self.system.constants
+        return {**self.values, **{number: literal(cells[number], value) for number, value in constants.items()}}
 
     def read(self, model: Any) -> CellState:
         """Return the cell values in a Z3 model, constants included. Unconstrained variables are 0."""
-        return self.cells(_read(term, model) for term in self.terms)
+        values = (model.eval(term, model_completion=True) for term in self.terms)
+        return self.cells(int(z3.is_true(value)) if z3.is_bool(value) else value.as_long() for value in values)
 
     def numbers(self, cells: Sequence[Any]) -> list[int]:
         """Convert cell values to the value of each Z3 constant, with Booleans as 0 or 1."""
@@ -93,11 +92,6 @@ class StateVector:
         return tuple(cells)
 
 
-def _read(term: Term, model: Any) -> int:
-    value = model.eval(term, model_completion=True)
-    return int(z3.is_true(value) if z3.is_bool(term) else value.as_long())
-
-
 def state_vector(system: TransitionSystem, suffix: str = "") -> StateVector:
     """Create the Z3 constants of one state, such as ``status[2]`` and ``net[0][1].used[0]``, each with ``suffix``."""
     values: dict[int, Translated] = {}
@@ -112,7 +106,7 @@ def state_vector(system: TransitionSystem, suffix: str = "") -> StateVector:
         elif cell.kind is Sort.BOOL:
             values[number] = z3.Bool(cell.name + suffix)
         else:
-            width = leaf.bits
-            term = z3.BitVec(cell.name + suffix, width) if width else None
-            values[number] = Number(term, leaf.low, leaf.high)
+            values[number] = Number(
+                z3.BitVec(cell.name + suffix, leaf.bits) if leaf.bits else None, leaf.low, leaf.high
+            )
     return StateVector(system, values)
