@@ -244,12 +244,8 @@ def _bind(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[s
 
 
 def _networks(config: ActorConfig) -> list[str]:
-    """Return the networks that are in use."""
-    return (
-        [name for name, protocol in _PROTOCOLS.items() if protocol in config.world.features]
-        if config.world
-        else ["net"]
-    )
+    features = config.world.features if config.world else {"udp"}
+    return [name for name, protocol in _PROTOCOLS.items() if protocol in features]
 
 
 def _initial_capacity(numbering: Numbering, values: Mapping[str, Any]) -> int:
@@ -261,28 +257,28 @@ def _initial_capacity(numbering: Numbering, values: Mapping[str, Any]) -> int:
 
 def _types(tables: Tables) -> dict[str, NumberedType]:
     numbering, shape, behavior = tables.numbering, tables.shape, tables.behavior
-    config = behavior.config
+    config, states = behavior.config, numbering.states
 
     def parts(number: int) -> dict[str, str]:
-        return behavior.parts(numbering.states[number])
+        return behavior.parts(states[number])
 
     def defaults(number: int) -> dict[str, str]:
         """Return the initial attributes of an actor that has many; only deviations from them are shown."""
-        me = numbering.states[number].me
-        first = next((local for local in numbering.states if local.me == me and local.is_running), None)
+        me = states[number].me
+        first = next((local for local in states if local.me == me and local.is_running), None)
         return {} if first is None or len(behavior.parts(first)) <= _MAX_SHOWN_ATTRIBUTES else behavior.parts(first)
 
     def state(number: int) -> str:
-        if number >= len(numbering.states):
+        if number >= len(states):
             return "?"
         shown = [f"{name}={value}" for name, value in parts(number).items() if defaults(number).get(name) != value]
-        if not numbering.states[number].is_running:
+        if not states[number].is_running:
             return f"<{' '.join(['not running', *shown])}>"
         return f"<{' '.join([*shown, '...'] if defaults(number) else shown)}>"
 
     def changes(old: int, new: int) -> list[tuple[str, str, str]]:
         before, after = parts(old), parts(new)
-        omitted = defaults(old) if numbering.states[old].is_running != numbering.states[new].is_running else {}
+        omitted = defaults(old) if states[old].is_running != states[new].is_running else {}
         triples = [(name, before.get(name, _UNSET), after.get(name, _UNSET)) for name in before | after]
         return [(name, x, y) for name, x, y in triples if x != y and {x, y} != {_UNSET, omitted.get(name)}]
 
@@ -299,9 +295,7 @@ def _types(tables: Tables) -> dict[str, NumberedType]:
         **{kind.name: hidden(shape.max_outcomes[kind]) for kind in LookupKind},
         **{f"{kind.name} draws": hidden(shape.draws[kind]) for kind in LookupKind},
         "members": NumberedType(0, config.size - 1, lambda i: str(i) if i < config.n else config.names[i]),
-        "states": NumberedType(
-            0, shape.states - 1, state, changes, lambda k: (parts(k), numbering.states[k].is_running)
-        ),
+        "states": NumberedType(0, shape.states - 1, state, changes, lambda k: (parts(k), states[k].is_running)),
         "messages": NumberedType(0, shape.messages - 1, message),
         "timers": NumberedType(0, shape.timers - 1, timer),
     }

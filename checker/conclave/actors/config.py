@@ -38,6 +38,9 @@ class ActorConfig:
         """The argument for a declaration's ``lambda m: ...``."""
         return SimpleNamespace(parameters=self.values, **self.values)
 
+    def has_absolute_time(self, me: int) -> bool:
+        return bool(self.world and self.world.is_absolute) and is_program(self.classes[me])
+
     def member(self, number: Any) -> int:
         """Return ``number`` if it denotes a node or a party; otherwise raise ``ValueError``."""
         if not isinstance(number, int) or not 0 <= number < len(self.classes):

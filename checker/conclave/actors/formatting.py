@@ -160,9 +160,8 @@ def _suspended_frames(runtime: Runtime) -> Iterator[tuple[str, str]]:
     while getattr(task, "cr_frame", None) is not None and not is_checker_file(task.cr_code.co_filename):
         name = task.cr_code.co_name
         yield name, f"line {task.cr_frame.f_lineno}"
-        yield from _flatten(
-            f"{name}.", {k: v for k, v in task.cr_frame.f_locals.items() if k.isidentifier()}, 1, {id(runtime.actor)}
-        )
+        variables = {key: value for key, value in task.cr_frame.f_locals.items() if key.isidentifier()}
+        yield from _flatten(f"{name}.", variables, 1, {id(runtime.actor)})
         task = task.cr_await
     if runtime.mailbox:
         yield "mailbox", format_value(runtime.mailbox)

@@ -1,4 +1,4 @@
-"""Captures the state of suspended code: its instruction, its local variables, and its value stack."""
+"""Captures the state of suspended code: its instruction, the variables that can still matter, and its value stack."""
 
 from __future__ import annotations
 
@@ -9,15 +9,18 @@ import inspect
 import linecache
 import sys
 from collections.abc import Iterable
-from functools import cache
+from functools import cache, lru_cache
+from itertools import pairwise
 from types import CodeType, FrameType, FunctionType
 from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
-from conclave.actors.stacks import ENDS, JUMPS, place_of
 from conclave.base.errors import Position
 from conclave.language.source_positions import is_checker_file
 
+_ENDS = ("RETURN_VALUE", "RETURN_CONST", "RAISE_VARARGS", "RERAISE")
+_JUMPS = ("JUMP_FORWARD", "JUMP_BACKWARD", "JUMP_BACKWARD_NO_INTERRUPT")
+_REFLECTION = {"locals", "vars", "eval", "exec", "f_locals"}
 _rewritten: dict[int, CodeType] = {}
 """By ``id``, the code that keeps its pending values in variables."""
 
@@ -74,17 +77,16 @@ def suspended_frame(coroutine: Any, frame: FrameType | None) -> tuple[Any, ...]:
     if frame is None:
         return ()
     code, variables = frame.f_code, frame.f_locals
-    if not _gc_reveals_stacks() and id(code) not in _rewritten and frame.f_lasti in _offsets_in_loops(code):
+    if not _gc_reveals_stacks() and id(code) not in _rewritten and frame.f_lasti >= _first_loop(code):
         raise UnreadableState("a for loop of another module", Position(code.co_filename, frame.f_lineno, 1))
     held = [referent for referent in gc.get_referents(coroutine) if referent is not frame and referent is not variables]
     return code, frame.f_lasti, tuple(sorted(variables)), tuple(held)
 
 
 @cache
-def _offsets_in_loops(code: CodeType) -> set[int]:
-    """Return the offsets from the first ``for`` on: the handlers of a loop stand at the end of the code."""
-    loops = [op.offset for op in dis.get_instructions(code) if op.opname == "FOR_ITER"]
-    return set(range(loops[0], len(code.co_code))) if loops else set()
+def _first_loop(code: CodeType) -> int:
+    """Return the offset of the first ``for``. All that follows counts: the handlers of a loop stand at the end."""
+    return next((op.offset for op in dis.get_instructions(code) if op.opname == "FOR_ITER"), len(code.co_code))
 
 
 @cache
@@ -129,6 +131,56 @@ def _stack_heights(code: CodeType) -> dict[int, int]:
         heights[op.offset] = before + dis.stack_effect(op.opcode, op.arg, jump=False)
         if op.opcode in dis.hasjrel:
             worklist.append((indexes[op.argval], before + dis.stack_effect(op.opcode, op.arg, jump=True)))
-        if op.opname not in (*ENDS, *JUMPS):
+        if op.opname not in (*_ENDS, *_JUMPS):
             worklist.append((k + 1, heights[op.offset]))
     return heights
+
+
+def variables_of(frame: FrameType) -> dict[str, Any]:
+    """Return the variables of a frame. Up to Python 3.12, it would keep the copy, and so close a socket too late."""
+    live = frame.f_locals
+    variables = dict(live) if live is not frame.f_globals else {}
+    if type(live) is dict and frame.f_code.co_flags & inspect.CO_OPTIMIZED:
+        live.clear()
+    return variables
+
+
+def place_of(frame: FrameType) -> tuple[int, frozenset[str]]:
+    """Return the instruction at which a frame waits, and the variables that are written before they are read again."""
+    return _places(frame.f_code)[max(frame.f_lasti, 0)]
+
+
+@lru_cache(maxsize=2048)
+def _places(code: CodeType) -> dict[int, tuple[int, frozenset[str]]]:
+    """Map each offset to its instruction, which is the same however the interpreter has specialized a call."""
+    bytecode: Any = dis.Bytecode(code)
+    instructions = list(bytecode)
+    live = _live_variables(instructions, bytecode.exception_entries)
+    is_reflective = not _REFLECTION.isdisjoint(code.co_names)
+    named = filter(str.isidentifier, () if is_reflective else code.co_varnames)  # the others mirror the value stack
+    plain = frozenset(named).difference(code.co_cellvars)
+    places, place = {}, (0, frozenset[str]())
+    starts = {op.offset: op.offset for op in instructions}
+    starts |= {op.offset: call.offset for op, call in pairwise(instructions) if op.opname == "PRECALL"}
+    for offset in range(0, len(code.co_code), 2):
+        place = places[offset] = (starts[offset], plain - live[offset]) if offset in starts else place
+    return places
+
+
+def _live_variables(instructions: list[Any], handlers: list[Any]) -> dict[int, set[str]]:
+    """Return for each offset the variables that some path from there reads before it writes them."""
+    live: dict[int, set[str]] = {op.offset: set() for op in instructions}
+    steps = []
+    for op, following in zip(instructions, [*instructions[1:], None], strict=True):
+        names = list(op.argval if type(op.argval) is tuple else [op.argval]) if "FAST" in op.opname else []
+        written = names[: op.opname.count("STORE")]
+        onward = [following.offset] if following and op.opname not in (*_ENDS, *_JUMPS) else []
+        onward += [op.argval] if op.opcode in dis.hasjrel else []
+        raising = [entry.target for entry in handlers if entry.start <= op.offset < entry.end]
+        steps.append((op.offset, written, names[len(written) :], onward, raising))
+    size = -1
+    while size != (size := sum(map(len, live.values()))):
+        for offset, written, read, onward, raising in reversed(steps):
+            later = set[str]().union(*(live[k] for k in onward)).difference(written)
+            live[offset].update(later, read, *(live[k] for k in raising))
+    return live

@@ -25,46 +25,44 @@ _LOOP_ITERATIONS = 3
 """Number of times that the loop of a lasso is replayed."""
 
 
-def _moves(trace: Trace) -> list[tuple[TraceStep, LocalState, MoveOutcome]]:
-    model = trace.model
+def _system(model: Model) -> ActorSystem:
     if not isinstance(model, ActorSystem):
         raise UsageError(f"{type(model).__name__} is a model: only runs of an Actor are replayed on live objects")
-    results = ((step, outcome_of(model, step.rule, step.step, step.before)) for step in trace)
+    return model
+
+
+def _moves(trace: Trace) -> list[tuple[TraceStep, LocalState, MoveOutcome]]:
+    results = ((step, outcome_of(_system(trace.model), step.rule, step.step, step.before)) for step in trace)
     return [(step, *pair) for step, pair in results if pair is not None]
 
 
 def confirm(trace: Trace) -> None:
     """Raise ``ModelMistake`` unless live actors agree with the tables in every step of a run."""
-    assert isinstance(trace.model, ActorSystem)
     moves = _moves(trace)
     loop = [] if trace.loop_start is None else [move for move in moves if move[0].number > trace.loop_start]
     moves += loop * (_LOOP_ITERATIONS - 1)
-    HiddenStateAudit(trace.model._tables).follow([(local, outcome) for _, local, outcome in moves])
+    HiddenStateAudit(_system(trace.model)._tables).follow([(local, outcome) for _, local, outcome in moves])
 
 
 def classes_of(model: Model) -> list[type[Actor]]:
-    assert isinstance(model, ActorSystem)
-    return list(dict.fromkeys(model._tables.behavior.config.classes))
+    return list(dict.fromkeys(_system(model)._tables.behavior.config.classes))
 
 
 @contextmanager
 def prepared_step(model: Model, step: TraceStep) -> Iterator[Callable[[], object]]:
     """Yield a function that silently executes one step of a run on a live actor."""
-    assert isinstance(model, ActorSystem)
-    result = outcome_of(model, step.rule, step.step, step.before)
+    result = outcome_of(_system(model), step.rule, step.step, step.before)
     if result is None or result[1].move is None:
         yield lambda: None
         return
-    behavior = model._tables.behavior
+    behavior = _system(model)._tables.behavior
     with ROW_LOCK, capture_output(), closing(behavior.replay(result[0])) as process, suppress(Exception, SystemExit):
         yield partial(process.take, result[1].move)
 
 
 def replay(trace: Trace, before_step: Callable[[TraceStep], None] | None = None) -> Actors:
     """Replay a run in this thread and return the live actors. Output, exceptions and breakpoints are not caught."""
-    moves = _moves(trace)
-    assert isinstance(trace.model, ActorSystem)
-    numbering = trace.model._tables.numbering
+    moves, numbering = _moves(trace), _system(trace.model)._tables.numbering
     live = [numbering.behavior.new_process(local.me) for local in numbering.initial]
     for process, local in zip(live, numbering.initial, strict=True):
         for move in local.history():

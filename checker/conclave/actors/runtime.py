@@ -154,7 +154,6 @@ class Runtime(ABC):
     # Called by the methods of the same names in ``Actor``
 
     def set_timer(self, name: Hashable, ticks: int | None) -> None:
-        """Start a timer. Raise ``ValueError`` for invalid ``ticks``."""
         if ticks is not None and not (isinstance(ticks, int) and 0 <= ticks < 1 << 30):
             raise ValueError(f"a timer takes a whole number of ticks, at least 0, not {ticks!r}")
         self.start_timer(name, ticks)

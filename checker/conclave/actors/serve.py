@@ -17,13 +17,6 @@ from conclave.language.params import Param, Parameter
 LOOPBACK, FIRST_PORT, TICK, PATIENCE = "127.0.0.1", 7400, 0.1, 10.0
 
 
-def parameters_of(cls: type[Actor]) -> dict[str, Parameter]:
-    """Return the parameters that matter outside of the checker: ``n`` and those of the class."""
-    nodes: Any = Param(3, "nodes", least=1)
-    nodes.name = "n"
-    return {"n": nodes} | {name: item for name, item in declarations(cls).items() if isinstance(item, Parameter)}
-
-
 async def serve(
     kind: type[Actor],
     me: int | str,
@@ -43,7 +36,9 @@ async def serve(
     patience: the seconds that a first start waits for the other actors.
     parameters: the parameters of the class.
     """
-    known = parameters_of(kind)
+    nodes: Any = Param(3, "nodes", least=1)
+    nodes.name = "n"  # the other parameters of elections matter only to the checker
+    known = {"n": nodes} | {name: item for name, item in declarations(kind).items() if isinstance(item, Parameter)}
     for name in parameters.keys() - known.keys():
         hint = f"{did_you_mean(name, known)} (it has {', '.join(known)})"
         raise UsageError(f"{kind.__name__} has no parameter {name}{hint}")

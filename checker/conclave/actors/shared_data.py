@@ -143,7 +143,6 @@ class SharedData:
         return ModelMistake(f"{subject} changes, and all actors would share it", remedy, position)
 
     def _add_names(self, namespace: dict[str, Any], names: Iterable[str]) -> None:
-        """Snapshot some globals of a module."""
         for name in sorted(names) if not is_stdlib(namespace.get("__name__")) else ():
             if not name.startswith("__"):
                 self._add(_Root(namespace, name))

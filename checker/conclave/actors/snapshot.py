@@ -29,10 +29,10 @@ _PLAIN = {int, str, bytes, type(None)}
 _BY_IDENTITY = (Enum, type, types.ModuleType, types.CodeType, logging.Logger, logging.Handler)
 _NAMESPACES = (type, types.ModuleType)
 _IN_C = (types.MethodDescriptorType, types.WrapperDescriptorType)
-_BY_IDENTITY_IN_C = (*_IN_C, types.GetSetDescriptorType, types.MemberDescriptorType, types.ClassMethodDescriptorType)
+DESCRIPTORS = (*_IN_C, types.GetSetDescriptorType, types.MemberDescriptorType, types.ClassMethodDescriptorType)
 _VALUES = (tuple, frozenset, int, float, complex, str, bytes, range, slice, re.Pattern, weakref.ref)
 _METHODS = (types.MethodType, types.BuiltinFunctionType, types.MethodWrapperType, types.FunctionType)
-_HEAP_TYPE = 1 << 9
+HEAP_TYPE = 1 << 9
 CACHE: Any = type(cache(int))
 LOCK: Any = type(threading.Lock())
 
@@ -113,7 +113,7 @@ class Snapshot:
             return cls, repr(value)
         if id(value) in self.seen:
             return "again", self.seen[id(value)][0]
-        if issubclass(cls, _BY_IDENTITY) or cls in _BY_IDENTITY_IN_C:
+        if issubclass(cls, _BY_IDENTITY) or cls in DESCRIPTORS:
             if issubclass(cls, _NAMESPACES):
                 self.namespaces.append(value)
             return cls, value
@@ -143,14 +143,7 @@ class Snapshot:
             return self.freeze(tuple(gc.get_referents(value)))
         if base.__module__.partition(".")[0] == "greenlet":
             return self.freeze(blocked_frames(value))
-        try:
-            reduced: Any = base.__reduce_ex__(value, 4)
-        except Exception:
-            raise UnreadableState(f"a {type(value).__name__}, whose state cannot be read") from None
-        if isinstance(reduced, str):
-            return reduced
-        _, arguments, state, items, pairs = (*reduced, None, None, None)[:5]
-        return self.freeze((arguments, state, tuple(items or ()), tuple(pairs or ())))
+        return self.freeze(pickled_state(base, value))
 
     def _elements(self, elements: list[Any]) -> Hashable:
         if self._is_ordered:
@@ -167,10 +160,22 @@ class Snapshot:
         return repr(scratch.freeze(element))
 
 
+def pickled_state(base: Any, value: Any) -> tuple[Any, ...]:
+    """Return the state that an object's base class in C gives to ``pickle``."""
+    try:
+        reduced = base.__reduce_ex__(value, 4)
+    except Exception:
+        raise UnreadableState(f"a {type(value).__name__}, whose state cannot be read") from None
+    if isinstance(reduced, str):
+        return (reduced,)
+    _, arguments, state, items, pairs = (*reduced, None, None, None)[:5]
+    return arguments, state, tuple(items or ()), tuple(pairs or ())
+
+
 @cache
 def layout(cls: type) -> tuple[type, bool, tuple[Any, ...]]:
     """Return a class's C base class, whether its instances are immutable, and its slots."""
-    base = next(ancestor for ancestor in cls.__mro__ if not ancestor.__flags__ & _HEAP_TYPE or _is_in_c(ancestor))
+    base = next(ancestor for ancestor in cls.__mro__ if not ancestor.__flags__ & HEAP_TYPE or _is_in_c(ancestor))
     members = (member for owner in cls.__mro__ if "__slots__" in vars(owner) for member in vars(owner).values())
     slots = tuple(member for member in members if isinstance(member, types.MemberDescriptorType))
     options = getattr(cls, "__dataclass_params__", None)

@@ -8,7 +8,6 @@ from collections.abc import Hashable, Iterator, Sequence
 from random import Random
 
 from conclave.actors.actor import overrides
-from conclave.actors.config import is_program
 from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, Clock, EventKind, InternedMessage
 from conclave.actors.programs.packets import Alarm, Reset, Segment
@@ -25,15 +24,15 @@ class ActorWalk:
 
     def __init__(self, behavior: Behavior, initial: Sequence[LocalState], random: Random) -> None:
         self._behavior, self._random, self._states = behavior, random, list(initial)
-        self._values = values = behavior.config.values
+        self._config = config = behavior.config
+        self._values = values = config.values
         self._budgets = {name: values[name] for name in ("crashes", "restarts", "losses", "duplicates", "delays")}
-        config = behavior.config
         for fault in ("crashes", "restarts") if config.world else ():  # a store's crash brings clients into new code
             limits = (party_argument(party, fault, config.as_model) for party in config.parties.values())
             self._budgets[f"party {fault}"] = int(any(limits))
         self._links: defaultdict[tuple[int, int], list[InternedMessage]] = defaultdict(list)
         self._ticks: dict[tuple[int, Hashable], int] = {}
-        self._ticks |= {(local.me, _STOPWATCH): local.machine.span for local in initial if behavior.config.world}
+        self._ticks |= {(local.me, _STOPWATCH): local.machine.span for local in initial if config.world}
         self._down: set[int] = set()
         self._speeds = [random.choice((1, 1, 6, 40)) for _ in initial]  # messages pile up before a slow actor
         self.longest = 0
@@ -47,17 +46,17 @@ class ActorWalk:
                 continue
             me, event = scheduled
             local = self._states[me]
-            if event.kind is not EventKind.CRASH and self._behavior.config.world:
+            if event.kind is not EventKind.CRASH and self._config.world:
                 closed = (j for j, peer in enumerate(self._states) if not peer.machine.listens and j != me)
                 now = local.machine.span - self._ticks[me, _STOPWATCH]
-                if self._is_absolute(me) and now == local.machine.span:
+                if self._config.has_absolute_time(me) and now == local.machine.span:
                     return
                 event = event._replace(suspected=sum(1 << j for j in closed), now=now)
             elif event.kind is not EventKind.CRASH:
                 now = self._values["last_tick"] + 1 - self._ticks[me, Clock.clock] if Clock.clock in local.timers else 0
                 event = event._replace(suspected=sum(1 << j for j in self._down - {me}), now=now)
             step = self._behavior.step(local, event)
-            is_cut = step.cuts and me < self._behavior.config.n and self._try_fault("crashes", 0.3)
+            is_cut = step.cuts and me < self._config.n and self._try_fault("crashes", 0.3)
             outcome = self._random.choice(step.cuts if is_cut else step.outcomes)
             if outcome.move is not None:
                 yield local, outcome
@@ -71,7 +70,7 @@ class ActorWalk:
         return True
 
     def _fault(self) -> tuple[int, ActorEvent] | None:
-        n = self._behavior.config.n
+        n = self._config.n
         up = [i for i in range(n) if i not in self._down]
         if up and self._try_fault("crashes"):
             return self._random.choice(up), ActorEvent(EventKind.CRASH)
@@ -119,7 +118,7 @@ class ActorWalk:
         return None
 
     def _is_held(self, local: LocalState, timer: Hashable) -> bool:
-        behavior, cls = self._behavior, self._behavior.config.classes[local.me]
+        behavior, cls = self._behavior, self._config.classes[local.me]
         if overrides(cls, "awaits_actor") and any(behavior.awaits(local, timer, peer) for peer in self._states):
             return True
         messages = ((*ends, message) for ends, link in self._links.items() if local.me in ends for message in link)
@@ -130,7 +129,7 @@ class ActorWalk:
         me, capacity = after.me, self._values["room"]
         self._states[me] = after
         self._ticks |= {(me, timer): left for timer, left in outcome.ticks}
-        if self._behavior.config.world and not self._is_absolute(me):
+        if self._config.world and not self._config.has_absolute_time(me):
             self._ticks[me, _STOPWATCH] = after.machine.span
         for target, message in outcome.sent:
             if target not in self._down:
@@ -149,9 +148,6 @@ class ActorWalk:
                 ):
                     self._links[me, source].append(self._behavior.no_message)
         return True
-
-    def _is_absolute(self, me: int) -> bool:
-        return bool(self._behavior.config.world.is_absolute) and is_program(self._behavior.config.classes[me])
 
 
 def _is_reliable(message: InternedMessage) -> bool:

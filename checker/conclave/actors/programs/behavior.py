@@ -179,9 +179,6 @@ class ProgramBehavior(Behavior):
         process.view = process.view or _timed_view(process)
         return process.view
 
-    def is_absolute(self, me: int) -> bool:
-        return self.world.is_absolute and issubclass(self.config.classes[me], Program)
-
     def view_after(self, local: LocalState, ticks: int) -> tuple[Any, Any, bool]:
         """Return what the properties of an election read of a program some ticks after its last step."""
         process = self.live(local)
@@ -228,13 +225,11 @@ class ProgramBehavior(Behavior):
         if not isinstance(process, ProgramProcess) or not isinstance(error, UnreadableState):
             return super()._unreadable_error(process, error)
         if error.position is not None:
-            return ModelMistake(
-                f"the program waits in {error.description}", "wait in a function of a module", error.position
-            )
+            problem = f"the program waits in {error.description}"
+            return ModelMistake(problem, "wait in a function of a module", error.position)
         remedy = 'use an object in Python; if it affects nothing, name its variable: harmless = ("name",)'
-        return ModelMistake(
-            f"the program holds {error.description}", remedy, class_position(self.config.classes[process.me])
-        )
+        place = class_position(self.config.classes[process.me])
+        return ModelMistake(f"the program holds {error.description}", remedy, place)
 
 
 def _timed_view(process: ProgramProcess) -> tuple[Any, Any, bool]:
@@ -267,7 +262,6 @@ def _mistakes(cls: type[Program]) -> Iterator[ModelMistake]:
     elif cls.script is not None and not os.path.isfile(script := os.path.join(os.path.dirname(file), cls.script)):
         yield ModelMistake(f"there is no script {script}", "give its path relative to this file", place)
     for name in (*HANDLERS, "state", "awaits_message", "awaits_actor"):
-        if overrides(cls, name) and inspect.isfunction(getattr(cls, name)):
-            yield ModelMistake(
-                f"nothing calls {name} of a Program", "use main, or derive from Actor", position_of(getattr(cls, name))
-            )
+        if overrides(cls, name) and inspect.isfunction(method := getattr(cls, name)):
+            remedy = "use main, or derive from Actor"
+            yield ModelMistake(f"nothing calls {name} of a Program", remedy, position_of(method))

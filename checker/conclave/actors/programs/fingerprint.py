@@ -11,59 +11,31 @@ import hashlib
 import inspect
 import marshal
 import sys
+import types
 import weakref
 from collections import OrderedDict, defaultdict, deque
 from collections.abc import Callable, Collection, Container, Iterable, Sequence
 from contextvars import Context, ContextVar
 from itertools import chain
-from types import (
-    AsyncGeneratorType,
-    CellType,
-    CodeType,
-    CoroutineType,
-    FrameType,
-    FunctionType,
-    GeneratorType,
-    MethodType,
-    ModuleType,
-    TracebackType,
-)
+from types import CodeType, FrameType, FunctionType, MethodType, ModuleType
 from typing import Any
 
-from conclave.actors.frames import UnreadableState
+from conclave.actors.frames import UnreadableState, place_of, variables_of
 from conclave.actors.programs.clock import NANOSECONDS, Age, Instant
 from conclave.actors.programs.machine import Machine, Thread, frames_of, position_in
 from conclave.actors.programs.rewriting import HIDDEN
 from conclave.actors.programs.sockets import Socket
-from conclave.actors.snapshot import CONTENTS, WRAPPERS, layout
-from conclave.actors.stacks import place_of, variables_of
+from conclave.actors.snapshot import CONTENTS, DESCRIPTORS, HEAP_TYPE, WRAPPERS, layout, pickled_state
 from conclave.language.source_positions import is_checker_file
 
 PLAIN = {int, str, bytes, float, bool, type(None)}
 _VALUES = {tuple, frozenset, MethodType, range, slice, complex, type(len)}
 """Immutable, so that it does not matter whether two references lead to the same one."""
-_IRRELEVANT = {
-    "__annotations__",
-    "__dataclass_fields__",
-    "__dict__",
-    "__doc__",
-    "__slotnames__",
-    "__weakref__",
-    "_abc_impl",
-}
-_DEVICES = tuple(
-    f"{__package__}.{name}"
-    for name in ("clock", "entropy", "files", "network", "rewriting", "sockets", "threads", "library")
-)
+_CLASS_METADATA = {"__annotations__", "__dataclass_fields__", "__doc__", "__slotnames__", "_abc_impl"}
+_IRRELEVANT = {*_CLASS_METADATA, "__dict__", "__weakref__"}
+_DEVICE_NAMES = ("clock", "entropy", "files", "network", "rewriting", "sockets", "threads", "library")
+_DEVICES = tuple(f"{__package__}.{name}" for name in _DEVICE_NAMES)
 _OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
-_DESCRIPTORS = (
-    "getset_descriptor",
-    "member_descriptor",
-    "method_descriptor",
-    "wrapper_descriptor",
-    "classmethod_descriptor",
-)
-_HEAP_TYPE = 1 << 9
 _codes: dict[tuple[CodeType, str], int] = {}
 _known_codes: dict[int, tuple[int, CodeType]] = {}
 
@@ -81,7 +53,7 @@ def is_host_class(cls: type) -> bool:
     owner: Any = sys.modules.get(cls.__module__)
     for name in cls.__qualname__.split("."):
         owner = getattr(owner, "__dict__", {}).get(name)
-    return owner is cls or not cls.__flags__ & _HEAP_TYPE or bool(cls.__flags__ & 1 << 8)
+    return owner is cls or not cls.__flags__ & HEAP_TYPE or bool(cls.__flags__ & 1 << 8)
 
 
 def _is_inert(value: Any, depth: int = 4) -> bool:
@@ -123,7 +95,7 @@ def reader_of(cls: type) -> Callable[[Any], Parts]:
     """Return the function that takes the instances of a class apart."""
     if cls in _PARTS or issubclass(cls, type | ModuleType):
         return _PARTS.get(cls, _class if issubclass(cls, type) else _module)
-    if cls.__module__ in ("typing", "_typing") or cls.__name__ in ("GenericAlias", "UnionType", *_DESCRIPTORS):
+    if cls.__module__ in ("typing", "_typing") or cls in (types.GenericAlias, types.UnionType, *DESCRIPTORS):
         return lambda value: (repr(value), ())
     if cls.__module__.startswith(_OPAQUE) and cls.__module__ not in _DEVICES and is_host_class(cls):
         return lambda value: (cls.__name__, ())
@@ -155,22 +127,13 @@ def _contents(base: Any, value: Any) -> Iterable[Any]:
         return value.args, value.__cause__, value.__context__, getattr(value, "errno", None)
     if base.__name__ in (*WRAPPERS, "async_generator_athrow"):
         return gc.get_referents(value)
-    try:
-        reduced = base.__reduce_ex__(value, 4)
-    except Exception:
-        raise UnreadableState(f"a {type(value).__name__}, whose state cannot be read") from None
-    return [reduced] if type(reduced) is str else [*reduced[1:3], *(tuple(items or ()) for items in reduced[3:5])]
+    return pickled_state(base, value)
 
 
 def _function(value: FunctionType) -> Parts:
     namespace = value.__globals__ if is_guest(value.__globals__) else None
-    return _code(value.__code__), (
-        namespace,
-        value.__defaults__,
-        value.__kwdefaults__,
-        value.__closure__,
-        vars(value) or 0,
-    )
+    parts = namespace, value.__defaults__, value.__kwdefaults__, value.__closure__, vars(value) or 0
+    return _code(value.__code__), parts
 
 
 def _frame(frame: FrameType) -> Parts:
@@ -178,15 +141,11 @@ def _frame(frame: FrameType) -> Parts:
         return "resource", ()
     code, variables = frame.f_code, live_variables(frame)
     is_generated = code.co_filename == "<string>" and code.co_name == "__init__"  # by dataclasses: nothing is pending
-    if (
-        f"{HIDDEN}rewritten" not in frame.f_globals
-        or code.co_filename[0] == "<"
-        or not code.co_flags & inspect.CO_OPTIMIZED
-    ):
-        is_module = frame.f_locals is frame.f_globals and f"{HIDDEN}rewritten" in frame.f_globals
-        if not (is_generated or is_checker_file(code.co_filename) or (is_module and code.co_filename[0] != "<")):
-            place = position_in(frames_of(frame))
-            raise UnreadableState(f"{code.co_name} of {code.co_filename}, whose pending values cannot be read", place)
+    is_rewritten = f"{HIDDEN}rewritten" in frame.f_globals and code.co_filename[0] != "<"
+    is_readable = is_rewritten and (code.co_flags & inspect.CO_OPTIMIZED or frame.f_locals is frame.f_globals)
+    if not (is_readable or is_generated or is_checker_file(code.co_filename)):
+        place = position_in(frames_of(frame))
+        raise UnreadableState(f"{code.co_name} of {code.co_filename}, whose pending values cannot be read", place)
     namespace = frame.f_globals if is_guest(frame.f_globals) else None
     return (_code(code), place_of(frame)[0], *variables), (namespace, *variables.values())
 
@@ -217,15 +176,15 @@ _PARTS: dict[type, Callable[[Any], Parts]] = {
     memoryview: _view,
     complex: lambda value: ("complex", (value.real, value.imag)),
     type(Ellipsis): lambda value: ("...", ()),
-    TracebackType: lambda value: ("traceback", ()),
+    types.TracebackType: lambda value: ("traceback", ()),
     CodeType: lambda value: (("code", _code(value)), ()),
     FunctionType: _function,
-    CellType: lambda value: ("cell", gc.get_referents(value)),
+    types.CellType: lambda value: ("cell", gc.get_referents(value)),
     MethodType: lambda value: ("method", (value.__func__, value.__self__)),
     FrameType: _frame,
-    GeneratorType: lambda value: ("generator", (value.gi_frame, None if value.gi_running else value.gi_yieldfrom)),
-    CoroutineType: lambda value: ("coroutine", (value.cr_frame, None if value.cr_running else value.cr_await)),
-    AsyncGeneratorType: lambda value: ("async generator", (value.ag_frame, value.ag_await)),
+    types.GeneratorType: lambda one: ("generator", (one.gi_frame, None if one.gi_running else one.gi_yieldfrom)),
+    types.CoroutineType: lambda one: ("coroutine", (one.cr_frame, None if one.cr_running else one.cr_await)),
+    types.AsyncGeneratorType: lambda value: ("async generator", (value.ag_frame, value.ag_await)),
     Context: _context,
     ContextVar: lambda value: ("context variable", [value.name]),
 }
@@ -242,12 +201,8 @@ class Fingerprint:
     ) -> None:
         self._shared, self._machine, self._ignored = shared, machine, ignored
         self._shared_readers = readers
-        self._readers: dict[type, Any] = readers | {
-            Thread: self._thread,
-            dict: self._dict,
-            set: self._set,
-            frozenset: self._set,
-        }
+        own = {Thread: self._thread, dict: self._dict, set: self._set, frozenset: self._set}
+        self._readers: dict[type, Any] = readers | own
         self._now = 0 if machine.world.is_absolute else machine.now
         self.tokens: list[Any] = []
         self.seen: dict[int, tuple[int, Any]] = {}

@@ -40,11 +40,8 @@ class _Chunk:
             if isinstance(collection, type):
                 self._views.append(vars(collection).values())
             elif isinstance(collection, dict):
-                keys = [] if "__builtins__" in collection else [dict.keys(collection)]
-                self._views += [
-                    *keys,
-                    collection.values() if type(collection) is OrderedDict else dict.values(collection),
-                ]
+                self._views += [] if "__builtins__" in collection else [dict.keys(collection)]
+                self._views.append(collection.values() if type(collection) is OrderedDict else dict.values(collection))
             else:
                 (self._views if isinstance(collection, (set, *_SEQUENCES)) else self._others).append(collection)
         self._lengths, self._items = list(map(len, self._views)), list(chain.from_iterable(self._views))

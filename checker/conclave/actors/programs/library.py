@@ -32,20 +32,14 @@ textwrap token tokenize traceback types typing typing_extensions unicodedata war
 SHARED = frozenset(_SHARED.split())
 """Modules of the checker's own Python that only compute, or read installed code."""
 
+_SUBPROCESS = "starts a subprocess", "make that a node or a Party of its own"
+_SYSTEM = "calls the system"
+_SYSTEM_MODULES = ("_signal", "_multiprocessing", "pwd", "grp", "resource", "termios", "time")
 REFUSALS = {
-    **dict.fromkeys(
-        ("_posixsubprocess", "concurrent.futures.process"),
-        ("starts a subprocess", "make that a node or a Party of its own"),
-    ),
+    **dict.fromkeys(("_posixsubprocess", "concurrent.futures.process"), _SUBPROCESS),
     "fcntl": ("locks or controls a file", "files are private to each process: leave the call out"),
-    "posix": (
-        "calls the system",
-        "files, sockets, threads and clocks are virtual: use these, or replace the call in main",
-    ),
-    **dict.fromkeys(
-        ("_signal", "_multiprocessing", "pwd", "grp", "resource", "termios", "time"),
-        ("calls the system", "replace the call in main"),
-    ),
+    "posix": (_SYSTEM, "files, sockets, threads and clocks are virtual: use these, or replace the call in main"),
+    **dict.fromkeys(_SYSTEM_MODULES, (_SYSTEM, "replace the call in main")),
 }
 """Modules in C of which each function that is not virtual is refused when it is called."""
 

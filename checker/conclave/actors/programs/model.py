@@ -162,15 +162,14 @@ def constants_of(tables: Tables) -> dict[str, Any]:
         leader, term, _ = behavior.view_after(numbering.states[number], numbering.states[number].machine.span - left)
         return [0 if leader is None else leader + 1, term]
 
+    widths = [tick_bits, 1, config.size.bit_length(), tick_bits, *[1] * config.size]
     faults = [*behavior.may_crash, *(config.values[name] for name in ("partitions", "broken_links", "cut_links"))]
     return {
         "spans": [local.machine.span for local in numbering.initial],
-        "machines": Table(
-            machine, [tick_bits, 1, config.size.bit_length(), tick_bits, *[1] * config.size], is_total=True
-        ),
+        "machines": Table(machine, widths, is_total=True),
         "segments": Table(lambda k: [not isinstance(numbering.messages[k].value, Datagram)], [1], is_total=True),
         "timed_views": Table(timed_view, [config.size.bit_length(), 31], "leader or term raises an exception"),
-        "is_absolute": tuple(map(behavior.is_absolute, members)),
+        "is_absolute": tuple(map(config.has_absolute_time, members)),
         "has_tcp": "tcp" in world.features,
         "has_udp": "udp" in world.features,
         "has_resets": "tcp" in world.features and any(faults),

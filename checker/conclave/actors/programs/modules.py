@@ -50,9 +50,8 @@ class Modules:
         self._codes: dict[tuple[str, bool], CodeType] = {}
         self._is_sharing = False
         helpers = rewriting.HELPERS | {one.__name__: one for one in (caught, fatal, is_alive, quiet, shown)}
-        self.builtins = (
-            vars(builtins) | _unbound(library.BUILTINS) | {HIDDEN + name: helper for name, helper in helpers.items()}
-        )
+        self.builtins = vars(builtins) | _unbound(library.BUILTINS)
+        self.builtins |= {HIDDEN + name: helper for name, helper in helpers.items()}
         self.builtins["__import__"] = self._import
         self.loaded: dict[str, Any] = {}
         self.journal.leave_alone([*vars(builtins).values(), library.CONSOLE])
@@ -106,14 +105,10 @@ class Modules:
 
     def import_module(self, name: str, package: str | None = None) -> Any:
         name = resolve_name(name, package)
+        if name in self.loaded:
+            return self.loaded[name]
         parent = name.rpartition(".")[0]
-        path = (
-            None
-            if name in self.loaded
-            else getattr(self.import_module(parent), "__path__", ())
-            if parent
-            else self.sys.path
-        )
+        path = getattr(self.import_module(parent), "__path__", ()) if parent else self.sys.path
         if name not in self.loaded and not self._is_own(name, spec := self._find(name, path or ())):
             self._load(name, spec) if self._is_sharing else self._import_shared(name)
         if name not in self.loaded and self._is_sharing:
@@ -233,14 +228,11 @@ class Modules:
             if is_exception or (isinstance(value, int | float | str) and not key.startswith("__")):
                 setattr(module, key, value)
             elif name in library.REFUSALS and callable(value) and not key.startswith(library.ABSENT):
-                setattr(
-                    module,
-                    key,
-                    library.refusal(f"{name.replace('posix', 'os', name == 'posix')}.{key}", *library.REFUSALS[name]),
-                )
-        vars(module).update(
-            _unbound(library.VIRTUAL.get(name, {})), **({"environ": dict(os.environb)} if name == "posix" else {})
-        )
+                shown_name = f"{'os' if name == 'posix' else name}.{key}"
+                setattr(module, key, library.refusal(shown_name, *library.REFUSALS[name]))
+        vars(module).update(_unbound(library.VIRTUAL.get(name, {})))
+        if name == "posix":
+            vars(module)["environ"] = dict(os.environb)
         return module
 
     def _connect_streams(self) -> None:

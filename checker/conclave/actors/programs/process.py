@@ -42,10 +42,6 @@ class Cut(NamedTuple):
     choices: int
 
 
-def _joined(first: Segment, second: Segment) -> Segment:
-    return replace(first, data=first.data + second.data, ends=first.ends or second.ends, closes=second.closes)
-
-
 class VirtualProcess(CheckedProcess):
     """An event's ``now`` is the ticks since the last step, up to ``span``; in absolute time, since the beginning."""
 
@@ -63,7 +59,8 @@ class VirtualProcess(CheckedProcess):
         """Send a packet, and return the message that carries it."""
         link = (target, packet.number, packet.from_client) if isinstance(packet, Segment) else None
         if link in self._joinable and packet.opens is None:
-            packet = _joined(self.sent[self._joinable[link]][1], packet)
+            first = self.sent[self._joinable[link]][1]
+            packet = replace(first, data=first.data + packet.data, ends=first.ends or packet.ends, closes=packet.closes)
             self.sent[self._joinable[link]] = target, packet
         else:
             self._joinable |= {link: len(self.sent)} if link else {}
@@ -82,7 +79,8 @@ class ServerProcess(VirtualProcess):
         super().__init__(config, me)
         self._connections: set[Connection] = set()
         self._span = 0
-        first = next(numbers for name in config.parties if me in (numbers := _members(config.values[name])))[0]
+        groups = (config.values[name] for name in config.parties)
+        first = next((group[0] for group in groups if isinstance(group, range) and me in group), me)
         self.world.bind("tcp", config.classes[me].port + me - first, me, ANY_HOST)  # type: ignore[attr-defined]
 
     def take(self, move: ActorMove, records_disk: bool = False) -> None:
@@ -132,10 +130,6 @@ class ServerProcess(VirtualProcess):
 
     def machine_view(self) -> MachineView:
         return MachineView(self._span, self.actor is not None, sum({1 << peer for peer, _ in self._connections}))
-
-
-def _members(numbers: int | range) -> range:
-    return range(numbers, numbers + 1) if isinstance(numbers, int) else numbers
 
 
 class ProgramProcess(VirtualProcess):
@@ -240,9 +234,7 @@ class ProgramProcess(VirtualProcess):
         actor = self._instantiate()
         try:
             if actor.script is not None:
-                self._run_script(
-                    os.path.join(os.path.dirname(self._file), actor.script), [*map(str, actor.arguments())]
-                )
+                self._run_script(os.path.join(self.files.home, actor.script), [*map(str, actor.arguments())])
             elif inspect.iscoroutinefunction(actor.main):
                 asyncio = self.modules.import_module("asyncio")
                 asyncio.run(_and_go_on(actor.main, asyncio))
@@ -321,9 +313,8 @@ class ProgramProcess(VirtualProcess):
 
     def count_draw(self, site: Hashable) -> tuple[int, int]:
         fresh = self.config.values["fresh_values"]
-        self.world.assumptions.add(
-            f"a random id is out of use when its line has drawn {fresh} more (see fresh_values=)"
-        )
+        assumption = f"a random id is out of use when its line has drawn {fresh} more (see fresh_values=)"
+        self.world.assumptions.add(assumption)
         if site not in self._draws:
             self._rounds[site] = (self._rounds.get(site, -1) + 1) % fresh
         self._draws[site] = self._draws.get(site, 0) + 1
@@ -354,27 +345,17 @@ class ProgramProcess(VirtualProcess):
             walk = Fingerprint(self.modules.journal.shared, self.modules.journal.readers, machine, ignored)
             kernel = machine.descriptors, sorted(network.bound.items()), sorted(network.connections.items())
             lasting = self.files.entries, sorted(self._rounds.items()), self.has_started
+            settings = machine.exit_handlers, machine.default_timeout
+            roots = self.actor, self.globals, machine.threads, kernel, lasting, *settings
             try:
-                roots = (
-                    self.actor,
-                    self.globals,
-                    machine.threads,
-                    kernel,
-                    lasting,
-                    machine.exit_handlers,
-                    machine.default_timeout,
-                )
                 return walk.digest(roots, self.modules.changes()), walk
             finally:
                 machine.is_quiet = was_quiet
 
     def _digest(self, ignored: Sequence[str]) -> tuple[Hashable, int, int]:
         digest, walk = self._walk(ignored)
-        return (
-            (self.me, digest),
-            walk.span,
-            (len(walk.tokens) + len(self.modules.journal.shared) // 20) // _TOKENS_PER_WORK,
-        )
+        work = (len(walk.tokens) + len(self.modules.journal.shared) // 20) // _TOKENS_PER_WORK
+        return (self.me, digest), walk.span, work
 
     def capture(self, snapshot: Snapshot, is_full: bool = False) -> Hashable:
         harmless = self.config.classes[self.me].harmless
@@ -411,11 +392,8 @@ class ProgramProcess(VirtualProcess):
                 value = own.__globals__.get(name)
                 if self.is_own(value) or (isinstance(value, type | ModuleType) and self._is_own_namespace(value)):
                     problem = f"{function.__name__} looks at all processes, but each of them has its own {name}"
-                    raise ModelMistake(
-                        problem,
-                        f"use {name} in a property of the class, and read that",
-                        Position(code.co_filename, code.co_firstlineno, 1),
-                    )
+                    remedy = f"use {name} in a property of the class, and read that"
+                    raise ModelMistake(problem, remedy, Position(code.co_filename, code.co_firstlineno, 1))
         return own
 
     def _is_own_namespace(self, namespace: type | ModuleType) -> bool:
@@ -428,11 +406,9 @@ class ProgramProcess(VirtualProcess):
 
     def _stacks(self) -> list[list[FrameType]]:
         """Return the user's frames of each waiting thread and task, the innermost first."""
-        walk = self._walk(())[1]
+        seen = self._walk(())[1].seen.values()
         stacks = [frames_of(thread.greenlet.gr_frame) for thread in self.machine.threads]
-        coroutines: list[Any] = [
-            value for _, value in walk.seen.values() if type(value) is CoroutineType and value.cr_frame
-        ]
+        coroutines: list[Any] = [value for _, value in seen if type(value) is CoroutineType and value.cr_frame]
         awaited = {id(coroutine.cr_await) for coroutine in coroutines}
         for link in (coroutine for coroutine in coroutines if id(coroutine) not in awaited):
             stacks.append([])
@@ -444,34 +420,23 @@ class ProgramProcess(VirtualProcess):
 
     def waits(self) -> list[tuple[str, Position]]:
         """Return the name and the line of each thread and task that waits in the user's code."""
-        places = (
-            (stack[-1].f_code.co_name.replace("<module>", "main"), position_in(stack)) for stack in self._stacks()
-        )
-        return [(name, position) for name, position in places if position]
+        places = ((stack[-1].f_code.co_name, position_in(stack)) for stack in self._stacks())
+        return [(name.replace("<module>", "main"), position) for name, position in places if position]
 
     def variables(self) -> dict[str, Any]:
         """Return the attributes of the program, the globals of the user's modules, and the locals of waiting calls."""
-        own = [
-            m
-            for m in self.modules.loaded.values()
-            if self._is_own_namespace(m) and is_users(vars(m).get("__file__", "<"))
-        ]
         scopes = [("", vars(self.actor) if self.actor else {})]
-        scopes += [
-            ("" if vars(m) is self.globals else f"{m.__name__}.", vars(m)) for m in own if m.__file__ != self._file
-        ]
-        scopes += [
-            (f"{frame.f_code.co_name}.", live_variables(frame)) for stack in self._stacks() for frame in stack[::-1]
-        ]
+        for module in filter(self._is_own_namespace, self.modules.loaded.values()):
+            if is_users(vars(module).get("__file__", "<")) and module.__file__ != self._file:
+                scopes.append(("" if vars(module) is self.globals else f"{module.__name__}.", vars(module)))
+        for stack in self._stacks():
+            scopes += [(f"{frame.f_code.co_name}.", live_variables(frame)) for frame in stack[::-1]]
         variables: dict[str, Any] = {}
         for prefix, scope in scopes:
             for name, value in scope.items():
                 is_code = callable(value) or type(value) is ModuleType or value is self.actor
-                if (
-                    not is_code
-                    and not name.startswith(("__", HIDDEN, "."))
-                    and not any(value is v and self.is_own(v) for v in variables.values())
-                ):
+                is_hidden = is_code or name.startswith(("__", HIDDEN, "."))
+                if not is_hidden and not any(value is v and self.is_own(v) for v in variables.values()):
                     variables[prefix + name] = value
         return variables
 

@@ -90,9 +90,6 @@ class _Scope:
         span = ast.Slice(ast.Constant(depth))
         return [ast.Delete([ast.Subscript(self._held(), span, ast.Del())])] if self._is_holding else []
 
-    def _inner(self) -> _Scope:
-        return _Scope(self._is_library)
-
     def _leave(self, inner: _Scope) -> None:
         self._captured |= inner._read | inner._captured
 
@@ -167,7 +164,7 @@ class _Scope:
         return [ast.Expr(_call("keep", self._held(), ast.Constant(depth)))] if self._is_holding else []
 
     def _function(self, node: ast.FunctionDef | ast.AsyncFunctionDef) -> None:
-        inner, start = self._inner(), int(ast.get_docstring(node, clean=False) is not None)
+        inner, start = _Scope(self._is_library), int(ast.get_docstring(node, clean=False) is not None)
         body, head = inner.block(node.body[start:], 0), list[ast.stmt]()
         if node.name in _FINALIZERS:
             head.append(ast.If(ast.UnaryOp(ast.Not(), _call("is_alive")), [ast.Return()], []))
@@ -253,7 +250,7 @@ class _Scope:
                 (self._read if type(context) is ast.Load else self._bound).add(name)
                 return node
             case ast.Lambda():
-                inner = self._inner()
+                inner = _Scope(self._is_library)
                 node.body = inner._expression(node.body)
                 if inner._holds:
                     parameter = ast.arguments([], [ast.arg(HELD)], None, [], [], None, [])
@@ -298,7 +295,7 @@ class _Scope:
     def _comprehension(self, node: Any) -> None:
         """A generator expression may outlive its statement, so it has a list of its own for each element."""
         first, is_lazy = node.generators[0], isinstance(node, ast.GeneratorExp)
-        scope = self._inner() if is_lazy else self
+        scope = _Scope(self._is_library) if is_lazy else self
         first.iter = self._expression(first.iter)
         for clause in node.generators:
             helper = "aloop" if clause.is_async else "loop"
