@@ -5,7 +5,8 @@ This serves properties that depend on how the run continues. Only causes that a 
 
 import re
 from collections.abc import Callable, Collection, Iterator, Sequence
-from itertools import combinations, islice
+from itertools import combinations, islice, product
+from operator import attrgetter
 from typing import NamedTuple
 
 from conclave.counterexamples.counterfactual import Counterfactual, Intervention
@@ -64,8 +65,11 @@ class FaultEvents:
             return f"the message ({text})" if rest else f"the message {text}"
         return f"{kind} ({rest})" if rest else kind
 
+    def describe_receipt(self, message: Message) -> str:
+        return f"{self.describe_content(message)} from {self.name(message.source)}"
+
     def describe_message(self, message: Message) -> str:
-        return f"{self.describe_content(message)} from {self.name(message.source)} to {self.name(message.target)}"
+        return f"{self.describe_receipt(message)} to {self.name(message.target)}"
 
     def describe_loss(self, arrow: Arrow) -> str:
         assert arrow.end is not None
@@ -73,9 +77,8 @@ class FaultEvents:
         state = self.trace.states[min(arrow.end, len(self.trace.states) - 1)]
         cause = ""
         if self.crashed_or_restarted(self.trace.steps[arrow.end - 1]) == target is not None:
-            message = self.describe_message(arrow.message)
-            return f"{message} is lost in step {arrow.end}, when {self.name(target)} goes down"
-        if self.is_down(state, target):
+            cause = f", when {self.name(target)} goes down"
+        elif self.is_down(state, target):
             cause = f", as {self.describe_downtime(target, arrow.end)}"
         elif self.is_unreachable(state, source, target):
             cause = f", as {self.describe_partition(source, target, arrow.end)}"
@@ -96,11 +99,9 @@ class FaultEvents:
             return None
         if self.model.networks[arrow.message.network].is_monotonic:
             return None
-        for earlier in self.arrows[: self.arrows.index(arrow)]:
-            is_late = earlier.duplicated_at is None and (earlier.end is None or earlier.end > arrow.end)
-            if is_late and _link_of(earlier.message) == _link_of(arrow.message):
-                return earlier
-        return None
+        link = attrgetter("message.network", "message.source", "message.target")
+        older = (a for a in self.arrows[: self.arrows.index(arrow)] if link(a) == link(arrow))
+        return next((a for a in older if a.duplicated_at is None and (a.end is None or a.end > arrow.end)), None)
 
     # Nodes and links.
 
@@ -127,29 +128,27 @@ class FaultEvents:
 
     def describe_downtime(self, party: Plain, number: int) -> str:
         """Describe the interval around step ``number`` in which a party is down."""
-        return f"{self.name(party)} is down {self._describe_interval(lambda state: self.is_down(state, party), number)}"
+        return f"{self.name(party)} is down {self._describe_interval(number, self.is_down, party)}"
 
     def describe_pause(self, node: Plain, number: int) -> str:
-        when = self._describe_interval(lambda state: self.is_paused(state, node), number)
-        return f"{self.name(node)} is paused {when}"
+        return f"{self.name(node)} is paused {self._describe_interval(number, self.is_paused, node)}"
 
     def describe_partition(self, source: Plain, target: Plain, number: int) -> str:
         state = self.trace.states[min(number, len(self.trace.states) - 1)]
-        when = self._describe_interval(lambda other_state: self.is_unreachable(other_state, source, target), number)
+        when = self._describe_interval(number, self.is_unreachable, source, target)
         if self.is_unreachable(state, target, source):
             names = describe_parties(self.trace, (source, target))
-            if when == _FROM_THE_START:
-                return f"{names} never reach each other"
-            return f"{names} do not reach each other {when}"
+            is_always = when == _FROM_THE_START
+            return f"{names} never reach each other" if is_always else f"{names} do not reach each other {when}"
         return f"{self.name(source)} does not reach {self.name(target)} {when}"
 
     def describe_suspicion(self, observer: Plain, node: Plain, number: int) -> str:
-        when = self._describe_interval(lambda state: self.wrongly_suspects(state, observer, node), number)
+        when = self._describe_interval(number, self.wrongly_suspects, observer, node)
         return f"{self.name(observer)} wrongly suspects {self.name(node)} {when}"
 
-    def _describe_interval(self, holds: Callable[[State], bool], number: int) -> str:
+    def _describe_interval(self, number: int, holds: Callable[..., bool], *parties: Plain) -> str:
         """Describe the maximal interval around step ``number`` in which a condition holds."""
-        values = [holds(state) for state in self.trace.states]
+        values = [holds(state, *parties) for state in self.trace.states]
         number = min(number, len(values) - 1)
         loop = values if self.trace.loop_start is None else values[self.trace.loop_start :]
         if self.trace.loop_start is not None and values[number] and len(set(loop)) > 1:
@@ -162,17 +161,11 @@ class FaultEvents:
 
     def describe_new_faults(self, step: TraceStep, baseline: State | None) -> Iterator[str]:
         """Describe the partitions and wrong suspicions that hold after a step but not in ``baseline``."""
-        nodes, number = self.trace.nodes, step.number
-        for i in nodes:
-            for j in nodes:
-                if i != j and self.is_unreachable(step.state, i, j) and not self.is_unreachable(baseline, i, j):
-                    yield self.describe_partition(i, j, number)
-                elif self.wrongly_suspects(step.state, i, j) and not self.wrongly_suspects(baseline, i, j):
-                    yield self.describe_suspicion(i, j, number)
-
-
-def _link_of(message: Message) -> tuple[str, Plain, Plain]:
-    return message.network, message.source, message.target
+        for i, j in product(self.trace.nodes, repeat=2):
+            if i != j and self.is_unreachable(step.state, i, j) and not self.is_unreachable(baseline, i, j):
+                yield self.describe_partition(i, j, step.number)
+            elif self.wrongly_suspects(step.state, i, j) and not self.wrongly_suspects(baseline, i, j):
+                yield self.describe_suspicion(i, j, step.number)
 
 
 class _Hypothesis(NamedTuple):
@@ -194,7 +187,9 @@ class BlameAnalysis:
         """Return the confirmed explanations, most informative first."""
         causes = [[hypothesis] for hypothesis in self._link_hypotheses()]
         causes += [list(self._fault_hypotheses(step)) for step in self._fault_steps()]
-        causes += [[hypothesis] for hypothesis in self._reordering_hypotheses()]
+        for arrow in filter(self.faults.overtaken, self.faults.arrows):
+            in_order = deliver_in_order(self.faults, arrow)
+            causes.append([_Hypothesis(self.faults.describe_reordering(arrow), (in_order,))])
         confirmed = [*self._unlucky_choices(), *self._confirmed(causes)]
         confirmed = confirmed or self._joint_faults() or self._contributing_cause(causes)
         return confirmed or self._essential_steps() or self._point_of_no_return()
@@ -233,9 +228,7 @@ class BlameAnalysis:
         step = self.trace.steps[number - 1]
         action = str(step.step)
         if step.received is not None and step.actor is not None:
-            faults = self.faults
-            sender = faults.name(step.received.source)
-            action = f"{faults.name(step.actor)} takes {faults.describe_content(step.received)} from {sender}"
+            action = f"{self.faults.name(step.actor)} takes {self.faults.describe_receipt(step.received)}"
         return [f"step {number} ({action}) makes this inevitable"]
 
     def _essential_steps(self) -> list[str]:
@@ -348,11 +341,6 @@ class BlameAnalysis:
                 if linked and [faults.is_unreachable(state, *pair) for pair in other_pairs] == cuts:
                     yield _Hypothesis(faults.describe_partition(i, j, 0), (Intervention(initial=state),))
                     break
-
-    def _reordering_hypotheses(self) -> Iterator[_Hypothesis]:
-        for arrow in self.faults.arrows:
-            if self.faults.overtaken(arrow) is not None:
-                yield _Hypothesis(self.faults.describe_reordering(arrow), (deliver_in_order(self.faults, arrow),))
 
     def _unlucky_choices(self) -> list[str]:
         """Describe the loop's random choices if other outcomes could satisfy the property, or else that time stops."""

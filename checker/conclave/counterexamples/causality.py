@@ -132,13 +132,7 @@ def value_at(state: Plain, cell: StatePath) -> Plain:
 
 
 def with_values(state: State, values: Mapping[StatePath, Plain]) -> State:
-    """Return a copy of the state with the given locations replaced."""
-    for cell, value in values.items():
-        state = _with_value(state, cell, value)
+    for (index, *rest), value in values.items():
+        item = with_values(state[index], {tuple(rest): value}) if rest else value
+        state = (*state[:index], item, *state[index + 1 :])
     return state
-
-
-def _with_value(state: Plain, cell: StatePath, value: Plain) -> Plain:
-    if not cell:
-        return value
-    return (*state[: cell[0]], _with_value(state[cell[0]], cell[1:], value), *state[cell[0] + 1 :])

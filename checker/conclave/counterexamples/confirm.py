@@ -85,11 +85,24 @@ class Observer:
         return self._groups[key]
 
     def _without_growing(self, argument: Argument) -> Plain:
-        """Return an argument's value with the growing counters set to 0."""
         return map_counters(argument.type, argument.value, lambda kind, n: 0 if kind.name in self.growing else n)
 
-    def holds(self, atom: Atom, state: State) -> bool:
-        return bool(self.interpreter.evaluate(atom_function(atom), state))
+    def holds(self, formula: Formula, state: State) -> bool:
+        """Evaluate a propositional formula in a state."""
+        match formula:
+            case Constant(value):
+                return value
+            case Atom():
+                return bool(self.interpreter.evaluate(atom_function(formula), state))
+            case Not(operand):
+                return not self.holds(operand, state)
+            case And(left, right):
+                return self.holds(left, state) and self.holds(right, state)
+            case Or(left, right):
+                return self.holds(left, state) or self.holds(right, state)
+            case Implies(left, right):
+                return not self.holds(left, state) or self.holds(right, state)
+        raise AssertionError(formula)
 
     def observe(self, state: State, step: Step | None, formula: Formula) -> Position:
         """Return the atoms and fairness groups at one position. ``step`` is None if the run stutters forever."""
@@ -104,12 +117,10 @@ class Observer:
         return Position(state, atoms, steps, frozenset(), frozenset())
 
     def is_named(self, step: Step, text: str) -> bool:
-        """Return whether a step name in a formula matches this step."""
         return matches_step_name(self.model, text, step.rule, step.arguments)
 
 
 def atom_function(atom: Atom) -> Callable[[Any], Any]:
-    """Return the atom's predicate with its arguments bound."""
     predicate = atom.predicate
     assert predicate is not None
     return lambda model: predicate(model, *atom.arguments)
@@ -178,20 +189,19 @@ def confirm_dead_end(trace: Trace, formula: Formula) -> None:
     """
     observer = Observer(trace.model)
     last = trace.states[-1]
-    if (premise := premise_of(formula)) is not None and not holds_in_state(observer, premise, last):
+    if (premise := premise_of(formula)) is not None and not observer.holds(premise, last):
         raise ReplayError(f"the run that is to refute {formula} ends in a state where {premise} does not hold")
     goal = reachability_goal(formula)
     if goal is None:
         match formula:
             case CtlFormula(path="A", operator="G", operands=(invariant,)) if is_propositional(invariant):
-                if holds_in_state(observer, invariant, last):
+                if observer.holds(invariant, last):
                     raise ReplayError(f"the run that is to refute {formula} ends in a state where {invariant} holds")
         return
-    seen = {last}
-    stack = [last]
+    seen, stack = {last}, [last]
     while stack and len(seen) < MAX_CONFIRMED_STATES:
         state = stack.pop()
-        if holds_in_state(observer, goal, state):
+        if observer.holds(goal, state):
             raise ReplayError(f"{goal} is said to be out of reach, but the interpreter reaches it")
         for outcome in observer.interpreter.outcomes(state):
             if outcome.state is not None and outcome.state not in seen:
@@ -215,21 +225,3 @@ def reachability_goal(formula: Formula) -> Formula | None:
                 case CtlFormula(path="E", operator="F", operands=(p,)) if is_propositional(p):
                     return p
     return None
-
-
-def holds_in_state(observer: Observer, formula: Formula, state: State) -> bool:
-    """Evaluate a propositional formula in a state."""
-    match formula:
-        case Constant(value):
-            return value
-        case Atom():
-            return observer.holds(formula, state)
-        case Not(operand):
-            return not holds_in_state(observer, operand, state)
-        case And(left, right):
-            return holds_in_state(observer, left, state) and holds_in_state(observer, right, state)
-        case Or(left, right):
-            return holds_in_state(observer, left, state) or holds_in_state(observer, right, state)
-        case Implies(left, right):
-            return not holds_in_state(observer, left, state) or holds_in_state(observer, right, state)
-    raise AssertionError(formula)

@@ -15,7 +15,7 @@ import numpy as np
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
 from conclave.counterexamples.causality import StatePath, value_at, with_values
-from conclave.counterexamples.confirm import Observer, holds_in_state, reachability_goal
+from conclave.counterexamples.confirm import Observer, reachability_goal
 from conclave.language.counters import normal_form, reset_dead_counters
 from conclave.language.formula import (
     Eventually,
@@ -82,7 +82,6 @@ class Continuations:
         return self._cache[state]
 
     def _reachable(self, start: State) -> Iterator[State]:
-        """Lazily yield the states that are reachable from ``start``."""
         seen, stack = {start}, [start]
         while stack:
             state = stack.pop()
@@ -114,12 +113,16 @@ class Continuations:
         if isinstance(prop, Formula):
             return self.always_satisfy(run, Not(prop))
         successors = {s: [step.state for step in self.outcomes(s) if step.state is not None] for s in states}
-        return _is_acyclic(successors) and not any(self.values_at_ends(run[-1].state, prop))
+        try:
+            TopologicalSorter(successors).prepare()
+        except CycleError:
+            return False
+        return not any(self.values_at_ends(run[-1].state, prop))
 
     def can_reach(self, start: State, goals: Sequence[Formula]) -> bool:
         """Return whether a state is reachable in which one of the state formulas ``goals`` holds."""
         observer = Observer(self.model)
-        return any(holds_in_state(observer, goal, state) for state in self._reachable(start) for goal in goals)
+        return any(observer.holds(goal, state) for state in self._reachable(start) for goal in goals)
 
     def always_satisfy(self, run: Sequence[RunPoint], formula: Formula, excluded: Step | None = None) -> bool:
         """Return whether an LTL formula holds on every fair extension of the run.
@@ -132,7 +135,7 @@ class Continuations:
         numbers = {states[-1]: len(states) - 1}
         while len(edges) < len(states):
             state, outgoing = states[len(edges)], list[tuple[Step, int]]()
-            if any(holds_in_state(observer, goal, state) for goal in goals):
+            if any(observer.holds(goal, state) for goal in goals):
                 edges.append(outgoing)
                 continue
             for outcome in self.outcomes(state):
@@ -164,14 +167,6 @@ class Continuations:
         }
         steps = {name: np.array([observer.is_named(step, name) for step in labels]) for name in steps_of(formula)}
         return check(graph, formula, atoms, steps, fairness, finds_vacuity=False).holds
-
-
-def _is_acyclic(successors: dict[State, list[State]]) -> bool:
-    try:
-        TopologicalSorter(successors).prepare()
-    except CycleError:
-        return False
-    return True
 
 
 def _sufficient_goals(formula: Formula) -> list[Formula]:
@@ -299,13 +294,12 @@ class Counterfactual:
         points = [RunPoint(state)]
         for step in self.trace:
             check_deadlines()
-            if step.number in intervention.deliver_before:
-                taken = self._delivery(state, intervention.deliver_before[step.number])
-                if taken is not None:
-                    if taken.state is None:
-                        return None
-                    state = self._normalize(taken.state, reset_dead_counters)
-                    points.append(RunPoint(state, taken.step))
+            early = intervention.deliver_before.get(step.number)
+            if early is not None and (taken := self._delivery(state, early)) is not None:
+                if taken.state is None:
+                    return None
+                state = self._normalize(taken.state, reset_dead_counters)
+                points.append(RunPoint(state, taken.step))
             if step.number in intervention.without:
                 continue
             outcome = self._interpreter.perform(state, step.step) or self._receive_other(state, step)

@@ -23,8 +23,6 @@ _BEAM_WIDTH = 20_000
 """Number of partial paths kept per level, preferring those with the fewest switches."""
 
 _INFINITY = np.iinfo(np.int32).max
-
-
 _SWITCH_COST = 1 << 20
 """The cost of a context switch, which outweighs any total penalty for late faults."""
 
@@ -91,14 +89,10 @@ class _Minimizer:
         masks = self._masks[part]
         violating = np.zeros(self._graph.offsets.size - 1, np.bool_)
         violating[: masks.size] = masks >> np.uint64(bit) & np.uint64(1)
-        return violating & _states_in_scope(self._graph, self._labels.checked_while_enabled(prop.scope))
-
-
-def _states_in_scope(graph: Graph, is_allowed: BoolArray) -> BoolArray:
-    """Mark the expanded states in which a property applies: those whose outgoing labels are all allowed."""
-    disallowed = ~is_allowed[graph.labels]
-    total = np.concatenate(([0], np.cumsum(disallowed, dtype=np.int64)))
-    return np.asarray(total[graph.offsets[1:]] == total[graph.offsets[:-1]], np.bool_)
+        # A property applies only in the states whose outgoing labels all allow that.
+        disallowed = ~self._labels.checked_while_enabled(prop.scope)[self._graph.labels]
+        total = np.concatenate(([0], np.cumsum(disallowed, dtype=np.int64)))
+        return np.asarray(violating & (np.diff(total[self._graph.offsets]) == 0), np.bool_)
 
 
 def simplest_path(graph: Graph, is_goal: BoolArray, is_fault: BoolArray, actor: Int64Array) -> Path | None:
@@ -147,7 +141,7 @@ def _fewest_switches(
     layer: dict[_Key, int] = {(int(s), None): -_SWITCH_COST for s in starts if cost[s] == min_faults}
     rank = {key: number for number, key in enumerate(layer)}  # Lexicographic order of the paths by labels.
     parents_by_level: list[dict[_Key, tuple[_Key, int]]] = []
-    for number, _ in enumerate(levels[1:]):
+    for number in range(len(levels) - 1):
         scores: dict[_Key, tuple[int, int, int]] = {}
         parents: dict[_Key, tuple[_Key, int]] = {}
         for (state, last), penalty in layer.items():

@@ -38,14 +38,9 @@ def reorder_trace(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
     reordered = replay(trace.model, trace.initial, [step.step for step in steps], trace.loop_start)
     if reordered.states[-1] != trace.states[-1] or not refutes(reordered):
         return trace
-    return replace(_shortest_prefix(reordered, refutes), remark=REORDERED)
-
-
-def _shortest_prefix(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
-    if trace.loop_start is not None or trace.fault is not None:
-        return trace
-    prefixes = (replace(trace, steps=trace.steps[:length]) for length in range(len(trace)))
-    return next((prefix for prefix in prefixes if refutes(prefix)), trace)
+    lengths = range(len(reordered) if reordered.loop_start is None and reordered.fault is None else 0)
+    prefixes = (replace(reordered, steps=reordered.steps[:length]) for length in lengths)
+    return replace(next(filter(refutes, prefixes), reordered), remark=REORDERED)
 
 
 def count_switches(steps: Sequence[TraceStep]) -> int:

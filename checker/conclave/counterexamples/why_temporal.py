@@ -162,7 +162,6 @@ def describe_parties(trace: Trace, nodes: Sequence[Plain | None]) -> str:
 
 
 def _describe_ignored_message(trace: Trace) -> str:
-    """Describe the first message in the loop whose receipt has no effect."""
     for step in trace.steps[trace.loop_start :]:
         if step.received is not None and not (step.changes or step.sent or step.is_fault_of_environment):
             content = format_content(trace.model, step.received)

@@ -12,7 +12,7 @@ from conclave.language.properties import Property
 from conclave.language.rules import Timing
 from conclave.language.tables import has_tables
 from conclave.language.types import MapType, Plain, Type
-from conclave.runs.arrows import Arrow, MessageOutcome
+from conclave.runs.arrows import MessageOutcome
 from conclave.runs.interpreter import StepOutcome
 from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.trace_text import join_with_and, printable, short_node_name
@@ -99,8 +99,7 @@ class _InvariantExplainer:
                 return f"{self.faults.name(party)} restarts in step {step.number}"
             trigger = ", when it restarts"
         elif step.received is not None and step.actor is not None:
-            sender = self.faults.name(step.received.source)
-            trigger = f", after {self.faults.describe_content(step.received)} from {sender}"
+            trigger = f", after {self.faults.describe_receipt(step.received)}"
         if change:
             return f"{change} from step {step.number} on{trigger}"
         return f"in step {step.number}, {self._describe_value(step, cells[0], 'becomes')}{trigger}"
@@ -170,8 +169,7 @@ class _InvariantExplainer:
         subject = next(filter(event.startswith, subjects), "")
         use_pronoun = subject and step.received is None  # With a message, "it" could mean the sender.
         phrases = [f"it {t.removeprefix(subject)}" if use_pronoun and t.startswith(subject) else t for t in texts]
-        joined = (", and " if "," in phrases[0] else " and ").join(phrases) if phrases else ""
-        return f", because {joined}" if phrases else ""
+        return ", because " + (", and " if "," in phrases[0] else " and ").join(phrases) if phrases else ""
 
     def _is_confirmed(self, reason: _CandidateCause, step: TraceStep, cells: list[StatePath]) -> bool:
         """Return whether removing the cause prevents both the step's effect and the violation."""
@@ -183,7 +181,6 @@ class _InvariantExplainer:
         return not any(recurs) and self.counterfactual.is_prevented_by(reason.intervention)
 
     def _candidate_causes(self, dep: Dependency, needed: frozenset[int]) -> Iterator[_CandidateCause]:
-        """Yield the noteworthy explanations of one dependency."""
         faults, source, dependent = self.faults, self.trace.steps[dep.source - 1], self.trace.steps[dep.dependent - 1]
         if dep.arrow is not None:
             if text := faults.describe_reordering(dep.arrow):
@@ -193,7 +190,8 @@ class _InvariantExplainer:
         party, without = faults.crashed_or_restarted(source), Intervention(without=frozenset({source.number}))
         undone = with_values(source.state, {cell: value_at(source.before, cell) for cell in dep.cells})
         if dep.cells[0][0] in self.causes.links:
-            failed = [arrow for arrow in faults.arrows if _is_lost_in(arrow, source)]
+            ended = (arrow for arrow in faults.arrows if arrow.end == source.number)
+            failed = [arrow for arrow in ended if arrow.outcome in (MessageOutcome.LOST, MessageOutcome.DROPPED)]
             yield from (_CandidateCause(2, faults.describe_loss(arrow), without) for arrow in failed)
         elif party is not None and faults.is_down(source.state, party) != faults.is_down(undone, party):
             if dependent.actor != party and faults.is_down(source.state, party):
@@ -233,10 +231,8 @@ class _InvariantExplainer:
         assert crash.state is not None
         cells = [d.cells[0] for d in self.causes.dependencies if d.source == crash.number and d.dependent in needed]
         lost = [cell for cell in cells if value_at(crash.state, cell) == value_at(self.trace.initial, cell)]
-        names = [
-            self._resolve_path(cell)[0].removesuffix(f"[{short_node_name(self.trace.model, party)}]") for cell in lost
-        ]
-        variables = join_with_and(list(dict.fromkeys(names)))
+        index = f"[{short_node_name(self.trace.model, party)}]"
+        variables = join_with_and(dict.fromkeys(self._resolve_path(cell)[0].removesuffix(index) for cell in lost))
         text = f"{self.faults.name(party)} forgets {variables} in step {crash.number}, when it goes down"
         if has_tables(self.trace.model):  # an actor's state is one variable
             event = "crashes" if self.faults.is_down(crash.state, party) else "restarts"
@@ -259,10 +255,6 @@ class _InvariantExplainer:
         """Return whether the step ends a node's pause or, if ``resumed`` is false, starts it."""
         before, after = (self.faults.is_paused(state, node) for state in (step.before, step.state))
         return before != after and before is resumed
-
-
-def _is_lost_in(arrow: Arrow, step: TraceStep) -> bool:
-    return arrow.end == step.number and arrow.outcome in (MessageOutcome.LOST, MessageOutcome.DROPPED)
 
 
 def _sentence(clauses: Sequence[str]) -> str:
