@@ -4,7 +4,7 @@ import textwrap
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from itertools import combinations, permutations
+from itertools import combinations, groupby, permutations
 
 from conclave.base.numerals import plural
 from conclave.language.model import Model, RuleAction, State
@@ -192,7 +192,6 @@ def _is_live_leader(trace: Trace, state: State, node: Plain) -> bool:
 
 
 def _leader_terms(trace: Trace, state: State, nodes: dict[int, Plain]) -> dict[int, int | None]:
-    """Map the lane of each live leader to its term."""
     leaders = {lane: node for lane, node in nodes.items() if _is_live_leader(trace, state, node)}
     terms = {lane: query_view(trace, state, "term_of", node) for lane, node in leaders.items()}
     return {lane: term if isinstance(term, int) else None for lane, term in terms.items()}
@@ -227,14 +226,9 @@ def partition_spans(trace: Trace) -> tuple[PartitionSpan, ...]:
     """Return the spans in order, or none if the model does not define ``reaches``."""
     if not hasattr(type(trace.model), "reaches"):
         return ()
-    spans: list[PartitionSpan] = []
-    for number, state in enumerate(trace.states):
-        label = _connectivity_label(trace, state)
-        if spans and spans[-1].last == number - 1 and spans[-1].label == label:
-            spans[-1] = PartitionSpan(label, spans[-1].first, number)
-        elif label:
-            spans.append(PartitionSpan(label, number, number))
-    return tuple(spans)
+    labels = [_connectivity_label(trace, state) for state in trace.states]
+    stretches = ((label, list(numbers)) for label, numbers in groupby(range(len(labels)), labels.__getitem__) if label)
+    return tuple(PartitionSpan(label, numbers[0], numbers[-1]) for label, numbers in stretches)
 
 
 def wrap_partition_labels(

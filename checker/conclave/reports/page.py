@@ -70,7 +70,6 @@ def _warning_box(warning: ModelWarning) -> Markup:
 
 
 def slug(text: str) -> str:
-    """Convert text to a URL fragment of lowercase letters, digits and dashes."""
     return "-".join(re.findall("[a-z0-9]+", text.lower()))[:60] or "x"
 
 

@@ -67,7 +67,6 @@ class ExplorerSession:
             }
 
     def run(self, request: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the diagram and player data of a trace."""
         with self._lock:
             trace = self._trace(request)
             flow = message_flow(trace)

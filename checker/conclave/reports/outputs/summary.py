@@ -85,7 +85,6 @@ def _cell(row: SuiteRow, verdict: Verdict | None) -> str:
 
 
 def _escape(text: str) -> str:
-    """Escape text for Markdown and collapse it to one line."""
     import html
 
     safe = html.escape(" ".join(printable(text).split()), quote=False)

@@ -74,7 +74,6 @@ class _TextDiagram:
         yield footer
 
     def epilogue(self) -> Iterator[str]:
-        """Yield the loop, model error, messages in transit and remark."""
         trace = self.flow.trace
         if trace.loop_start is not None:
             yield describe_loop(trace)
@@ -167,7 +166,6 @@ class _TextDiagram:
                 yield from self._lost_message(arrow, step, number)
 
     def _lost_message(self, arrow: Arrow, step: TraceStep, number: int) -> Iterator[list[str]]:
-        """Yield a separate line for a message that the step loses."""
         line = self._blank_line(number)
         overflow = self._put_arrow(line, arrow, step)
         yield self._with_gutter(line, step)
@@ -227,7 +225,6 @@ class _TextDiagram:
         return ""
 
     def _with_gutter(self, line: list[str], step: TraceStep, is_first: bool = False) -> list[str]:
-        """Add the step number and the loop bracket to a line."""
         if is_first:
             number = f"({step.number})" if step.number in self.flow.trace.aside else f"{step.number} "
             self._put(line, self.gutter - 1 - len(number), number)

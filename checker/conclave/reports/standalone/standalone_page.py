@@ -124,7 +124,6 @@ class EmbeddedExplorer:
 
 
 def embedded_explorer(run: Run, element_id: str = "explorer", embed_page: bool = True) -> EmbeddedExplorer | None:
-    """Return the explorer for a result, or None if it has no traces."""
     if all(verdict.trace is None for verdict in run.verdicts):
         return None
     if has_tables(run.model) and not (run.figures and run.figures.complete):

@@ -94,7 +94,6 @@ class EventParser:
         self.facts.append(Fact(kind, self.name, self.entry.line, term, why))
 
     def end_lead(self, why: str) -> None:
-        """Record the end of the member's leadership, if it leads."""
         if self.is_leader:
             self.add_fact(FactKind.ENDS, self.term, why)
         self.is_leader = False
@@ -110,7 +109,6 @@ Parser = TypeVar("Parser", bound=EventParser)
 
 
 def parse_members(members: MemberLogs, new_parser: Callable[[str], Parser]) -> list[Parser]:
-    """Run a new parser on the entries of each member."""
     parsers = [new_parser(name) for name in members.entries]
     for parser in parsers:
         parser.read(members.entries[parser.name])

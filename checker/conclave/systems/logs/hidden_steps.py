@@ -175,7 +175,6 @@ class HiddenSteps:
         return MatchedStep(state, outcome, None) if changed <= allowed or step.rule == "crash" else None
 
     def lose_unneeded(self, state: State, positions: Sequence[int]) -> HiddenPath:
-        """Lose the messages that no later event can receive."""
         taken: list[MatchedStep] = []
         while True:
             losses = self.matcher.interpreter.steps(state, self.losses)

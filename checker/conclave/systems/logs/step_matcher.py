@@ -86,7 +86,6 @@ class StepMatcher:
         return Message(network, source, target, content)
 
     def apply_given(self, state: State, event: Event) -> State:
-        """Return ``state`` with the variables in ``event.given`` set."""
         if not event.given:
             return state
         changed = dict(zip(self.model.variables, state, strict=True))
@@ -98,7 +97,6 @@ class StepMatcher:
         return tuple(changed.values())
 
     def outcomes(self, state: State, event: Event) -> Iterator[StepOutcome]:
-        """Yield the outcome of every step that matches ``event``."""
         if self.differences(state, event, event.had):
             return
         for step in self.candidates(state, event):
@@ -107,7 +105,6 @@ class StepMatcher:
                 yield outcome
 
     def _mismatches(self, outcome: StepOutcome, event: Event) -> list[str]:
-        """Describe how the outcome of a step differs from ``event``."""
         assert outcome.state is not None
         mismatches = [f"has {text}" for text in self.differences(outcome.state, event, event.has)]
         if event.sent is not UNSPECIFIED and not any(
@@ -117,7 +114,6 @@ class StepMatcher:
         return mismatches
 
     def candidates(self, state: State, event: Event) -> list[Step]:
-        """Return the steps that agree with ``event`` in node, rule and message."""
         steps = self._node_steps(state, self.names.nodes[event.node], self.may_receive(event))
         return [s for s in steps if self._rule_matches(self.rules[s.rule], event) and self._message_matches(s, event)]
 
@@ -197,7 +193,6 @@ class StepMatcher:
         return self.names.name_of(value) if is_node and typ.is_scalar and value is not None else str(typ.show(value))
 
     def obstacle(self, state: State, event: Event) -> Obstacle:
-        """Return the reason why no step matches ``event``."""
         state = self.apply_given(state, event)
         logged = event.had | event.has if event.step in (SEEN, HEARD) else event.had
         if mismatches := self.differences(state, event, logged):

@@ -8,79 +8,74 @@ from conclave.systems.logs.event import Line
 from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry
 
 MESSAGES = {
-    name: (re.compile(pattern), needed.split())
-    for name, (pattern, needed) in {
-        "start": ("initial configuration", "index servers"),
-        "follow": ("entering follower state", "leader"),
-        "time_out": ("heartbeat timeout reached, starting election", "leader"),
-        "try_again": ("Election timeout reached, restarting election", ""),
-        "stand": ("entering candidate state", "term"),
-        "would_win": ("pre-vote successful, starting election", "term tally votesNeeded"),
-        "win": ("election won", "tally"),
-        "lead": ("entering leader state", ""),
-        "would_lose": ("pre-vote campaign failed", "tally votesNeeded"),
-        "refuse": ("rejecting (?:pre-)?vote request since we have a (?P<since>leader)", "sender leader"),
-        "reject": (r"rejecting (?:pre-)?vote request since .*?(?P<since>term|index|voter|configuration)", "sender"),
-        "has_voted": ("duplicate requestVote for same term", "term"),
-        "no_answer": ("failed to make requestVote RPC", "target error"),
-        "lose_quorum": ("failed to contact quorum of nodes, stepping down", ""),
-        "stale": ("peer has newer term, stopping replication|new leader elected, stepping down", ""),
-        "leave": ("removed ourself", ""),
-        "replicate": ("pipelining replication", "target"),
-        "configure": ("updating configuration", "servers"),
-        "peer": ("failed to (?:pipeline )?[aA]ppendEntries to", "target"),
-        "ask": ("asking for (?:pre-)?vote", "sender address"),
-        "needs": ("(?:calculated )?votes", "needed"),
-        "granted": ("(?:pre-)?vote granted", "sender tally"),
-        "denied": ("pre-vote denied$", "sender tally"),
-        IRRELEVANT: (
-            "(?:added|removed|updating) peer|pre-vote is disabled|duplicate requestVote from"
-            "|no known peers|not part of stable|heartbeat"
-            " timeout reached, not part|(?:pipelining|aborting pipeline) replication|failed to |appendEntries rejected"
-            "|previous log|clearing log|skipping application|restored|copied|starting|snapshot|compacting|removing"
-            "|no logs|opening|[iI]nstall|ignoring installSnapshot|cannot transfer"
-            "|could not get|restore committed|expected heartbeat|got unexpected|target does not support"
-            # at level DEBUG
-            "|(?:calculated )?votes|(?:pre-)?vot(?:e|ing) (?:granted|received|denied|for self)|asking for (?:pre-)?vote"
-            "|newer term discovered|lost leadership|leadership transfer|received a requestPreVote|accepted connection",
-            "",
-        ),
-    }.items()
+    "start": ("initial configuration", "index servers"),
+    "follow": ("entering follower state", "leader"),
+    "time_out": ("heartbeat timeout reached, starting election", "leader"),
+    "try_again": ("Election timeout reached, restarting election", ""),
+    "stand": ("entering candidate state", "term"),
+    "would_win": ("pre-vote successful, starting election", "term tally votesNeeded"),
+    "win": ("election won", "tally"),
+    "lead": ("entering leader state", ""),
+    "would_lose": ("pre-vote campaign failed", "tally votesNeeded"),
+    "refuse": ("rejecting (?:pre-)?vote request since we have a (?P<since>leader)", "sender leader"),
+    "reject": (r"rejecting (?:pre-)?vote request since .*?(?P<since>term|index|voter|configuration)", "sender"),
+    "has_voted": ("duplicate requestVote for same term", "term"),
+    "no_answer": ("failed to make requestVote RPC", "target error"),
+    "lose_quorum": ("failed to contact quorum of nodes, stepping down", ""),
+    "stale": ("peer has newer term, stopping replication|new leader elected, stepping down", ""),
+    "leave": ("removed ourself", ""),
+    "replicate": ("pipelining replication", "target"),
+    "configure": ("updating configuration", "servers"),
+    "peer": ("failed to (?:pipeline )?[aA]ppendEntries to", "target"),
+    "ask": ("asking for (?:pre-)?vote", "sender address"),
+    "needs": ("(?:calculated )?votes", "needed"),
+    "granted": ("(?:pre-)?vote granted", "sender tally"),
+    "denied": ("pre-vote denied$", "sender tally"),
+    IRRELEVANT: (
+        "(?:added|removed|updating) peer|pre-vote is disabled|duplicate requestVote from"
+        "|no known peers|not part of stable|heartbeat"
+        " timeout reached, not part|(?:pipelining|aborting pipeline) replication|failed to |appendEntries rejected"
+        "|previous log|clearing log|skipping application|restored|copied|starting|snapshot|compacting|removing"
+        "|no logs|opening|[iI]nstall|ignoring installSnapshot|cannot transfer"
+        "|could not get|restore committed|expected heartbeat|got unexpected|target does not support"
+        # at level DEBUG
+        "|(?:calculated )?votes|(?:pre-)?vot(?:e|ing) (?:granted|received|denied|for self)|asking for (?:pre-)?vote"
+        "|newer term discovered|lost leadership|leadership transfer|received a requestPreVote|accepted connection",
+        "",
+    ),
 }
 """Each message of the library with its required fields. A line that lacks one is truncated."""
 
 OLD_MESSAGES = {
-    re.compile(pattern): message
-    for pattern, message in {
-        r"Initial configuration \(index=(?P<index>\d+)\): (?P<servers>\[.*\])": "initial configuration",
-        r'(?P<node>Node at .*) entering Follower state(?: \(Leader: "(?P<leader>[^"]*)"\)|$)': (
-            "entering follower state"
-        ),
-        r'Heartbeat timeout (?:from "(?P<leader>[^"]*)" )?reached, starting election': (
-            "heartbeat timeout reached, starting election"
-        ),
-        r"(?P<node>Node at .*) entering Candidate state in term (?P<term>\d+)": "entering candidate state",
-        r"Election won\. Tally: (?P<tally>\d+)": "election won",
-        r"(?P<node>Node at .*) entering Leader state": "entering leader state",
-        r"Rejecting vote request from (?P<from>\S+) since we have a leader: (?P<leader>\S+)": (
-            "rejecting vote request since we have a leader"
-        ),
-        r"Rejecting vote request from (?P<from>\S+) since our last (?:term|index) is greater": (
-            "rejecting vote request since our last index is greater"
-        ),
-        r"Duplicate RequestVote for same term: (?P<term>\d+)": "duplicate requestVote for same term",
-        r"Duplicate RequestVote from candidate": "duplicate requestVote from",
-        r"Failed to make RequestVote RPC to (?P<target>\{.*?\}|\S+): (?P<error>.*)": "failed to make requestVote RPC",
-        r"Failed to AppendEntries to (?P<peer>\{.*?\})": "failed to appendEntries to",
-        r"peer .* has newer term, stopping replication": "peer has newer term, stopping replication",
-        r"pipelining replication to peer (?P<peer>\{.*\})": "pipelining replication",
-        r"Updating configuration with .* to (?P<servers>\[.*\])": "updating configuration",
-        r"Votes needed: (?P<needed>\d+)": "votes",
-        r"Vote granted from (?P<from>\S+?)(?: in term \d+)?\. Tally: (?P<tally>\d+)": "vote granted",
-        r"EnableSingleNode disabled": "no known peers",
-    }.items()
+    r"Initial configuration \(index=(?P<index>\d+)\): (?P<servers>\[.*\])": "initial configuration",
+    r'(?P<node>Node at .*) entering Follower state(?: \(Leader: "(?P<leader>[^"]*)"\)|$)': "entering follower state",
+    r'Heartbeat timeout (?:from "(?P<leader>[^"]*)" )?reached, starting election': (
+        "heartbeat timeout reached, starting election"
+    ),
+    r"(?P<node>Node at .*) entering Candidate state in term (?P<term>\d+)": "entering candidate state",
+    r"Election won\. Tally: (?P<tally>\d+)": "election won",
+    r"(?P<node>Node at .*) entering Leader state": "entering leader state",
+    r"Rejecting vote request from (?P<from>\S+) since we have a leader: (?P<leader>\S+)": (
+        "rejecting vote request since we have a leader"
+    ),
+    r"Rejecting vote request from (?P<from>\S+) since our last (?:term|index) is greater": (
+        "rejecting vote request since our last index is greater"
+    ),
+    r"Duplicate RequestVote for same term: (?P<term>\d+)": "duplicate requestVote for same term",
+    r"Duplicate RequestVote from candidate": "duplicate requestVote from",
+    r"Failed to make RequestVote RPC to (?P<target>\{.*?\}|\S+): (?P<error>.*)": "failed to make requestVote RPC",
+    r"Failed to AppendEntries to (?P<peer>\{.*?\})": "failed to appendEntries to",
+    r"peer .* has newer term, stopping replication": "peer has newer term, stopping replication",
+    r"pipelining replication to peer (?P<peer>\{.*\})": "pipelining replication",
+    r"Updating configuration with .* to (?P<servers>\[.*\])": "updating configuration",
+    r"Votes needed: (?P<needed>\d+)": "votes",
+    r"Vote granted from (?P<from>\S+?)(?: in term \d+)?\. Tally: (?P<tally>\d+)": "vote granted",
+    r"EnableSingleNode disabled": "no known peers",
 }
 """Maps the messages up to version 1.1.1, whose fields are part of the text, to their later wording."""
+
+_PATTERNS = {name: (re.compile(pattern), needed.split()) for name, (pattern, needed) in MESSAGES.items()}
+_OLD_PATTERNS = {re.compile(pattern): message for pattern, message in OLD_MESSAGES.items()}
 
 OLDER = {
     "Consul or Nomad with hashicorp/raft before 1.0, which Conclave does not read": (
@@ -120,7 +115,7 @@ def _split_line(line: Line) -> tuple[str, dict[str, str]] | None:
     match = TEXT.search(line.message)
     if match is None:
         return None
-    for pattern, message in () if match["fields"] and match["message"][:1].islower() else OLD_MESSAGES.items():
+    for pattern, message in () if match["fields"] and match["message"][:1].islower() else _OLD_PATTERNS.items():
         if old := pattern.match(line.message, match.start("message")):
             return message, {**old.groupdict(""), "is_old": "yes"}
     message = match["message"]
@@ -151,7 +146,7 @@ def find(line: Line) -> tuple[str, Fields] | None:
             fields[key] = fields[FIELD_ALIASES.get(key, key)] = text
     if any(not fields[key].isdigit() for key in NUMBERS if key in fields):
         return None
-    for name, (pattern, needed) in MESSAGES.items():
+    for name, (pattern, needed) in _PATTERNS.items():
         if (match := pattern.match(message)) and all(key in fields for key in needed):
             if name in ("replicate", "peer") and "Voter " not in raw.get("peer", ""):
                 return IRRELEVANT, {}

@@ -90,7 +90,6 @@ class _RabbitParser(RaftParser):
         self.infer_candidacies(inf)
 
     def infer_candidacies(self, until: float) -> None:
-        """Add the pending candidacies up to a term."""
         while self.pending_candidacies and self.pending_candidacies[-1][0] <= until:
             self.become_candidate(*self.pending_candidacies.pop())
 

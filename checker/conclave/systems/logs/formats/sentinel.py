@@ -129,7 +129,6 @@ def _vote_requests(entries: Sequence[LogEntry]) -> Iterator[tuple[tuple[str, str
 UNDER_WAY = ("win", "abort", "promote", "no_replica")
 """The lines that a sentinel writes only during its own failover."""
 
-
 IN_FAILOVER = ("start", "stand", "update", *UNDER_WAY)
 """The lines that show the progress of a failover."""
 

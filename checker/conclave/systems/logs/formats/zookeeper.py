@@ -324,7 +324,6 @@ class _Cluster:
         return message
 
     def vote_key(self, vote: Mapping[str, Any]) -> tuple[int, ...]:
-        """Order votes by epoch, then zxid, then server ID."""
         return vote.get("epoch", 0), vote["zxid"], self.names.index(vote["leader"])
 
     def may_be_unlogged(self, note: Fields, time: float) -> bool:
