@@ -73,18 +73,13 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
         },
         "trace": None if verdict.trace is None else verdict.trace.names,
     }
-    if verdict.trace is not None and verdict.trace.loop_start is not None:
-        data["loop_start"] = verdict.trace.loop_start
     if verdict.trace is not None:
+        if verdict.trace.loop_start is not None:
+            data["loop_start"] = verdict.trace.loop_start
         data["initial"] = initial_as_dict(verdict.trace)
-    if verdict.trace is not None and any(step.output for step in verdict.trace):
-        data["output"] = [list(step.output) for step in verdict.trace]
-    if verdict.reason:
-        data["reason"] = verdict.reason
-    if verdict.why:
-        data["why"] = verdict.why
-    if verdict.vacuous:
-        data["vacuous"] = verdict.vacuous
+        if any(step.output for step in verdict.trace):
+            data["output"] = [list(step.output) for step in verdict.trace]
+    data |= {name: text for name in ("reason", "why", "vacuous") if (text := getattr(verdict, name))}
     if verdict.position:
         data["position"] = position_as_dict(verdict.position)
     if verdict.certificate:
@@ -93,13 +88,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
 
 
 def cost_as_dict(cost: Cost) -> dict[str, Any]:
-    ends = {
-        "fewest": cost.fewest,
-        "most": cost.most,
-        "fewest_in_vain": cost.fewest_in_vain,
-        "most_in_vain": cost.most_in_vain,
-    }
-    return {"until": cost.until} | {name: bound_as_dict(bound) for name, bound in ends.items()}
+    ends = ("fewest", "most", "fewest_in_vain", "most_in_vain")
+    return {"until": cost.until} | {name: bound_as_dict(getattr(cost, name)) for name in ends}
 
 
 def bound_as_dict(bound: Bound) -> dict[str, Any]:

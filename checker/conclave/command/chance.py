@@ -9,12 +9,10 @@ from conclave.base.deadline import Deadline
 from conclave.command.common import EXIT_FAILED, EXIT_OK, add_configuration
 from conclave.command.write_reports import add_outputs, check_targets, write_run
 
-NAME = "chance"
-
 
 def add_to(commands: Any) -> None:
     command = commands.add_parser(
-        NAME,
+        "chance",
         help="how likely a leader is agreed on, and how soon",
         description="Probabilities and expected values of a model with random choices, under all fair schedulers.",
         epilog="Example: conclave chance randomized n=3",

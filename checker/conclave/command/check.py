@@ -5,7 +5,6 @@ from __future__ import annotations
 import argparse
 import json
 import re
-import sys
 import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
@@ -24,12 +23,10 @@ if TYPE_CHECKING:
     from conclave.checking.suites.compare import SuiteResult
     from conclave.checking.suites.suite import Configuration
 
-NAME = "check"
-
 
 def add_to(commands: Any) -> None:
     command = commands.add_parser(
-        NAME,
+        "check",
         help="check suites: compare results with the expected ones",
         description="Check suites and fail if a result differs from the expected one. Without a suite: those that "
         "pyproject.toml names, otherwise all shipped ones (about a minute). After an interruption, the same command "
@@ -68,8 +65,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.suites.comparison_files import comparison_files, evaluate_comparisons, read_comparisons
     from conclave.checking.suites.result_cache import check_changed
     from conclave.command.progress import load_kernels
-    from conclave.command.show_cross_checks import show_cross_checks, show_engine_totals
-    from conclave.command.show_suites import SuiteTable, comparison_as_dict, show_comparisons
+    from conclave.command.show_suites import SuiteTable, comparison_as_dict, result_as_dict
     from conclave.runs.memory_limit import default_memory, parse_memory
 
     started = time.perf_counter()
@@ -104,7 +100,6 @@ def run(args: argparse.Namespace) -> int:
             counter.clear()
             if table is not None and not (previous.exists and checked.is_cached and checked.as_expected):
                 table.print_row(checked)
-                show_cross_checks(checked)
             counter.show(len(results))
     declared = [comparison for file in comparison_files() for comparison in read_comparisons(file)]
     comparisons = evaluate_comparisons(declared, results)
@@ -112,12 +107,9 @@ def run(args: argparse.Namespace) -> int:
         write_suites(args, results)
     finally:  # print the results even if a report cannot be written
         if table is not None:
-            show_comparisons(comparisons)
-            show_engine_totals(results)
-            table.print_summary(results, left_out, time.perf_counter() - started)
+            table.print_summary(results, comparisons, left_out, time.perf_counter() - started)
         else:
-            json.dump([*map(_as_dict, results), *map(comparison_as_dict, comparisons)], sys.stdout, indent=2)
-            print()
+            print(json.dumps([*map(result_as_dict, results), *map(comparison_as_dict, comparisons)], indent=2))
     if args.record:
         as_expected = _record(results, quiet=args.json)
     else:
@@ -171,7 +163,6 @@ def _shipped_banner(count: int) -> str:
 
 def _parse_engines(text: str) -> tuple[str, ...]:
     """Parse ``--engines`` into the cross-checking engines, in registry order. May raise ``UsageError``."""
-
     names, available = {name.strip() for name in text.split(",")}, _cross_checkers()
     if unknown := names - {"all", EXPLORER, *available}:
         raise UsageError(f"there is no engine {', '.join(sorted(unknown))}: write all, or {', '.join(available)}")
@@ -180,24 +171,6 @@ def _parse_engines(text: str) -> tuple[str, ...]:
 
 def _cross_checkers() -> list[str]:
     return [name for name, engine in engines().items() if engine.is_cross_checker]
-
-
-def _as_dict(checked: SuiteResult) -> dict[str, Any]:
-    from conclave.checking.verdicts.simplification import simplify_traces
-    from conclave.command.as_json import run_as_dict
-    from conclave.command.show_cross_checks import cross_check_as_dict
-
-    return {
-        "suite": checked.configuration.suite.stem,
-        "configuration": checked.configuration.name,
-        "as_expected": checked.as_expected,
-        "as_before": checked.is_cached,
-        "differences": [str(difference) for difference in checked.differences],
-        "expect": {name: outcome.value for name, outcome in checked.configuration.expect.items()},
-        **({"mistake": checked.mistake} if checked.mistake else {}),
-        **({"opinions": [cross_check_as_dict(v) for v in checked.cross_checks]} if checked.cross_checks else {}),
-        **(run_as_dict(simplify_traces(checked.run)) if checked.run is not None else {}),
-    }
 
 
 def _record(results: Sequence[SuiteResult], quiet: bool) -> bool:

@@ -11,12 +11,10 @@ from typing import Any
 from conclave.base.errors import ConclaveError
 from conclave.command.common import EXIT_OK
 
-NAME = "completion"
-
 
 def add_to(commands: Any) -> None:
     command = commands.add_parser(
-        NAME,
+        "completion",
         help="make the tab key complete commands, in bash, zsh or fish",
         description="Print what a shell has to run so that the tab key completes commands of Conclave.",
         epilog='In ~/.bashrc: eval "$(conclave completion bash)"; in ~/.zshrc, after compinit, the same with zsh; '

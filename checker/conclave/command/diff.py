@@ -12,17 +12,15 @@ from conclave.base.errors import ConclaveError, UsageError
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 
 if TYPE_CHECKING:
-    from conclave.checking.comparing.change import VersionChange
     from conclave.checking.comparing.changed_models import NotCompared
+    from conclave.checking.comparing.difference import VersionChange
     from conclave.checking.comparing.old_tree import ModelVersion
     from conclave.checking.suites.suite import Suite
-
-NAME = "diff"
 
 
 def add_to(commands: Any) -> None:
     command = commands.add_parser(
-        NAME,
+        "diff",
         help="compare two versions of a model: verdicts, possible steps, costs",
         description=(
             "Compare two versions of a model in the configurations of its suite, or in the one given. A version is a "
@@ -131,7 +129,7 @@ def _compare_pair(
     args: argparse.Namespace, old: ModelVersion, new: ModelVersion, suites: Sequence[Suite]
 ) -> Iterator[VersionChange]:
     from conclave.base.deadline import Deadline
-    from conclave.checking.comparing.change import compare_versions
+    from conclave.checking.comparing.difference import compare_versions
     from conclave.runs.request import Request
 
     configurations = [("", args.parameters)] if args.parameters else _configurations([new, old], suites)

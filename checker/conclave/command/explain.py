@@ -1,10 +1,7 @@
 """``conclave explain MODEL LOG...``: trace validation, which checks that a system's logs are a run of the model."""
 
-from __future__ import annotations
-
 import argparse
 import json
-import sys
 from pathlib import Path
 from typing import Any
 
@@ -12,12 +9,10 @@ from conclave.base.errors import UsageError
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, add_model
 from conclave.command.write_reports import add_outputs, check_targets, write_run
 
-NAME = "explain"
-
 
 def add_to(commands: Any) -> None:
     command = commands.add_parser(
-        NAME,
+        "explain",
         help="tell whether the logs of a running system are a run of a model",
         description="Is there a run of the model that does what these logs say? Give a log for each node.",
         epilog="Example: conclave explain raft a.log b.log c.log",
@@ -81,8 +76,7 @@ def run(args: argparse.Namespace) -> int:
     result = explanation_result(explanation, args.model)
     write_run(args, result)
     if args.json:
-        json.dump(explanation_as_dict(explanation, result), sys.stdout, indent=2)
-        print()
+        print(json.dumps(explanation_as_dict(explanation, result), indent=2))
     else:
         show_explanation(explanation, result, args.diagram)
     return EXIT_USAGE if explanation.doubts else EXIT_OK if explanation.is_explained else EXIT_FAILED

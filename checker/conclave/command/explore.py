@@ -1,22 +1,15 @@
 """``conclave explore MODEL [name=value ...]``: explore a model step by step in the browser."""
 
-from __future__ import annotations
-
 import argparse
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from conclave.command.api import explore
 from conclave.command.common import EXIT_OK, add_configuration
-
-if TYPE_CHECKING:
-    from conclave.reports.standalone.standalone_page import StandalonePage
-    from conclave.runs.verdict import Run
-
-NAME = "explore"
 
 
 def add_to(commands: Any) -> None:
     command = commands.add_parser(
-        NAME,
+        "explore",
         help="explore a model step by step in the browser",
         description="Serve a page, for this machine only, on which you choose each step of a model.",
     )
@@ -44,10 +37,18 @@ def run(args: argparse.Namespace) -> int:
     from conclave.runs.election_properties import unclaimed_properties
     from conclave.runs.property_selection import state_properties
     from conclave.runs.request import Request
+    from conclave.runs.verdict import Run
 
     model = find_model(args.model)
     values = parse_parameters(model, args.parameters)
     bound = instantiate(model, values)
+    if args.output is not None:
+        page = explore(args.model, **values)
+        page.save(args.output)
+        size = len(page.html.encode()) / 1e6
+        large = f" ({size:.1f} MB: fewer nodes make a smaller file)" if size > 1 else ""
+        print(f"{args.output}: open it in any browser{large}")
+        return EXIT_OK
 
     def check() -> Run:
         return simplify_traces(run_engine(Request(instantiate(model, values), args.model)))
@@ -55,10 +56,6 @@ def run(args: argparse.Namespace) -> int:
     unclaimed = unclaimed_properties(model)
     properties = [prop for prop in state_properties(bound) if prop.name not in unclaimed]
     title, summary = title_of(args.model, bound), " ".join((model.__doc__ or "").split("\n\n")[0].split())
-    if args.output is not None:
-        from conclave.command.api import explore
-
-        return _save_page(args.output, explore(args.model, **values))
     try:
         serve(
             ExplorerSession(with_large_sizes(fit_sizes(bound) if has_tables(bound) else bound), properties, check),
@@ -69,12 +66,4 @@ def run(args: argparse.Namespace) -> int:
         )
     except (OSError, OverflowError) as problem:
         raise UsageError(f"port {args.port} cannot be used: {problem}; leave --port out for a free one") from None
-    return EXIT_OK
-
-
-def _save_page(name: str, page: StandalonePage) -> int:
-    page.save(name)
-    size = len(page.html.encode()) / 1e6
-    large = f" ({size:.1f} MB: fewer nodes make a smaller file)" if size > 1 else ""
-    print(f"{name}: open it in any browser{large}")
     return EXIT_OK

@@ -1,18 +1,13 @@
 """``conclave explain --follow``: reads logs as they grow, until a line contradicts the model."""
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Callable
-from typing import TYPE_CHECKING
 
 from conclave.systems.logs.coverage_gaps import describe_early_end
+from conclave.systems.logs.event import Logs
+from conclave.systems.logs.explain import Explanation
 from conclave.systems.logs.files import LogFiles, NothingKnown
-
-if TYPE_CHECKING:
-    from conclave.systems.logs.event import Logs
-    from conclave.systems.logs.explain import Explanation
 
 POLL_SECONDS = 0.3
 """Minimum interval between two reads of the files."""
@@ -53,7 +48,9 @@ def follow(files: LogFiles, explain: Callable[[Logs], Explanation]) -> Explanati
             waits_since = (waits_since or started) if lagging else 0.0
             if lagging and started - waits_since < LAG_SECONDS:
                 place = ""
-                _print_waiting(lagging, printed)
+                if lagging not in printed:
+                    printed.add(lagging)
+                    print(f"waiting: {lagging.partition(':')[0]}", file=sys.stderr, flush=True)
             if result.logs.hint or (place and place == suspect):
                 return result
             suspect = place
@@ -62,12 +59,6 @@ def follow(files: LogFiles, explain: Callable[[Logs], Explanation]) -> Explanati
                 files.trim()
             pause = max(POLL_SECONDS, IDLE_FACTOR * (time.monotonic() - started))
         time.sleep(pause)
-
-
-def _print_waiting(lagging: str, printed: set[str]) -> None:
-    if lagging not in printed:
-        printed.add(lagging)
-        print(f"waiting: {lagging.partition(':')[0]}", file=sys.stderr, flush=True)
 
 
 def _print_progress(explanation: Explanation, printed: set[str]) -> None:

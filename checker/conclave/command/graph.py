@@ -1,23 +1,15 @@
 """``conclave graph MODEL [name=value ...] --output FILE``: export the state graph as a picture or a graph file."""
 
-from __future__ import annotations
-
 import argparse
-from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from conclave.command.common import EXIT_OK, add_configuration
-
-if TYPE_CHECKING:
-    from conclave.reports.graphs.small_graph import SmallGraph
-
-NAME = "graph"
 
 
 def add_to(commands: Any) -> None:
     command = commands.add_parser(
-        NAME,
+        "graph",
         help="draw the state graph of a small configuration, or write it for another tool",
         description="Write the reachable states and steps as .svg or .png, .graphml, .dot, or .aut (Aldebaran).",
     )
@@ -38,14 +30,15 @@ def run(args: argparse.Namespace) -> int:
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
     from conclave.language.sizes import with_large_sizes
     from conclave.language.tables import has_tables
-    from conclave.reports.graphs.small_graph import fold_graph, reachable_graph
+    from conclave.reports.graphs.small_graph import fold_graph, reachable_graph, to_aldebaran, to_dot, to_graphml
+    from conclave.reports.graphs.svg import small_graph_svg
 
     suffix = Path(args.output).suffix
-    writers = _writers()
+    pictures = dict.fromkeys((".svg", ".png"), small_graph_svg)
+    writers = {**pictures, ".graphml": to_graphml, ".dot": to_dot, ".aut": to_aldebaran}
     if suffix not in writers:
         raise UsageError(f"--output {args.output}: the ending must be one of {', '.join(writers)}")
-    is_picture = writers[suffix] is writers[".svg"]
-    if is_picture:
+    if suffix in pictures:
         check_picture("--output", args.output)
     model = find_model(args.model)
     bound = instantiate(model, parse_parameters(model, args.parameters))
@@ -53,14 +46,6 @@ def run(args: argparse.Namespace) -> int:
     graph = reachable_graph(with_large_sizes(fit_sizes(bound) if has_tables(bound) else bound), title, args.most)
     if args.fold:
         graph = fold_graph(graph)
-    (write_picture if is_picture else write_file)(args.output, writers[suffix](graph))
+    (write_picture if suffix in pictures else write_file)(args.output, writers[suffix](graph))
     print(f"{title}: {len(graph.vertices)} nodes and {len(graph.edges)} edges in {args.output}")
     return EXIT_OK
-
-
-def _writers() -> dict[str, Callable[[SmallGraph], str]]:
-    from conclave.reports.graphs.small_graph import to_aldebaran, to_dot, to_graphml
-    from conclave.reports.graphs.svg import small_graph_svg
-
-    pictures = {".svg": small_graph_svg, ".png": small_graph_svg}
-    return {**pictures, ".graphml": to_graphml, ".dot": to_dot, ".aut": to_aldebaran}

@@ -13,7 +13,6 @@ from typing import Any
 from conclave.base.errors import UsageError
 from conclave.command.common import EXIT_OK
 
-NAME = "help"
 _PAGE_ALIASES = {"ci": "suites", "diagrams": "bdd", "messages": "quantities", "play": "output"}
 """Topics whose page has another name."""
 
@@ -29,7 +28,7 @@ class HelpSection:
 
 def add_to(commands: Any) -> None:
     command = commands.add_parser(
-        NAME,
+        "help",
         help="show the documentation of a topic",
         description="Show a page of the documentation, or the section about a topic. Without a topic: list the pages.",
         epilog="Example: conclave help timers",

@@ -3,21 +3,18 @@
 import argparse
 import inspect
 import json
-import sys
 from collections.abc import Mapping
 from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.command.common import EXIT_OK
 
-NAME = "list"
-
 _ENVIRONMENT = "conclave.language."
 """The package of the base classes that declare ``n`` and the faults."""
 
 
 def add_to(commands: Any) -> None:
-    command = commands.add_parser(NAME, help="list the shipped models", description="List the shipped models.")
+    command = commands.add_parser("list", help="list the shipped models", description="List the shipped models.")
     command.add_argument("model", nargs="?", help="show one model with its parameters and properties")
     command.add_argument(
         "--mistakes", action="store_true", help="list mistakes of real systems, each a model that you can run"
@@ -41,10 +38,8 @@ def run(args: argparse.Namespace) -> int:
         return EXIT_OK
     entries = [_describe(name, model) for name, model in models.items()]
     if args.json:
-        json.dump(entries, sys.stdout, indent=2)
-        print()
-        return EXIT_OK
-    if args.model:
+        print(json.dumps(entries, indent=2))
+    elif args.model:
         _show_model(entries[0], models[args.model])
     else:
         width = max(len(entry["name"]) for entry in entries)
@@ -87,14 +82,6 @@ def _describe(name: str, model: type[Any]) -> dict[str, Any]:
     }
 
 
-def _failing_parameters(mistake: type[Any]) -> dict[str, str]:
-    """Return the parameters with which a mistake shows, formatted as on the command line."""
-    from conclave.language.parameter_text import parse_parameters
-
-    values = parse_parameters(mistake, [])
-    return {name: mistake.declared_parameters[name].show(value) for name, value in values.items()}
-
-
 def _has_no_effect(model: type[Any], name: str) -> bool:
     """Return whether the model refuses the fault ``name`` if all other parameters have their defaults."""
     from conclave.language.parameter_text import instantiate, parse_parameters
@@ -111,12 +98,14 @@ def _has_no_effect(model: type[Any], name: str) -> bool:
 def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
     from conclave.checking.loading.find_model import violated_by_mistake
     from conclave.command.terminal import reworded
+    from conclave.language.parameter_text import parse_parameters
     from conclave.runs.trace_text import printable
 
     print(f"{entry['name']} ({entry['class']} in {entry['file']})\n")
     print(printable(inspect.getdoc(model) or ""))
     if violated_by_mistake(model):
-        where = " ".join(f"{name}={value}" for name, value in _failing_parameters(model).items())
+        failing = parse_parameters(model, []).items()
+        where = " ".join(f"{name}={model.declared_parameters[name].show(value)}" for name, value in failing)
         print(f"\nIt violates {model.shows} where {where}.")
     print("\nparameters:")
     inherited = {name for base in model.__mro__ if base.__module__.startswith(_ENVIRONMENT) for name in vars(base)}

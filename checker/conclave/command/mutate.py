@@ -1,25 +1,17 @@
 """``conclave mutate MODEL``: mutation testing, which measures whether a suite catches mistakes in a model."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.command.common import EXIT_FAILED, EXIT_OK, add_cluster
 
-if TYPE_CHECKING:
-    from conclave.checking.comparing.mutation_testing import MutantResult
-    from conclave.checking.suites.suite import Configuration
-
-NAME = "mutate"
-
 
 def add_to(commands: Any) -> None:
     command = commands.add_parser(
-        NAME,
+        "mutate",
         help="make small changes in a model: does its suite catch them?",
         description=(
             "Make small mistakes in the rules of a model, one at a time, and check each with the suite of the model. "
@@ -39,6 +31,8 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.comparing.mutants import mutants_of
     from conclave.checking.comparing.mutation_testing import MutantResult, MutantStatus, run_mutants
     from conclave.checking.loading.find_model import find_model
+    from conclave.checking.suites.model_suites import smallest_first, suites_for
+    from conclave.checking.suites.suite import find_suite, read_suite
     from conclave.command.progress import load_kernels
     from conclave.language.parameter_text import parse_parameters
     from conclave.language.tables import has_tables
@@ -49,7 +43,10 @@ def run(args: argparse.Namespace) -> int:
         raise UsageError("mutate changes the rules of a model; an Actor has none, so use a mutation tester for Python")
     parse_parameters(model, args.parameters)
     parameters = dict(arg.split("=", 1) for arg in args.parameters)
-    configurations, mutants = _configurations(args), mutants_of(model)
+    if args.parameters and args.suite:
+        raise UsageError("give a suite or parameters, not both")
+    suites = [read_suite(find_suite(args.suite))] if args.suite else [] if args.parameters else suites_for(model)
+    configurations, mutants = smallest_first(suites), mutants_of(model)
     if not mutants:
         raise UsageError(f"{args.model} has no rule of its own to change")
     names = dict.fromkeys(config.suite.name for config in configurations)
@@ -60,26 +57,10 @@ def run(args: argparse.Namespace) -> int:
     with suppress(KeyboardInterrupt):
         for result in run_mutants(args.model, mutants, configurations, parameters, args.seconds, args.cluster):
             results.append(result)
-            _show_progress(results, len(mutants))
+            if sys.stderr.isatty():
+                end = "" if len(results) < len(mutants) else "\r\x1b[K"
+                print(f"\r{len(results)} of {len(mutants)} ", end=end, file=sys.stderr, flush=True)
     tried = {result.mutant for result in results}
     results += [MutantResult(mutant, MutantStatus.LEFT_OUT) for mutant in mutants if mutant not in tried]
     print(mutants_text(results))
     return EXIT_FAILED if any(r.status in (MutantStatus.SURVIVED, MutantStatus.LEFT_OUT) for r in results) else EXIT_OK
-
-
-def _show_progress(done: list[MutantResult], count: int) -> None:
-    if sys.stderr.isatty():
-        print(f"\r{len(done)} of {count} ", end="" if len(done) < count else "\r\x1b[K", file=sys.stderr, flush=True)
-
-
-def _configurations(args: argparse.Namespace) -> list[Configuration]:
-    """Return the configurations of ``--suite`` or of the model's suites; none if parameters are given."""
-    from conclave.checking.loading.find_model import find_model
-    from conclave.checking.suites.model_suites import smallest_first, suites_for
-    from conclave.checking.suites.suite import find_suite, read_suite
-
-    if args.parameters and args.suite:
-        raise UsageError("give a suite or parameters, not both")
-    if args.parameters:
-        return []
-    return smallest_first([read_suite(find_suite(args.suite))] if args.suite else suites_for(find_model(args.model)))

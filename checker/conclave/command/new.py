@@ -10,8 +10,6 @@ from typing import Any
 from conclave.base.errors import UsageError
 from conclave.command.common import EXIT_OK
 
-NAME = "new"
-
 _TEMPLATES = Path(__file__).parent / "new_election"
 _EXAMPLES = Path(__file__).parent.parent / "examples"
 
@@ -24,7 +22,7 @@ _FILES = {
 
 def add_to(commands: Any) -> None:
     command = commands.add_parser(
-        NAME,
+        "new",
         help="write a model, a suite and a test to start from",
         description="Write an election that works, its suite and its test into the working directory.",
         epilog="Example: conclave new my_election",

@@ -60,8 +60,7 @@ class SuiteFile(pytest.File):
         except UsageError as mistake:
             raise self.CollectError(str(mistake)) from None
         for config in suite.configurations:
-            name = config.name.replace("::", ":")
-            yield ConfigurationTest.from_parent(self, name=name, configuration=config, line=config.line - 1)
+            yield ConfigurationTest.from_parent(self, name=config.name.replace("::", ":"), configuration=config)
 
 
 class UnexpectedResult(AssertionError):
@@ -77,10 +76,10 @@ class UnexpectedResult(AssertionError):
 class ConfigurationTest(pytest.Item):
     """The test of one configuration. ``line`` is its first line in the suite, counted from 0."""
 
-    def __init__(self, configuration: Configuration, line: int, **kwargs: Any) -> None:
+    def __init__(self, configuration: Configuration, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         self.configuration = configuration
-        self.line = line
+        self.line = configuration.line - 1
         if configuration.large and not self.config.getoption(LARGE):
             self.add_marker(pytest.mark.skip(reason=f"large: checked with {LARGE}"))
 

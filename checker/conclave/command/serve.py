@@ -5,12 +5,10 @@ from typing import Any
 
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 
-NAME = "serve"
-
 
 def add_to(commands: Any) -> None:
     command = commands.add_parser(
-        NAME,
+        "serve",
         help="run one node of an Actor on a real network",
         description="Run one node or party of an Actor, with JSON over TCP and a file as its disk.",
         epilog="Example: conclave serve ./highest.py n=3 --node 0",

@@ -34,7 +34,7 @@ FIXED_PARAMETERS = (
 def explanation_result(report: Explanation, name: str) -> Run:
     """Wrap an explanation in a ``Run`` with one verdict, so that every report format can show it."""
     is_open = report.doubts or not (report.is_complete or report.breaches)
-    outcome = Outcome.UNKNOWN if is_open else Outcome.HOLDS if report.is_explained else Outcome.VIOLATED
+    outcome = Outcome.UNKNOWN if is_open else Outcome.VIOLATED
     if report.is_explained and not report.doubts:
         outcome = Outcome.HOLDS
     scope = f"{report.steps} steps, {report.hidden_steps} of which left no line"
@@ -77,7 +77,8 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
         print(f"  {mark(verdict.outcome)} no run of the model does what the logs say")
         print(f"    (the longest that was found: {verdict.scope})")
     if report.logs.total:
-        print(f"    {_line_count_text(report)}")
+        verb = "is" if report.logs.relevant == 1 else "are"
+        print(f"    {report.logs.relevant} of {report.logs.total} lines {verb} about elections")
     if report.logs.already_running and not report.breaches:
         print(wrap_text(_late_start_text(report.logs), "    ", 4))
     for note in _notes(report.logs):
@@ -91,12 +92,6 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
 
         names = (f"{node_name(report.trace.model, node)} is {name}" for name, node in report.names.nodes.items())
         print(f"\n{', '.join(names)}\n\n{diagram_text(report.trace, terminal_width() or 100)}")
-
-
-def _line_count_text(report: Explanation) -> str:
-    logs = report.logs
-    verb = "is" if logs.relevant == 1 else "are"
-    return f"{logs.relevant} of {logs.total} lines {verb} about elections"
 
 
 def _notes(logs: Logs) -> list[str]:

@@ -1,20 +1,23 @@
 """The output of ``conclave check``: one line per configuration and per comparison, with any differences."""
 
 import shlex
+from collections import Counter
 from collections.abc import Sequence
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from pathlib import Path
 from textwrap import fill, indent
 from typing import Any
 
 from conclave.base.numerals import format_count, plural
+from conclave.checking.engine import EXPLORER
 from conclave.checking.suites.compare import A_REASON, SuiteResult
 from conclave.checking.suites.comparison_files import ComparisonResult
 from conclave.checking.suites.suite import Configuration, suite_files
-from conclave.command.show import warning_text
+from conclave.command.as_json import run_as_dict, verdict_as_dict
+from conclave.command.show import mark, warning_text
 from conclave.command.terminal import colorize
 from conclave.language.warnings import ModelWarning, sorted_warnings
-from conclave.runs.verdict import Outcome, Run
+from conclave.runs.verdict import Outcome, Run, Verdict
 
 _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
 
@@ -45,6 +48,7 @@ class SuiteTable:
             self._warned.add(warning)
         if checked.mistake:
             print(indent(checked.mistake, " " * 7))
+        _show_cross_checks(checked)
 
     def _fails(self, checked: SuiteResult) -> bool:
         if self._is_recording:
@@ -53,8 +57,12 @@ class SuiteTable:
             return not is_recordable(checked)
         return not checked.as_expected
 
-    def print_summary(self, results: Sequence[SuiteResult], skipped: int, seconds: float) -> None:
-        """Print the totals, the failures, and what to do about them."""
+    def print_summary(
+        self, results: Sequence[SuiteResult], comparisons: Sequence[ComparisonResult], skipped: int, seconds: float
+    ) -> None:
+        """Print the comparisons, the totals, the failures, and what to do about them."""
+        _show_comparisons(comparisons)
+        _show_engine_totals(results)
         failed = list(filter(self._fails, results))
         states = sum(r.run.figures.states for r in results if r.run is not None and r.run.figures)
         verdicts = [verdict for r in results if r.run is not None for verdict in r.run.verdicts]
@@ -118,11 +126,11 @@ def _verdict_summary(checked: SuiteResult, result: Run) -> str:
         parts.append(f"{colorize(expected[0].outcome.sign, expected[0].outcome)} as expected: {names}")
     for v in failing:
         if v not in expected:
-            parts.append(f"{colorize(f'{v.outcome.sign} {v.property} {v.outcome.value}', v.outcome)}")
+            parts.append(colorize(f"{v.outcome.sign} {v.property} {v.outcome.value}", v.outcome))
     return "  ".join(parts)
 
 
-def show_comparisons(results: Sequence[ComparisonResult]) -> None:
+def _show_comparisons(results: Sequence[ComparisonResult]) -> None:
     if not results:
         return
     print("\ncomparisons")
@@ -153,4 +161,71 @@ def comparison_as_dict(pair: ComparisonResult) -> dict[str, Any]:
         "expect": comparison.expect,
         "found": pair.relation,
         "as_expected": pair.as_expected,
+    }
+
+
+def _show_cross_checks(checked: SuiteResult) -> None:
+    """Print one line per property, if other engines were run."""
+    if not checked.cross_checks or checked.run is None:
+        return
+    by_property: dict[str, list[Verdict]] = {verdict.property: [] for verdict in checked.run.verdicts}
+    for check in checked.cross_checks:
+        by_property[check.property].append(check)
+    stats = checked.run.figures
+    depth = None if stats is None else stats.depth
+    width = max(map(len, by_property))
+    for verdict in checked.run.verdicts:
+        cells = [_format_verdict(replace(verdict, depth=depth), with_time=False)]
+        cells += map(_format_verdict, by_property[verdict.property])
+        print(f"       {verdict.property:<{width}}  {'   '.join(cells)}", flush=True)
+
+
+def _format_verdict(verdict: Verdict, with_time: bool = True) -> str:
+    if verdict.trace is not None:
+        extent = f" in {len(verdict.trace)}"
+    else:
+        extent = "" if verdict.depth is None else f" to depth {verdict.depth}"
+    time = f" {verdict.seconds:.1f} s" if with_time else ""
+    return f"{mark(verdict.outcome)} {verdict.engine}{extent}{time}"
+
+
+def _show_engine_totals(results: Sequence[SuiteResult]) -> None:
+    """Print a table of totals per engine, if other engines were run."""
+    runs = [r.run for r in results if r.cross_checks and r.run is not None]
+    if not runs:
+        return
+    by_engine = {EXPLORER: [verdict for run in runs for verdict in run.verdicts]}
+    for verdict in (verdict for r in results for verdict in r.cross_checks):
+        by_engine.setdefault(verdict.engine, []).append(verdict)
+    print(f"\n{'engine':<10}  {'asked':>6}  {'proved':>6}  {'refuted':>7}  {'unknown':>7}  {'seconds':>8}")
+    for name, verdicts in by_engine.items():
+        outcomes = Counter(verdict.outcome for verdict in verdicts)
+        refuted = outcomes[Outcome.VIOLATED] + outcomes[Outcome.MODEL_ERROR]
+        seconds = sum(verdict.seconds for verdict in verdicts)
+        if name == EXPLORER:
+            seconds = sum(run.figures.total for run in runs if run.figures)
+        print(
+            f"{name:<10}  {len(verdicts):>6}  {outcomes[Outcome.HOLDS]:>6}  {refuted:>7}  "
+            f"{outcomes[Outcome.UNKNOWN]:>7}  {seconds:>8.1f}"
+        )
+
+
+def _cross_check_as_dict(verdict: Verdict) -> dict[str, Any]:
+    extra = {"property": verdict.property, "depth": verdict.depth, "seconds": round(verdict.seconds, 3)}
+    return extra | verdict_as_dict(verdict)
+
+
+def result_as_dict(checked: SuiteResult) -> dict[str, Any]:
+    from conclave.checking.verdicts.simplification import simplify_traces
+
+    return {
+        "suite": checked.configuration.suite.stem,
+        "configuration": checked.configuration.name,
+        "as_expected": checked.as_expected,
+        "as_before": checked.is_cached,
+        "differences": [str(difference) for difference in checked.differences],
+        "expect": {name: outcome.value for name, outcome in checked.configuration.expect.items()},
+        **({"mistake": checked.mistake} if checked.mistake else {}),
+        **({"opinions": [_cross_check_as_dict(v) for v in checked.cross_checks]} if checked.cross_checks else {}),
+        **(run_as_dict(simplify_traces(checked.run)) if checked.run is not None else {}),
     }

@@ -1,11 +1,11 @@
 """Finds the models whose behavior may have changed since a Git revision, and pairs each with its old version."""
 
-import os
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from enum import Enum
 from functools import cached_property
+from os.path import relpath
 from pathlib import Path
 
 from conclave.base.errors import ConclaveError
@@ -48,10 +48,8 @@ def suites_of_repository(root: Path) -> list[Suite]:
     """Return all readable suites. ``conclave check`` reports the unreadable ones."""
     suites = []
     for path in filter(is_suite, files_in(root, "*.toml")):
-        try:
+        with suppress(ConclaveError):
             suites.append(read_suite(path))
-        except ConclaveError:
-            continue
     return suites
 
 
@@ -81,7 +79,7 @@ class ChangedModels:
         removed = self._removed_models(cwd)
         for file in dict.fromkeys([*files, *filter(None, named)]):
             yield from self._versions_in_file(file, removed)
-        yield from (NotCompared(SkipReason.REMOVED, f"{_relative(file)}:{name}") for file, name in removed)
+        yield from (NotCompared(SkipReason.REMOVED, f"{relpath(file)}:{name}") for file, name in removed)
 
     def has_suite(self, file: Path) -> bool:
         return any(_model_file(suite) == file.resolve() for suite in self.suites)
@@ -98,13 +96,13 @@ class ChangedModels:
         except ConclaveError as mistake:
             was_valid = isinstance(self._old_models(file), dict)
             is_left_out = not (was_valid or file in self._changed or self.has_suite(file))
-            yield NotCompared(SkipReason.LEFT_OUT if is_left_out else SkipReason.MISTAKE, _relative(file), str(mistake))
+            yield NotCompared(SkipReason.LEFT_OUT if is_left_out else SkipReason.MISTAKE, relpath(file), str(mistake))
             return
         has_new_suite = any(suite.path in self._changed and _model_file(suite) == file for suite in self.suites)
         for model in models if has_new_suite else filter(self._may_have_changed, models):
             name, old = model.__name__, self._old_models(file)
             if isinstance(old, str):
-                yield NotCompared(SkipReason.UNKNOWN, f"{_relative(file)}:{name}", old)
+                yield NotCompared(SkipReason.UNKNOWN, f"{relpath(file)}:{name}", old)
                 continue
             # A new model that matches exactly one removed model was moved or renamed.
             matches = [key for key in removed if key[1] == name] or [key for key in removed if key[0] == file]
@@ -113,10 +111,10 @@ class ChangedModels:
             elif len(matches) == 1:
                 place, before = matches[0], removed.pop(matches[0])
             else:
-                yield NotCompared(SkipReason.NEW, f"{_relative(file)}:{name}")
+                yield NotCompared(SkipReason.NEW, f"{relpath(file)}:{name}")
                 continue
-            old_name = f"{self._revision}:{_relative(place[0])}:{place[1]}"
-            yield ModelVersion(old_name, before, self._tree), ModelVersion(f"{_relative(file)}:{name}", model)
+            old_name = f"{self._revision}:{relpath(place[0])}:{place[1]}"
+            yield ModelVersion(old_name, before, self._tree), ModelVersion(f"{relpath(file)}:{name}", model)
 
     def _may_have_changed(self, model: type[Model]) -> bool:
         dependencies = dependencies_of(model)
@@ -166,7 +164,3 @@ def _is_user_file_in(folder: Path, file: Path) -> bool:
 def _model_file(suite: Suite) -> Path | None:
     path = Path(suite.model if suite.model.endswith(".py") else suite.model.rpartition(":")[0])
     return path.resolve() if path.suffix == ".py" else None
-
-
-def _relative(file: Path) -> str:
-    return os.path.relpath(file)

@@ -8,12 +8,10 @@ import linecache
 import sys
 from collections.abc import Iterator
 from contextlib import redirect_stdout
-from copy import copy
 from dataclasses import dataclass
 from itertools import accumulate
 from pathlib import Path
 from types import ModuleType
-from typing import NamedTuple
 
 from conclave.base.errors import Position, UsageError
 from conclave.checking.comparing.model_files import names_in
@@ -26,10 +24,8 @@ _OBSERVER_METHODS |= {"is_alive", "check_parameters"}
 """Methods that properties call or that no step runs. They are never mutated."""
 
 
-class Mutation(NamedTuple):
-    node: ast.stmt | ast.expr
-    description: str
-    replacement: str
+Mutation = tuple[ast.stmt | ast.expr, str, str]
+"""A node, the description of its mutation, and the text that replaces it."""
 
 
 _COMPARISONS: dict[type[ast.cmpop], tuple[tuple[str, ast.cmpop], ...]] = {
@@ -151,12 +147,9 @@ def _step_only_functions(model: type[Model]) -> set[str]:
 def _call_closure(functions: Functions, names: set[str]) -> set[str]:
     """Return the functions in ``names`` and all that they call transitively."""
     reached: set[str] = set()
-    stack = [name for name in names if name in functions]
-    while stack:
-        name = stack.pop()
-        if name not in reached:
-            reached.add(name)
-            stack += [callee for f in functions[name] for callee in names_in(f.body) if callee in functions]
+    while names := (names & functions.keys()) - reached:
+        reached |= names
+        names = names_in(statement for name in names for function in functions[name] for statement in function.body)
     return reached
 
 
@@ -170,7 +163,7 @@ def mutations_in(function: ast.FunctionDef) -> Iterator[Mutation]:
         for node in (child for child in ast.iter_child_nodes(outer) if isinstance(child, ast.expr)):
             for kind, mutated in _mutate_expression(node):
                 text = ast.unparse(mutated)
-                yield Mutation(node, kind, f"({text})" if _needs_parentheses(mutated, outer) else text)
+                yield node, kind, f"({text})" if _needs_parentheses(mutated, outer) else text
 
 
 def _needs_parentheses(inner: ast.AST, outer: ast.AST) -> bool:
@@ -181,14 +174,14 @@ def _needs_parentheses(inner: ast.AST, outer: ast.AST) -> bool:
 def _mutate_statement(node: ast.stmt) -> Iterator[Mutation]:
     match node:
         case ast.Expr(ast.Call(ast.Name("when"))):
-            yield Mutation(node, "a guard is dropped", "pass")
+            yield node, "a guard is dropped", "pass"
         case ast.Expr(ast.Call(ast.Attribute(attr="send"))):
-            yield Mutation(node, "a message is not sent", "pass")
-            yield Mutation(node, "a message is sent twice", f"{ast.unparse(node)}; {ast.unparse(node)}")
+            yield node, "a message is not sent", "pass"
+            yield node, "a message is sent twice", f"{ast.unparse(node)}; {ast.unparse(node)}"
         case ast.Expr(ast.Call()):
-            yield Mutation(node, "a call is dropped", "pass")
+            yield node, "a call is dropped", "pass"
         case ast.Assign([ast.Attribute() | ast.Subscript() | ast.Tuple()]) | ast.AugAssign():
-            yield Mutation(node, "a variable is not set", "pass")
+            yield node, "a variable is not set", "pass"
 
 
 def _mutate_expression(node: ast.expr) -> Iterator[tuple[str, ast.expr]]:
@@ -209,8 +202,6 @@ def _mutate_expression(node: ast.expr) -> Iterator[tuple[str, ast.expr]]:
             yield "plus and minus are mixed up", ast.BinOp(left, inverse, right)
         case ast.Call(ast.Name(name), arguments, keywords) if name in _OPPOSITES:
             yield f"{name} is {_OPPOSITES[name]}", ast.Call(ast.Name(_OPPOSITES[name]), arguments, keywords)
-        case ast.Call(ast.Attribute(attr=name), [ast.Name(first), ast.Name(second), *_]) if first != second:
-            swapped = copy(node)
-            assert isinstance(node, ast.Call) and isinstance(swapped, ast.Call)
-            swapped.args = [node.args[1], node.args[0], *node.args[2:]]
+        case ast.Call(ast.Attribute(attr=name), [ast.Name() as a, ast.Name() as b, *others]) if a.id != b.id:
+            swapped = ast.Call(node.func, [b, a, *others], node.keywords)
             yield "the wrong peer" if name == "send" else "two arguments are mixed up", swapped

@@ -1,24 +1,24 @@
 """Mutation testing: finds the configuration and the property that distinguish each mutant from the original."""
 
-from __future__ import annotations
-
 import hashlib
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from concurrent.futures import Future, ProcessPoolExecutor, wait
+from concurrent.futures import ProcessPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from enum import Enum
 from pathlib import Path
 from random import Random
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any
 
 import numpy as np
 
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, NoProcessor, time_limit, uninterrupted
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.ray_cluster import RayCluster, open_cluster
 from conclave.base.sent_files import local_path
+from conclave.base.waiting import await_result
 from conclave.checking.comparing.difference import BehaviorDifference, behavior_difference
 from conclave.checking.comparing.mutants import Mutant
 from conclave.checking.comparing.observations import packed_states
@@ -32,13 +32,8 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.liveness.run_graph import RunGraph
 from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run
+from conclave.runs.verdict import Outcome
 from conclave.search.exploration import explore
-
-if TYPE_CHECKING:
-    from conclave.base.ray_cluster import RayCluster
-
-T = TypeVar("T")
 
 EXTRA_FAULTS: tuple[Mapping[str, Any], ...] = (
     {"crashes": 1},
@@ -116,12 +111,11 @@ def run_mutants(
             listed = [pool.submit(baseline_from_suite, c) for c in configurations]
             listed = listed or [pool.submit(baseline_from_original, name, parameters, False)]
             extra = [pool.submit(baseline_from_original, name, {**parameters, **faults}, True) for faults in omitted]
-        bases = [_await(job) for job in listed]
-        bases += [base for job in extra if (base := _await(job)).fingerprint]  # fully explored ones only
+        bases = [await_result(job) for job in listed]
+        bases += [base for job in extra if (base := await_result(job)).fingerprint]  # fully explored ones only
         shuffled = Random(0).sample(mutants, len(mutants))
         futures = [pool.submit(run_mutant, mutant, name, bases, end_time) for mutant in shuffled]
-        for future in futures:
-            yield _await(future)
+        yield from map(await_result, futures)
 
 
 def _accepts(name: str, parameters: Mapping[str, Any]) -> bool:
@@ -136,20 +130,12 @@ def _accepts(name: str, parameters: Mapping[str, Any]) -> bool:
 
 @contextmanager
 def _worker_pool(cluster: str, seconds: float | None) -> Iterator[ProcessPoolExecutor | RayCluster]:
-    from conclave.base.ray_cluster import open_cluster
-
     try:
         workers = open_cluster(cluster, files_read(), Deadline(seconds)) if cluster else process_pool(usable_cores())
         with workers as pool:
             yield pool
     except NoProcessor as problem:
         raise UsageError(f"{problem}; give more with --seconds, or leave --cluster out") from None
-
-
-def _await(future: Future[T]) -> T:
-    while not future.done():  # poll, so that Ctrl-C works
-        wait([future], timeout=0.5)
-    return future.result()
 
 
 def baseline_from_suite(configuration: Configuration) -> Baseline:
@@ -208,11 +194,12 @@ def _classify(
         different.append(base.configuration)
         result = run_engine(_request(model, base.configuration, deadline))
         deadline.check_time()
-        failure, differs = _compare_with_expected(base.configuration, result)
-        if failure:
+        differences = compare(base.configuration, result).differences
+        decided = {verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.UNKNOWN}
+        if failure := next((str(mismatch) for mismatch in differences if mismatch.subject in decided), ""):
             end = MutantStatus.CAUGHT if not base.is_new else MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED
             return MutantResult(mutant, end, base.configuration.name, failure, base.is_new)
-        noticed |= differs and not base.is_new
+        noticed |= bool(differences) and not base.is_new
     for config in different:
         diff = behavior_difference(_request(original, config, deadline), _request(model, config, deadline))
         deadline.check_time()
@@ -220,13 +207,6 @@ def _classify(
             status = MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED
             return MutantResult(mutant, status, config.name, _describe(diff))
     return MutantResult(mutant, MutantStatus.EQUIVALENT)
-
-
-def _compare_with_expected(configuration: Configuration, result: Run) -> tuple[str, bool]:
-    """Return the first unexpected verdict as text (or ""), and whether anything differs from the record."""
-    decided = {verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.UNKNOWN}
-    differences = compare(configuration, result).differences
-    return next((str(diff) for diff in differences if diff.subject in decided), ""), bool(differences)
 
 
 def _describe(diff: BehaviorDifference) -> str:

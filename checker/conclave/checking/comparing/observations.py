@@ -91,9 +91,7 @@ def describe_change(before: Mapping[str, int], after: Mapping[str, int], table: 
     parts = []
     for title in dict.fromkeys([*before, *after]):
         old, new = table.value(before.get(title, 0)), table.value(after.get(title, 0))
-        if old == new:
-            continue
-        if title == QUIESCENT and after.get(TERMINAL):
+        if old == new or (title == QUIESCENT and after.get(TERMINAL)):
             continue
         if True in (old, new):
             pattern, begins, ends = next(row for row in _CHANGES if re.fullmatch(row[0], title))

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import contextlib
 import inspect
 import os
 import re
 import subprocess
 import sys
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import AbstractContextManager, chdir, closing, contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from importlib.machinery import ModuleSpec
 from importlib.util import spec_from_file_location
@@ -46,7 +45,7 @@ class OldTree:
             return None
         return None if is_library(str(path)) or is_library(str(real)) else self.folder / real.relative_to(self.root)
 
-    @contextlib.contextmanager
+    @contextmanager
     def entered(self) -> Iterator[None]:
         """Redirect imports and relative paths from the repository to the old tree while the block runs."""
         current = self._unload(self.root)
@@ -60,7 +59,7 @@ class OldTree:
         sys.path[:] = [*map(os.path.abspath, pinned), *(str(self.old_path(entry) or entry) for entry in path)]
         sys.meta_path.insert(0, finder)
         try:
-            with contextlib.chdir(cwd):
+            with chdir(cwd):
                 yield
         except ModelMistake as mistake:
             raise ModelMistake(f"in {self.revision}: {self._strip_folder(mistake)}") from None
@@ -112,18 +111,18 @@ class OldTree:
         for name, module in self._modules.items():
             for value in list(vars(module).values()):
                 if inspect.isclass(value) and value.__module__ == name + before:
-                    with contextlib.suppress(TypeError, AttributeError):  # extension types are immutable
+                    with suppress(TypeError, AttributeError):  # extension types are immutable
                         value.__module__ = name + after
 
 
-@contextlib.contextmanager
+@contextmanager
 def old_tree(revision: str) -> Iterator[OldTree]:
     """Unpack ``revision`` of the enclosing repository for the duration of the block. May raise ``UsageError``."""
     root = root_of_repository()
     with TemporaryDirectory(prefix="conclave-") as directory:
         tree = OldTree(revision, root, Path(directory).resolve())
         unpack(root, revision, tree.folder)
-        with contextlib.closing(tree):
+        with closing(tree):
             yield tree
 
 
@@ -156,7 +155,7 @@ def _module_paths(module: ModuleType) -> list[str]:
     attributes = getattr(module, "__dict__", {})
     if isinstance(attributes.get("__file__"), str):
         return [attributes["__file__"]]
-    with contextlib.suppress(TypeError, KeyError):  # a namespace path consults its parent, which may be unloaded
+    with suppress(TypeError, KeyError):  # a namespace path consults its parent, which may be unloaded
         return [place for place in attributes.get("__path__", ()) if isinstance(place, str)]
     return []
 

@@ -54,7 +54,7 @@ def _refine(classes: Ints, sources: Ints, targets: Ints) -> Ints:
     count = int(classes.max(initial=-1)) + 1
     while True:
         check_deadlines()
-        pairs = _successor_pairs(sources, classes[targets], count)
+        pairs = sorted_unique(sources * count + classes[targets])  # each encodes a state and a successor class
         weights = random.integers(0, 1 << 63, count, np.uint64, endpoint=True)
         signatures = np.zeros(len(classes), np.uint64)
         np.add.at(signatures, pairs // count, weights[pairs % count])
@@ -67,11 +67,6 @@ def _refine(classes: Ints, sources: Ints, targets: Ints) -> Ints:
             _assert_stable(classes, pairs, count)
             return classes
         classes, count = refined, new_count
-
-
-def _successor_pairs(sources: Ints, classes: Ints, count: int) -> Ints:
-    """Return the distinct pairs (state, successor class), sorted and encoded as ``state * count + class``."""
-    return sorted_unique(sources * count + classes)
 
 
 def sorted_unique(numbers: Ints) -> Ints:

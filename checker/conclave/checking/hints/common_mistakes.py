@@ -11,7 +11,6 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import Disabled, ModelFault
 from conclave.frontend.source import assignment_at, covers_line
-from conclave.language import types
 from conclave.language.crashes import Crashes
 from conclave.language.data_types import UnionType
 from conclave.language.election import Election
@@ -25,7 +24,7 @@ from conclave.language.source_positions import (
     position_of,
 )
 from conclave.language.tables import has_tables
-from conclave.language.types import IntType, MapType, OptionalType, OutOfRange, RecordType, Type
+from conclave.language.types import CounterType, IntType, MapType, OptionalType, OutOfRange, RecordType, Type
 from conclave.language.warnings import EMPTY_MODEL, ModelWarning, warn
 from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.election_properties import election_property_names, unclaimed_properties
@@ -119,7 +118,7 @@ def _suggest_term_of(trace: Trace) -> Iterator[str]:
     candidates = []
     for place, value_type, rows in _per_node_numbers(trace):
         values = [rows[-1][i] for i in leaders]
-        is_named = isinstance(value_type, types.CounterType) or _TERM_NAME.search(place) is not None
+        is_named = isinstance(value_type, CounterType) or _TERM_NAME.search(place) is not None
         histories = [[row[i] for row in rows] for i in leaders]
         grows = values != leaders and all(h == sorted(h) and h[0] < h[-1] for h in histories)
         if len(set(values)) == len(values) and (is_named or grows):
@@ -131,19 +130,19 @@ def _suggest_term_of(trace: Trace) -> Iterator[str]:
         )
 
 
-def _per_node_numbers(trace: Trace) -> Iterator[tuple[str, types.Type, list[Any]]]:
+def _per_node_numbers(trace: Trace) -> Iterator[tuple[str, Type, list[Any]]]:
     """Yield each per-node number of a trace: its expression, its type, and its values by state and node."""
     for k, (name, var) in enumerate(trace.model.variables.items()):
-        if not isinstance(var, types.MapType) or var.keys != trace.nodes:
+        if not isinstance(var, MapType) or var.keys != trace.nodes:
             continue
         parts = [(f"{name}[i]", var.element_type, [state[k] for state in trace.states])]
-        if isinstance(var.element_type, types.RecordType):
+        if isinstance(var.element_type, RecordType):
             parts = [
                 (f"{name}[i].{field}", part, [[record[j] for record in state[k]] for state in trace.states])
                 for j, (field, part) in enumerate(var.element_type.fields)
             ]
         for place, part, rows in parts:
-            if isinstance(part, types.CounterType) or (isinstance(part, types.IntType) and not part.is_timer):
+            if isinstance(part, CounterType) or (isinstance(part, IntType) and not part.is_timer):
                 yield place, part, rows
 
 

@@ -8,8 +8,7 @@ import ast
 from collections.abc import Iterator, Mapping, Sequence
 
 from conclave.base.errors import ModelFault
-from conclave.frontend.source import FunctionSource, source_of
-from conclave.language import types
+from conclave.frontend.source import source_of
 from conclave.language.bytecode import functions_of, is_user_class, uses_in
 from conclave.language.crashes import Crashes
 from conclave.language.domains import Among, Map
@@ -196,11 +195,8 @@ def _alternatives(returned: ast.expr | None) -> Iterator[ast.expr]:
 def vacuous_invariants(exploration: Exploration) -> Iterator[str]:
     """Yield a message for each of the user's invariants whose premise is false in all reachable states."""
     states, model = exploration.search.states, exploration.model
-    if (
-        states > _MAX_VACUITY_STATES
-        or exploration.is_reduced
-        or not (exploration.is_complete and exploration.has_random_access)
-    ):
+    has_all_states = exploration.is_complete and exploration.has_random_access and not exploration.is_reduced
+    if states > _MAX_VACUITY_STATES or not has_all_states:
         return
     checked = {prop.name for prop in exploration.request.selection.states}
     interpreter = Interpreter(model)
@@ -209,7 +205,8 @@ def vacuous_invariants(exploration: Exploration) -> Iterator[str]:
         if name.replace("_", " ") not in checked or function.__module__.startswith("conclave."):
             continue
         source = source_of(function)
-        premise = _premise(_returned(source))
+        body = [s for s in source.body if not (isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant))]
+        premise = _premise(body[0].value) if len(body) == 1 and isinstance(body[0], ast.Return) else None
         if premise is None or function.__code__.co_freevars:
             continue
         holds = eval(f"lambda {', '.join(source.parameters)}: {ast.unparse(premise)}", source.function.__globals__)
@@ -219,13 +216,6 @@ def vacuous_invariants(exploration: Exploration) -> Iterator[str]:
         except ModelFault:  # the premise may rely on an earlier condition
             continue
         yield f"{name.replace('_', ' ')} holds vacuously: no state is reachable with {_describe(premise)}"
-
-
-def _returned(source: FunctionSource) -> ast.expr | None:
-    match [s for s in source.body if not (isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant))]:
-        case [ast.Return(value=value)]:
-            return value
-    return None
 
 
 def _premise(formula: ast.expr | None) -> ast.expr | None:
@@ -263,7 +253,7 @@ def _one_value_for_all_keys(model: Model) -> Iterator[str]:
     """Note an ``Among`` as the initial value of a map: unlike ``Anything``, it chooses once for all keys."""
     for name, declaration in model.declared_variables.items():
         map_type = model.variables[name]
-        if not isinstance(declaration, Map) or not isinstance(map_type, types.MapType) or len(map_type.keys) < 2:
+        if not isinstance(declaration, Map) or not isinstance(map_type, MapType) or len(map_type.keys) < 2:
             continue
         starts = model.initial_values[name].listed
         if len(starts) < 2 or any(len(set(start)) > 1 for start in starts):

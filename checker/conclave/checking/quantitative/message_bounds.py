@@ -14,7 +14,7 @@ from conclave.base.errors import ModelFault
 from conclave.counterexamples.confirm import Observer
 from conclave.language.election import Election
 from conclave.language.formula import Atom, atom
-from conclave.language.model import Model
+from conclave.language.model import Model, State
 from conclave.liveness.costs import bounds as engine
 from conclave.liveness.graph.csr import Graph
 from conclave.liveness.run_graph import RunGraph, weigh_transitions
@@ -45,10 +45,8 @@ def compute_costs(runs: RunGraph) -> tuple[Cost, ...]:
 
 
 def _cost_until_goal(runs: RunGraph, unit: str, goal: Atom, weights: NDArray[Any]) -> Cost:
-    runs.evaluate([goal])
-    if runs.values(goal).error_state >= 0:
-        raise ModelFault(f"in some state it cannot be told whether {goal.name}")
-    graph, reached = runs.ltl_graph.graph, runs.ltl_graph.extend_states(runs.values(goal).holds)
+    is_goal = goal_states(runs, goal)
+    graph, reached = runs.ltl_graph.graph, runs.ltl_graph.extend_states(is_goal)
     bounds = engine.cost_bounds(graph, reached, edge_weights=weights, fairness=runs.ltl_graph.fairness)
     # among maximal runs, prefer one that reaches the goal
     reaches = bounds.most_to_goal.value is not None and bounds.most_to_goal.value == bounds.most.value
@@ -64,8 +62,7 @@ def _total_cost(runs: RunGraph, unit: str, weights: NDArray[Any]) -> Cost:
     bounds = engine.cost_bounds(graph, nowhere, edge_weights=weights, fairness=runs.ltl_graph.fairness)
     ends = bounds.most_to_end.value is not None and bounds.most_to_end.value == bounds.most.value
     most = _confirm(runs, unit, None, bounds.most_to_end if ends else bounds.most)
-    lightest = _shorten(graph, graph.terminal, weights, bounds.fewest_to_end)
-    fewest = _confirm(runs, unit, None, lightest)
+    fewest = _confirm(runs, unit, None, _shorten(graph, graph.terminal, weights, bounds.fewest_to_end))
     return Cost(f"all {unit}", "only optional steps are enabled", fewest, most, Bound(None), Bound(None))
 
 
@@ -81,6 +78,13 @@ def election_goal(model: Model) -> Atom | None:
     from conclave.specs.election import agreed
 
     return atom(agreed, "all live nodes agree on a live leader")
+
+
+def goal_states(runs: RunGraph, goal: Atom) -> NDArray[np.bool_]:
+    runs.evaluate([goal])
+    if runs.values(goal).error_state >= 0:
+        raise ModelFault(f"in some state it cannot be told whether {goal.name}")
+    return runs.values(goal).holds
 
 
 def message_weights(runs: RunGraph) -> NDArray[Any]:
@@ -103,14 +107,14 @@ def _confirm(runs: RunGraph, unit: str, goal: Atom | None, bound: engine.Extremu
         trace = replay(model, initial, steps, loop_start)
         if not trace_cost(trace, unit, loop_start):
             raise ReplayError(f"the run that is to take {unit} without end takes none in its loop")
-        _check_goal(trace, goal, reached=False)
+        _check_goal(trace, goal, trace.states)
         return Bound(None, trace, unbounded=True, fair=bound.fair)
     if bound.path is None:
         return Bound(bound.value)
     trace = replay(model, *runs.decode_path(bound.path.initial, bound.path.steps))
     if trace_cost(trace, unit) != bound.value:
         raise ReplayError(f"a run that is to take {bound.value} {unit} takes {trace_cost(trace, unit)}")
-    _check_goal(trace, goal, reached=None)
+    _check_goal(trace, goal, trace.states[:-1])
     return Bound(bound.value, trace)
 
 
@@ -120,11 +124,8 @@ def trace_cost(trace: Trace, unit: str, first: int = 0) -> int:
     return len(steps) if unit == "steps" else sum(len(step.sent) for step in steps)
 
 
-def _check_goal(trace: Trace, goal: Atom | None, reached: bool | None) -> None:
-    """Check that the goal is false before the last state, and also in the last state if ``reached`` is False."""
-    if goal is None:
-        return
+def _check_goal(trace: Trace, goal: Atom | None, states: Sequence[State]) -> None:
+    """Check that the goal is false in these states of the trace."""
     observer = Observer(trace.model)
-    states = trace.states if reached is False else trace.states[:-1]
-    if any(observer.holds(goal, state) for state in states):
+    if goal is not None and any(observer.holds(goal, state) for state in states):
         raise ReplayError("a run that is to count up to its goal has reached it before")

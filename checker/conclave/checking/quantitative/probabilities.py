@@ -15,7 +15,7 @@ from numpy.typing import NDArray
 from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.replace_file import replace_file
-from conclave.checking.quantitative.message_bounds import election_goal, message_weights
+from conclave.checking.quantitative.message_bounds import election_goal, goal_states, message_weights
 from conclave.compiler.system import TransitionSystem
 from conclave.language.clocks import Clocks
 from conclave.language.formula import OR, Atom, atom
@@ -36,8 +36,6 @@ from conclave.runs.request import Request
 from conclave.runs.trace import Trace
 
 _MAY_MISS = "under some fair scheduler, the goal may never be reached"
-
-
 _EXAMPLE = 'write counted = {"rounds": "draw(i=0)", "failures": ("crash", "lose")}'
 
 
@@ -128,12 +126,8 @@ def _reachability_problem(
         raise UsageError(
             f"{type(model).__name__} is not an election: name the goal with --until NAME, a method of the model"
         )
-    runs.evaluate([goal])
-    if runs.values(goal).error_state >= 0:
-        raise ModelFault(f"in some state it cannot be told whether {goal.name}")
-    is_goal = runs.values(goal).holds
-    mdp = build_mdp(runs)
-    query = ReachabilityQuery(mdp, runs.fairness, runs.graph.initial, is_goal, runs.growth_cases(), solver)
+    is_goal = goal_states(runs, goal)
+    query = ReachabilityQuery(build_mdp(runs), runs.fairness, runs.graph.initial, is_goal, runs.growth_cases(), solver)
     horizon = runs.exploration.system.horizon
     if horizon and query.may_take(runs.labels.horizon()[runs.graph.labels]):
         raise UsageError(

@@ -5,7 +5,7 @@ import os
 import signal
 import sys
 from collections.abc import Iterator, Sequence
-from concurrent.futures import Future, ProcessPoolExecutor, wait
+from concurrent.futures import Future, ProcessPoolExecutor
 from concurrent.futures.process import BrokenProcessPool
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
@@ -15,10 +15,12 @@ from conclave.base.deadline import uninterrupted
 from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
 from conclave.base.parent import end_with_parent
 from conclave.base.sent_files import restore_paths
+from conclave.base.waiting import await_result
 from conclave.checking.engine import EXPLORER
 from conclave.checking.loading.find_model import files_read, find_model
 from conclave.checking.run_engine import run_engine
 from conclave.checking.suites.compare import SuiteResult, add_cross_checks, compare
+from conclave.checking.suites.cross_check import run_cross_checks
 from conclave.checking.suites.serialization import from_bytes, to_bytes
 from conclave.checking.suites.suite import UNTIL, Configuration
 from conclave.language.links import NoEffect
@@ -75,8 +77,6 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
         checked = compare(configuration, result, options.properties)
         if not options.engines or checked.interrupted:
             return checked
-        from conclave.checking.suites.cross_check import run_cross_checks
-
         return add_cross_checks(checked, *run_cross_checks(result, options.engines, options.seconds, options.memory))
     except (UsageError, ModelMistake) as mistake:
         return SuiteResult(configuration, None, (), str(mistake), position=getattr(mistake, "position", None))
@@ -145,7 +145,7 @@ def check_all(
             ]
         for config, future in zip(configurations, futures, strict=True):
             try:
-                yield check_one(config, shared) if future is None else _await_result(config, future)
+                yield check_one(config, shared) if future is None else _received(config, future)
             except BrokenProcessPool:
                 yield _check_alone(config, shared)
 
@@ -163,7 +163,7 @@ def _check_on_cluster(configurations: Sequence[Configuration], options: SuiteOpt
         }
         for number, config in enumerate(configurations):
             try:
-                yield _await_result(config, futures[number]) if number in futures else check_one(config, shared)
+                yield _received(config, futures[number]) if number in futures else check_one(config, shared)
             except BrokenProcessPool:
                 yield SuiteResult(config, None, (), _KILLED)
 
@@ -182,7 +182,7 @@ def _check_alone(configuration: Configuration, options: SuiteOptions) -> SuiteRe
         with uninterrupted():
             future = pool.submit(_check_in_worker, configuration, options)
         try:
-            return _await_result(configuration, future)
+            return _received(configuration, future)
         except BrokenProcessPool:
             return SuiteResult(configuration, None, (), _KILLED)
 
@@ -192,10 +192,8 @@ def _check_in_worker(configuration: Configuration, options: SuiteOptions) -> byt
     return to_bytes(replace(checked, mistake=restore_paths(checked.mistake)))
 
 
-def _await_result(configuration: Configuration, future: Future[bytes]) -> SuiteResult:
-    while not future.done():
-        wait([future], timeout=0.5)
-    return from_bytes(future.result(), lambda: bound_model(configuration))
+def _received(configuration: Configuration, future: Future[bytes]) -> SuiteResult:
+    return from_bytes(await_result(future), lambda: bound_model(configuration))
 
 
 @contextmanager

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 
 from conclave.base.errors import Position, UsageError
 from conclave.checking.loading.corrections import Correction, corrections_of
-from conclave.checking.suites.cross_check import Contradiction, contradictions
+from conclave.checking.suites.cross_check import contradictions
 from conclave.checking.suites.suite import SIZES, UNTIL, Configuration, suite_files
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.warnings import ModelWarning
@@ -74,14 +74,12 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
     Raise ``UsageError`` if the suite mentions a property or rule that the model does not have.
     """
     verdicts = {verdict.property: verdict for verdict in result.verdicts}
-    differences: list[Mismatch] = []
+    differences = [] if selected else [*_dropped_properties(configuration, result)]
     vacuous = {*configuration.vacuous} - {*result.left_out}  # a skipped property counts as vacuous
     named = {*configuration.expect, *configuration.because, *configuration.counterexamples, *vacuous}
     if not selected:
         _require_known(configuration, "property", named, verdicts, result.left_out)
     _require_known(configuration, "rule", configuration.never, [rule.name for rule in result.rules], {})
-    if not selected:
-        differences.extend(_dropped_properties(configuration, result))
     unclaimed = unclaimed_properties(type(result.model))
     for name, verdict in verdicts.items():
         if name in unclaimed and name not in configuration.expect:
@@ -104,13 +102,8 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
         if not verdict.vacuous and name in configuration.vacuous and verdict.outcome is Outcome.HOLDS:
             differences.append(Mismatch(name, "holds vacuously", "that it is not vacuous; remove it from vacuous"))
     if result.figures is not None and result.figures.complete:
-        for size in SIZES:
-            recorded = configuration.sizes.get(size)
-            if recorded is not None and recorded != getattr(result.figures, size):
-                differences.append(Mismatch(size, str(recorded), str(getattr(result.figures, size))))
-    differences.extend(_rule_mismatches(configuration, result))
-    differences.extend(_bound_mismatches(configuration, result))
-    differences.extend(_chance_mismatches(configuration, result))
+        differences.extend(_search_mismatches(configuration, result))
+    differences.extend(_cost_mismatches(configuration, result))
     return SuiteResult(configuration, result, tuple(differences))
 
 
@@ -147,16 +140,14 @@ def _require_known(
 def add_cross_checks(checked: SuiteResult, verdicts: Sequence[Verdict], interrupted: bool) -> SuiteResult:
     """Add the verdicts of other engines. A contradiction or an interruption counts as a mismatch."""
     assert checked.run is not None
-    mismatches = list(map(_contradiction, contradictions(checked.run, verdicts)))
+    mismatches = [
+        Mismatch(name, "engines that agree", f"{_summarize(first)}, and {_summarize(second)}", is_permanent=True)
+        for name, first, second in contradictions(checked.run, verdicts)
+    ]
     if interrupted:
         mismatches.append(Mismatch("further engines", "to be asked", "interrupted", is_permanent=True))
     differences = (*checked.differences, *mismatches)
     return replace(checked, differences=differences, cross_checks=tuple(verdicts), was_cut_short=interrupted)
-
-
-def _contradiction(clash: Contradiction) -> Mismatch:
-    actual = f"{_summarize(clash.first)}, and {_summarize(clash.second)}"
-    return Mismatch(clash.property, "engines that agree", actual, is_permanent=True)
 
 
 def _summarize(verdict: Verdict) -> str:
@@ -164,36 +155,28 @@ def _summarize(verdict: Verdict) -> str:
     return f"{verdict.engine}: {verdict.outcome.value}{length}"
 
 
-def _rule_mismatches(configuration: Configuration, result: Run) -> list[Mismatch]:
-    if result.figures is None or not result.figures.complete:
-        return []
+def _search_mismatches(configuration: Configuration, result: Run) -> Iterator[Mismatch]:
+    """Compare the sizes and the dead rules of a complete search."""
+    for size, actual in sizes_entry(result).items():
+        if configuration.sizes.get(size, actual) != actual:
+            yield Mismatch(size, str(configuration.sizes[size]), str(actual))
     dead, expected = set(dead_rules(result)), set(configuration.never)
-    return [
-        *(Mismatch(f"rule {name}", "to be enabled", "never enabled") for name in sorted(dead - expected)),
-        *(Mismatch(f"rule {name}", "never enabled", "enabled") for name in sorted(expected - dead)),
-    ]
+    yield from (Mismatch(f"rule {name}", "to be enabled", "never enabled") for name in sorted(dead - expected))
+    yield from (Mismatch(f"rule {name}", "never enabled", "enabled") for name in sorted(expected - dead))
 
 
 def dead_rules(result: Run) -> list[str]:
     return [rule.name for rule in result.rules if rule.enabled == 0]
 
 
-def _bound_mismatches(configuration: Configuration, result: Run) -> list[Mismatch]:
-    actual = bounds_entry(result)
-    return [
-        Mismatch(key, _range(recorded), _range(actual[key]) if key in actual else "nothing counted")
-        for key, recorded in (configuration.bounds or {}).items()
-        if actual.get(key) != recorded
-    ]
-
-
-def _chance_mismatches(configuration: Configuration, result: Run) -> list[Mismatch]:
-    actual = chances_entry(configuration, result)
-    return [
-        Mismatch(key, recorded, actual.get(key, "nothing found"))
-        for key, recorded in (configuration.chances or {}).items()
-        if actual.get(key) != recorded
-    ]
+def _cost_mismatches(configuration: Configuration, result: Run) -> Iterator[Mismatch]:
+    bounds, chances = bounds_entry(result), chances_entry(configuration, result)
+    for key, ends in (configuration.bounds or {}).items():
+        if bounds.get(key) != ends:
+            yield Mismatch(key, _range(ends), _range(bounds[key]) if key in bounds else "nothing counted")
+    for key, recorded in (configuration.chances or {}).items():
+        if chances.get(key) != recorded:
+            yield Mismatch(key, recorded, chances.get(key, "nothing found"))
 
 
 def chances_entry(configuration: Configuration, result: Run) -> dict[str, str]:

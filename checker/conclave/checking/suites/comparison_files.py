@@ -14,6 +14,7 @@ A file in ``specs/comparisons`` holds TOML tables such as::
 The bounds come from the current check, or from the suite's record if a configuration was not checked.
 """
 
+import math
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import lru_cache
@@ -65,8 +66,8 @@ class ComparisonResult:
     @property
     def relation(self) -> str:
         """The relation of left to right: less, equal, more, or unknown."""
-        left, right = _rank(self.left), _rank(self.right)
-        if left is None or right is None:
+        left, right = (math.inf if value == "unbounded" else value for value in (self.left, self.right))
+        if not isinstance(left, int | float) or not isinstance(right, int | float):
             return "unknown"
         return "equal" if left == right else "less" if left < right else "more"
 
@@ -148,9 +149,3 @@ def _value(
     result = None if checked is None else checked.run
     bounds = configuration.bounds or {} if result is None else bounds_entry(result)
     return bounds[comparison.what][EXTREMES.index(comparison.of)] if comparison.what in bounds else None
-
-
-def _rank(value: int | str | None) -> float | None:
-    if value == "unbounded":
-        return float("inf")
-    return None if value is None or isinstance(value, str) else value

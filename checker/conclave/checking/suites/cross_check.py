@@ -1,7 +1,7 @@
 """Cross-checking: runs other engines on a configuration and looks for contradictory verdicts."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from typing import NamedTuple
 
 from conclave.base.deadline import Deadline
 from conclave.checking.engine import engines as known_engines
@@ -37,8 +37,7 @@ def run_cross_checks(result: Run, engines: Sequence[str], seconds: float, memory
     return verdicts, interrupted
 
 
-@dataclass(frozen=True)
-class Contradiction:
+class Contradiction(NamedTuple):
     """Two verdicts on a property that cannot both be right."""
 
     property: str
@@ -75,7 +74,6 @@ def _contradict(a: Verdict, b: Verdict, scope: Scope | None) -> bool:
         return True
     if scope is None or a.outcome is not Outcome.VIOLATED or b.outcome is not Outcome.VIOLATED:
         return False
-    if a.trace is None or b.trace is None:
+    if a.trace is None or b.trace is None or len(a.trace) == len(b.trace):
         return False
-    shorter, longer = sorted((a, b), key=lambda verdict: len(verdict.trace or ()))
-    return longer.is_shortest and len(shorter.trace or ()) < len(longer.trace or ())
+    return (a if len(a.trace) > len(b.trace) else b).is_shortest

@@ -1,7 +1,5 @@
 """Records results in suite files. Comments and layout are preserved, and each file is replaced atomically."""
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import os
@@ -115,11 +113,8 @@ def describe_changes(checked: Sequence[SuiteResult]) -> list[str]:
 
 def unexplained(checked: Sequence[SuiteResult]) -> list[str]:
     """Return one line for each configuration in which recording leaves violations without a reason."""
-    lines = []
-    for result in checked:
-        if names := [change.path[1] for change in _changes(result) if change.new == ""]:
-            lines.append(f"{_title(result)}: {', '.join(names)}")
-    return lines
+    lacking = ((result, [change.path[1] for change in _changes(result) if change.new == ""]) for result in checked)
+    return [f"{_title(result)}: {', '.join(names)}" for result, names in lacking if names]
 
 
 def is_recordable(checked: SuiteResult) -> bool:
@@ -189,8 +184,7 @@ def _update_document(document: Any, checked: Sequence[SuiteResult], configuratio
                 set_value(entries[result.configuration.index], place, new)
     vacuous = {c.index: {*c.vacuous} for c in configurations}
     for result in checked:
-        complete = _complete_result(result)
-        if complete is not None:
+        if (complete := _complete_result(result)) is not None:
             vacuous[result.configuration.index] = {*_vacuous(result.configuration, complete)}
     everywhere = document.get("vacuous", [])
     shared = [name for name in everywhere if all(normalize_property_name(name) in names for names in vacuous.values())]

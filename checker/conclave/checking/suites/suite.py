@@ -20,8 +20,6 @@ A suite is a TOML file::
     chances = { rounds = "8/3" }          # see conclave chance; {} makes --record compute them
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Sequence
