@@ -79,7 +79,12 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
         data["initial"] = initial_as_dict(verdict.trace)
         if any(step.output for step in verdict.trace):
             data["output"] = [list(step.output) for step in verdict.trace]
-    data |= {name: text for name in ("reason", "why", "vacuous") if (text := getattr(verdict, name))}
+    if verdict.reason:
+        data["reason"] = verdict.reason
+    if verdict.why:
+        data["why"] = verdict.why
+    if verdict.vacuous:
+        data["vacuous"] = verdict.vacuous
     if verdict.position:
         data["position"] = position_as_dict(verdict.position)
     if verdict.certificate:

@@ -267,7 +267,7 @@ def equal(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
         return terms.and_(less(evaluator, a, b, False, node), less(evaluator, b, a, False, node))
     if is_string(a) and is_string(b):
         return _equal_strings(evaluator, a, b, node)
-    raise _incomparable(a, b, node)
+    raise node.refuse(f"{describe(a)} compared with {describe(b)}", _remedy(a, b))
 
 
 def _same_leaves(evaluator: Evaluator, a: Value, b: Value) -> Expr:
@@ -300,7 +300,7 @@ def _equal_aggregate(evaluator: Evaluator, a: Any, b: Aggregate, node: Node) -> 
     if has_type(a, (types.BagType, types.MapType)) and not is_set_literal(b):
         converted, fits = evaluator.try_convert(b, a.type, node)
         return terms.false if converted is None else terms.and_(fits, _equal_values(evaluator, a, converted, node))
-    raise _incomparable(a, b, node)
+    raise node.refuse(f"{describe(a)} compared with {describe(b)}", _remedy(a, b))
 
 
 def _without_zeros(evaluator: Evaluator, counter: Aggregate, node: Node) -> Aggregate:
@@ -351,10 +351,6 @@ def _remedy(*values: Any) -> str:
         if isinstance(value_type, types.EnumType):
             return f"compare with a member: {value_type}.{value_type.members[0].name}"
     return "compare values of one type"
-
-
-def _incomparable(a: Any, b: Any, node: Node) -> Exception:
-    return node.refuse(f"{describe(a)} compared with {describe(b)}", _remedy(a, b))
 
 
 # Membership.

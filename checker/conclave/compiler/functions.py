@@ -82,10 +82,9 @@ def _len(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
     is_view = isinstance(value, Stream) and value.is_view
     if is_view or has_type(value, WideSetType) or (isinstance(value, Aggregate) and value.kind != "record"):
         return integer(to_list(evaluator, value, node).length(terms))
-    remedy = (
-        "count its elements: sum(1 for ...)" if isinstance(value, Stream) else "use len with a collection or a domain"
-    )
-    raise node.would_raise(f"len of {describe(value)}", remedy)
+    if isinstance(value, Stream):
+        raise node.would_raise(f"len of {describe(value)}", "count its elements: sum(1 for ...)")
+    raise node.would_raise(f"len of {describe(value)}", "use len with a collection or a domain")
 
 
 def _abs(evaluator: Evaluator, node: Builtin, value: Any) -> Any:

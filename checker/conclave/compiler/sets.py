@@ -165,9 +165,8 @@ def wrap_result(evaluator: Evaluator, left: Any, value: Any) -> Any:
 def _update(operator: str) -> Callable[..., Any]:
     def method(evaluator: Evaluator, receiver: Any, node: Node, *operands: Any) -> Any:
         for operand in [from_iterable(evaluator, operand, node) for operand in operands]:
-            evaluator.map_objects(
-                receiver, partial(change, evaluator, operator=operator, operand=operand, node=node), node
-            )
+            apply = partial(change, evaluator, operator=operator, operand=operand, node=node)
+            evaluator.map_objects(receiver, apply, node)
         return NONE
 
     return method

@@ -70,9 +70,10 @@ class SymbolicExecution(Evaluator):
                 impure.add(function)
                 return execute_function(self, *call)
             context.reads_match(memo.reads)  # records these reads in the caller's context
-        has_objects = any(map(is_not, values, passed))
-        if has_objects and not memo.is_new and not _is_atomic(memo.value):  # the result may alias a part of an argument
-            return execute_function(self, *call)
+        if not memo.is_new and any(map(is_not, values, passed)):
+            is_atomic = isinstance(memo.value, Static) or (isinstance(memo.value, Value) and memo.value.type.is_scalar)
+            if not is_atomic:  # the result may alias a part of an argument
+                return execute_function(self, *call)
         for number in memo.reads if context.footprints else ():
             context.record_access(number, READ)
         for check in memo.checks:
@@ -117,7 +118,3 @@ def _is_immutable(obj: Any) -> bool:
     if isinstance(obj, Cases):
         return all(_is_immutable(case) for case, _ in obj.cases)
     return isinstance(obj, _IMMUTABLE)
-
-
-def _is_atomic(value: Any) -> bool:
-    return isinstance(value, Static) or (isinstance(value, Value) and value.type.is_scalar)

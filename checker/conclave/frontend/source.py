@@ -66,10 +66,6 @@ class FunctionSource:
     tree: ast.FunctionDef | ast.Lambda
     file: str
 
-    @property
-    def name(self) -> str:
-        return self.function.__name__
-
     @cached_property
     def parameters(self) -> tuple[str, ...]:
         code = self.function.__code__
