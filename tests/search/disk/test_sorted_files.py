@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import ExitStack
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -14,7 +15,7 @@ from hypothesis import strategies as st
 from conclave.native.kernels.load_kernels import load_kernels
 from conclave.search.disk import files as module_of_files
 from conclave.search.disk.files import FileStore, RowFile, Words, rows_per_block
-from conclave.search.disk.sorted_files import drop_visited
+from conclave.search.disk.sorted_files import VisitedFile
 from tests.random_cases import cases
 
 State = tuple[int, ...]
@@ -44,8 +45,8 @@ def dropped(rows: list[State], files: list[list[State]], words: int) -> list[int
         kept = [written(store, states, words) for states in files]
         room = np.empty((rows_per_block(words), words), np.uint64)
         for file in kept:
-            for _ in drop_visited(load_kernels(), table, file, room):
-                pass
+            with ExitStack() as resources:
+                list(VisitedFile(load_kernels(), file, room, resources).drop_duplicates(table))
     assert np.array_equal(table[:, :words], before[:, :words])
     return [int(tag) for tag in table[:, words]]
 
@@ -83,12 +84,9 @@ def test_rows_and_states_of_any_density(many: int, few: int) -> None:
     assert dropped(states, [rows], 1) == [0 if row in set(rows) else k for k, row in enumerate(states, 1)]
 
 
-def test_the_file_is_closed_if_the_search_stops(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_files_are_closed_on_exit(tmp_path: Path) -> None:
     file = written(FileStore(tmp_path, durable=False), [(1,), (2,)], 1)
-    stream = file.open()
-    monkeypatch.setattr(RowFile, "open", lambda _: stream)
-    work = drop_visited(load_kernels(), np.ones((1, 2), np.uint64), file, np.empty((rows_per_block(1), 1), np.uint64))
-    next(work)
-    assert not stream.closed
-    work.close()
-    assert stream.closed
+    with ExitStack() as resources:
+        known = VisitedFile(load_kernels(), file, np.empty((rows_per_block(1), 1), np.uint64), resources)
+        assert not known._stream.closed
+    assert known._stream.closed

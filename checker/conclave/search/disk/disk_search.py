@@ -12,6 +12,7 @@ of the frontier are stored in a file beside it.
 
 import time
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
+from contextlib import ExitStack
 from typing import Any
 
 import numpy as np
@@ -21,7 +22,7 @@ from conclave.native.kernels.structs import LANES
 from conclave.search.disk.files import FileStore, RowFile, Words, rows_per_block
 from conclave.search.disk.kernels_disk import BATCH, DiskControl
 from conclave.search.disk.level_start import Counts, ExternalSearch, LevelStart, RecordedState
-from conclave.search.disk.sorted_files import Candidates, drop_visited, merge_files
+from conclave.search.disk.sorted_files import Candidates, VisitedFile, merge_files
 from conclave.search.memory.checks import FirstViolations, PropertyChecks
 from conclave.search.memory.memory_search import SLEEP_SETS_AFTER
 from conclave.search.memory.search_problem import SearchProblem
@@ -292,11 +293,12 @@ class DiskSearch(ExternalSearch):
             blocks = [self._candidates.sorted_rows()]
         depth = self.depth + 1
         states, masks = self._store.writer(self._words), self._store.writer(1)
-        total = 0
+        total, resources = 0, ExitStack()
         try:
+            visited = [VisitedFile(self._kernels, file, self._block, resources) for file in self._visited if is_new]
             for block in blocks:
-                for file in self._visited if is_new else ():
-                    yield from drop_visited(self._kernels, block, file, self._block)
+                for known in visited:
+                    yield from known.drop_duplicates(block)
                 for begin in range(0, len(block), len(self._skips)):
                     new, skips = self._compact_new(block[begin : begin + len(self._skips)])
                     if is_new and self._problem.always:
@@ -311,6 +313,8 @@ class DiskSearch(ExternalSearch):
             states.abandon()
             masks.abandon()
             raise
+        finally:
+            resources.close()
         for file in (*self._spilled, *([self._masks] if self._masks is not None else [])):
             self._store.drop(file)
         self._spilled, self._masks = [], None

@@ -2,6 +2,7 @@
 
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
+from contextlib import ExitStack
 
 import numpy as np
 
@@ -141,17 +142,23 @@ def _new_buffer(rows: int, width: int) -> Words:
     return reserve(rows * width, np.uint64).reshape(rows, width)
 
 
-def drop_visited(kernels: Kernels, rows: Words, file: RowFile, buffer: Words) -> Iterator[None]:
-    """Clear the tags of the sorted ``rows`` that occur in ``file``. Yield after each block read into ``buffer``."""
-    address, row, block = rows.ctypes.data, 0, 0
-    with file.open() as stream:
+class VisitedFile:
+    """An open file of visited states, which ``resources`` closes. ``buffer`` holds one block."""
+
+    def __init__(self, kernels: Kernels, file: RowFile, buffer: Words, resources: ExitStack) -> None:
+        self._kernels, self._file, self._buffer = kernels, file, buffer
+        self._stream, self._index = resources.enter_context(file.open()), file.index.tolist()
+
+    def drop_duplicates(self, rows: Words) -> Iterator[None]:
+        """Clear the tags of the sorted ``rows`` that occur in the file, yielding after each block read."""
+        address, words, row, block = rows.ctypes.data, self._file.width, 0, 0
         while row < len(rows):
             # A match is in the block before the first one that starts with this word, or later.
-            block = max(block, int(file.index.searchsorted(rows[row, 0])) - 1)
-            if block >= len(file.index):
+            block = max(block, bisect_left(self._index, int(rows[row, 0])) - 1)
+            if block >= len(self._index):
                 return
-            visited = file.read_from(stream, block * len(buffer), buffer)
-            after = kernels.drop_visited(address, row, len(rows), visited, len(visited), file.width)
-            row = (after - address) // (8 * (file.width + 1))
+            visited = self._file.read_from(self._stream, block * len(self._buffer), self._buffer)
+            after = self._kernels.drop_visited(address, row, len(rows), visited, len(visited), words)
+            row = (after - address) // (8 * (words + 1))
             block += 1
             yield
