@@ -48,11 +48,14 @@ FORMULAS = (
 )
 
 
-def protocol(seed: int, is_symmetric: bool = False) -> RandomModel:
-    """The protocol with this number. A symmetric one stays the same if the ring is rotated."""
-    rng = Random(f"confluence {seed}")
+def protocol(seed: int, is_symmetric: bool = False, is_ring: bool = False) -> RandomModel:
+    """The protocol with this number. A symmetric one stays the same if the nodes are rotated.
+
+    In a ring, each node sends only to the next one.
+    """
+    rng = Random(f"confluence {seed}" + " ring" * is_ring)
     chance = lambda percent: rng.randrange(100) < percent  # noqa: E731
-    has_counter, has_timer, has_cycles = chance(20), chance(8), chance(12)
+    has_counter, has_timer, has_cycles = chance(20), chance(8), chance(30 if is_ring else 12)
 
     def test(i: str, of_links: int = 0) -> str:
         k, link = rng.randrange(3), rng.choice([f"{i}, ({i} + 1) % 3", f"({i} + 2) % 3, {i}"])
@@ -81,6 +84,7 @@ def protocol(seed: int, is_symmetric: bool = False) -> RandomModel:
         targets = rng.choice(
             ["[i + 1]", "[i + 2]", "[i + 1, i + 2]", "[i + 1, i + 1]", "[i + 2]" if is_symmetric else "[0]"]
         )
+        targets = rng.choice(["[i + 1]", "[i + 1]", "[i + 1, i + 1]"]) if is_ring else targets
         return f"self.spend(i, {rng.randrange(3)}, [j for j in {targets} if j % 3 != i])"
 
     def action(kind: int | None) -> str:
@@ -94,12 +98,11 @@ def protocol(seed: int, is_symmetric: bool = False) -> RandomModel:
         ]
         if kind is not None:
             commuting += ["pass", "self.heard[i].add(sender)", "self.clock[i] = max(self.clock[i], message.time)"]
-            commuting += (
-                [f"self.say(i, {rng.choice(['sender', 'i + 1'])}, {(kind + 1) % 3})"] * 3 * (kind < 2 or has_cycles)
-            )
+            target = rng.choice(["i + 1" if is_ring else "sender", "i + 1"])
+            commuting += [f"self.say(i, {target}, {(kind + 1) % 3})"] * 3 * (kind < 2 or has_cycles)
         if has_counter:
             commuting += ["self.clock[i] += 1"] * 2
-        return rng.choice(commuting if chance(75) else other)
+        return rng.choice(commuting if chance(50 if is_ring else 75) else other)
 
     def fair() -> str:
         return rng.choice([""] * 8 + [", fair=None", ", fair='strong'"] + [", prompt=True"] * 10 * has_timer)

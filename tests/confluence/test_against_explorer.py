@@ -11,6 +11,7 @@ from conclave import Actor, check, invariant
 from conclave.base.deadline import Cause
 from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
+from conclave.checking.verdicts import reduced as reduced_check
 from conclave.language.parameter_text import parameters_from_keywords
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.request import Request
@@ -25,9 +26,9 @@ from tests.random_cases import large, some
 MEMORY = 1 << 30
 
 
-def compare_protocol(seed: int, is_symmetric: bool = False) -> Counter[str]:
+def compare_protocol(seed: int, is_symmetric: bool = False, is_ring: bool = False) -> Counter[str]:
     """Compare the engines on a random protocol, and count what the reduced search has shown."""
-    made, shown = protocol(seed, is_symmetric), Counter[str]()
+    made, shown = protocol(seed, is_symmetric, is_ring), Counter[str]()
     request = Request(made.model(), memory=MEMORY, threads=1, has_company=True, max_states=100_000)
     reduced = run_engine(replace(request, options={"reduced_only": True}), "por")
     if reduced.figures is None or reduced.figures.states > request.max_states:
@@ -62,6 +63,21 @@ def compare_protocol(seed: int, is_symmetric: bool = False) -> Counter[str]:
 def test_random_protocols(first: int) -> None:
     shown = sum(map(compare_protocol, range(first, first + 20)), Counter())
     assert shown["fewer states"] and shown["states holds"], shown
+
+
+@pytest.mark.parametrize("first", [0, *map(large, range(20, 600, 20))])
+def test_random_rings(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A node that hears from one other has a stubborn set whenever a message waits for it."""
+    sizes, prove = [], reduced_check.find_reduction
+
+    def spy(*arguments):
+        reduction = prove(*arguments)
+        sizes.append(len(reduction.stubborn))
+        return reduction
+
+    monkeypatch.setattr(reduced_check, "find_reduction", spy)
+    shown = sum((compare_protocol(seed, is_ring=True) for seed in range(first, first + 20)), Counter())
+    assert shown["states holds"] and sum(map(bool, sizes)) >= 5, (shown, sizes)
 
 
 @pytest.mark.parametrize("first", [0, *map(large, range(10, 300, 10))])

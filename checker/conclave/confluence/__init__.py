@@ -1,6 +1,6 @@
-"""Partial-order reduction by confluence: finds the steps that a search may take at once, without storing a state.
+"""Partial-order reduction: finds the steps that a search may take at once, and those that it may put off.
 
-Start with ``conditions.py``, which has the argument. It works on the steps of ``abstract_steps.py``, which are BDDs
-over the variables of ``variables.py``, and within the invariant of ``invariant.py``. ``native/eager.py``
-takes the steps.
+Start with ``conditions.py`` and ``stubborn_sets.py``, which have the arguments. They compare steps
+(``commutation.py``), which are BDDs (``abstract_steps.py``) over the variables of ``variables.py``, within the
+invariant of ``invariant.py``. ``native/eager.py`` compiles the result.
 """

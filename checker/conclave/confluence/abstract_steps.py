@@ -56,6 +56,7 @@ class AbstractStep:
     frozen: the queues that it scrambles, and the cells on which their new contents depend.
     reads: the cells that it looks at. A link to which it only appends is not among them.
     after: the new value of each variable that it changes.
+    heads: the links that are not empty if it succeeds, among those that it writes.
     """
 
     succeeds: Bdd
@@ -66,6 +67,12 @@ class AbstractStep:
     writes: frozenset[int]
     frozen: frozenset[int] = frozenset()
     after: Mapping[int, Bdd] = field(default_factory=dict)
+    heads: frozenset[int] = frozenset()
+
+    def interferes(self, other: AbstractStep) -> bool:
+        """Return whether one of two steps writes a cell that the other one reads or writes."""
+        touched = self.reads | self.writes | self.frozen
+        return bool(other.writes & touched or self.writes & (other.reads | other.frozen))
 
 
 class _Quantifier(NamedTuple):
@@ -180,6 +187,11 @@ class Abstraction:
     def opaque_cells(self) -> set[int]:
         """The cells on which some opaque value depends."""
         return {cell for cells, _ in self._opaque for cell in cells}
+
+    @property
+    def opaque_bits(self) -> Bdd:
+        """The cube of the variables of all opaque values."""
+        return self.variables.conjunction(bit for _, bits in self._opaque for bit in bits)
 
     def _new_opaque(self, expr: Expr, width: int) -> Sequence[Bdd]:
         self._opaque.append((cells_in([expr]), self.variables.fresh(width)))

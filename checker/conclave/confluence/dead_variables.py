@@ -15,8 +15,9 @@ from typing import NamedTuple
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.bdd.diagrams import AND
+from conclave.compiler.system import SHARED
 from conclave.confluence.abstract_steps import AbstractStep
-from conclave.confluence.variables import SHARED, Variables
+from conclave.confluence.variables import Variables
 from conclave.language.initial_values import InitialKind
 from conclave.language.types import MapType
 

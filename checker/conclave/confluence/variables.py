@@ -18,12 +18,9 @@ from conclave.bdd.bit_vectors import Arithmetic, BitVector
 from conclave.bdd.diagrams import AND, BYTES_PER_NODE, new_manager
 from conclave.bdd.encoding import links_of
 from conclave.compiler.expr import Expr, Op, cell_of, cells_in, subterms
-from conclave.compiler.system import Condition, Decision, Instance, TransitionSystem
+from conclave.compiler.system import HAS_HEAD, SHARED, Condition, Decision, Instance, TransitionSystem
 from conclave.language.rules import RuleKind
 from conclave.language.types import FifoLeaf
-
-SHARED = -1
-"""The owner of the cells that belong to no single process."""
 
 NEXT, SECOND = 1, 2
 """Offsets from the variable of a bit to its copy for the next state, and to the same bit of a link's second message."""
@@ -35,6 +32,8 @@ MAX_PRODUCT = 200_000_000
 
 _CACHE_ENTRIES = 1 << 16
 """Most operations are small, and faster with a cache that fits the processor's."""
+_MAX_DECISIONS = 500_000
+"""A node may become two decisions, one for its complement, and ``native/eager.py`` numbers them with 20 bits."""
 _MAX_SUBSTITUTED = 64
 """Nodes of a value that is substituted directly."""
 _FLAGS_PER_LINK = 8
@@ -62,15 +61,6 @@ def written_cells(instance: Instance) -> Mapping[int, Expr]:
     return instance.updates if instance.raw_updates is None else instance.raw_updates
 
 
-def process_of(system: TransitionSystem, instance: Instance) -> int:
-    """Return the number of the process that takes a step or suffers a fault, or ``SHARED``."""
-    subject = system.rules[instance.rule].subject
-    if subject is None:
-        return SHARED
-    argument = instance.arguments[subject]
-    return argument.type.index(argument.value)
-
-
 class Variables:
     """A BDD manager with the variables of a system, ordered by process.
 
@@ -92,7 +82,7 @@ class Variables:
         readers = defaultdict[int, set[int]](set)
         for instance in instances:
             for cell in cells_in([instance.guard, *written_cells(instance).values()]):
-                readers[cell].add(process_of(system, instance))
+                readers[cell].add(system.process_of(instance))
         self.owner = _owners(system, instances, [*scalars, *links], readers)
         self.bits = {cell: [0] * system.cells[cell].leaf.bits for cell in self.owner}
         self._spare: dict[int | None, list[Bdd]] = {}
@@ -106,7 +96,9 @@ class Variables:
             for cell, bit in (place for place in order if self.owner[place[0]] == process):
                 self.bits[cell][bit] = self.manager.add_vars(3)[0]
         self._places = {bit: (cell, k) for cell, bits in self.bits.items() for k, bit in enumerate(bits)}
+        self._copied = frozenset(self._places)
         self.links = {link: LinkVariables(self.of(link), self.of(link, SECOND), *self.fresh(2, link)) for link in links}
+        self._places |= {cast(int, link.has_head.node_var()): (cell, HAS_HEAD) for cell, link in self.links.items()}
         self.scalars: defaultdict[int, list[int]] = defaultdict(list)
         """The scalar cells of each process."""
         for cell in scalars:
@@ -164,7 +156,7 @@ class Variables:
         Substitution works bottom-up, and makes many times the nodes of its result if the values are large. These are
         therefore replaced by their ``NEXT`` copies, which a relational product eliminates top-down.
         """
-        large = [bit for bit, value in values.items() if bit in self._places and value.node_count() > _MAX_SUBSTITUTED]
+        large = [bit for bit, value in values.items() if bit in self._copied and value.node_count() > _MAX_SUBSTITUTED]
         copies = {bit: self.manager.var(bit + NEXT) for bit in sorted(large, reverse=True)}
         substitution = Bdd.make_substitution({**values, **copies}.items())
         if not copies:
@@ -220,6 +212,8 @@ class Variables:
                 numbers[node] = len(numbers)
             return numbers[node]
 
+        if condition.node_count() > _MAX_DECISIONS:
+            raise MemoryError("a condition is too large")
         number(condition)
         return tuple(decisions)
 
@@ -242,7 +236,7 @@ def _owners(
     """
     receivers, writers, victims = (defaultdict[int, set[int]](set) for _ in range(3))
     for instance in instances:
-        process, queue = process_of(system, instance), system.block_of(instance.label).queue
+        process, queue = system.process_of(instance), system.block_of(instance.label).queue
         if queue is not None:
             receivers[queue].add(process)
         for cell in written_cells(instance):

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.branches import BranchFinder
 from conclave.compiler.expr import Expr, Terms, cells_in
-from conclave.compiler.system import Predicate, TransitionSystem
+from conclave.compiler.system import Predicate, Reduction, TransitionSystem
 from conclave.native.assembly import ModuleBuilder
 from conclave.native.jit import JitModule, SubprocessJitModule
 from conclave.native.layout import StateLayout
@@ -70,6 +70,11 @@ class NativeSystem:
         If the system has a reduction, that is applied to them; see ``add_reduced_step``.
         """
         return self.address("reduced_step" if self.system.reduction else "step")
+
+    @property
+    def unpruned_step(self) -> int:
+        """Like ``step``, but it takes all steps where a reduction would take those of a stubborn set."""
+        return self.address("settled_step" if self.system.reduction else "step")
 
     def address(self, function: str) -> int:
         return self._code.address(function)
@@ -198,6 +203,9 @@ class NativeWeights:
         pairs = zip(system.instances, values, strict=True)
         weighted = [replace(step, label=0, updates={}, message_code=value, raw_updates=None) for step, value in pairs]
         module = ModuleBuilder()
-        add_step(module, replace(system, instances=tuple(weighted), normalizer=None, reduction=None), native.layout)
+        reduction = system.reduction and Reduction({}, (), frozenset(), system.reduction.stubborn)
+        add_step(
+            module, replace(system, instances=tuple(weighted), normalizer=None, reduction=reduction), native.layout
+        )
         self._code = JitModule(module.text(), optimized=False)
-        self.address = self._code.address("step")
+        self.address = self._code.address("reduced_step" if reduction else "step")

@@ -6,12 +6,12 @@ that read a cell which has changed since. They are *pending*, each as a bit of o
 """
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from functools import reduce
 from operator import or_
 
 from conclave.compiler.expr import Terms, cells_in
-from conclave.compiler.system import Condition, TransitionSystem
+from conclave.compiler.system import HAS_HEAD, Condition, TransitionSystem
 from conclave.language.types import FifoLeaf
 from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
 from conclave.native.changes import changed_words
@@ -32,16 +32,16 @@ node:
   %number = phi i64 [ %root, %entry ], [ %child, %node ]
   %at = getelementptr i64, ptr %table, i64 %number
   %decision = load i64, ptr %at
-  %place = lshr i64 %decision, 48
+  %place = lshr i64 %decision, 40
   %index = lshr i64 %place, 6
   %address = getelementptr i64, ptr %state, i64 %index
   %word = load i64, ptr %address
   %shift = and i64 %place, 63
   %shifted = lshr i64 %word, %shift
   %bit = trunc i64 %shifted to i1
-  %half = select i1 %bit, i64 24, i64 0
+  %half = select i1 %bit, i64 20, i64 0
   %children = lshr i64 %decision, %half
-  %child = and i64 %children, 16777215
+  %child = and i64 %children, 1048575
   %is_leaf = icmp ult i64 %child, 2
   br i1 %is_leaf, label %leaf, label %node
 leaf:
@@ -87,10 +87,13 @@ field:
 end:
   ret i64 %found
 }}
-define i64 @reduced_step(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds) {{
+"""
+
+_SETTLED_STEP = """
+define i64 @{name}(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds) {{
 entry:
   %taken = alloca [{run} x i32]
-  %count = call i64 @step(ptr %state, ptr %out, ptr %labels, i64 0, ptr %kinds)
+  %count = call i64 @{step}(ptr %state, ptr %out, ptr %labels, i64 0, ptr %kinds)
   %wants_states = icmp eq i64 %skip, 0
   br i1 %wants_states, label %test, label %end
 test:
@@ -144,7 +147,9 @@ exit:
 def add_reduced_step(
     module: ModuleBuilder, system: TransitionSystem, layout: StateLayout, chunks: Mapping[int, str]
 ) -> None:
-    """Emit ``reduced_step``, which is like ``step``, and ``settle``. If ``skip`` is not 0, only its labels are right.
+    """Emit two functions like ``step``. If ``skip`` is not 0, only their labels are right.
+
+    ``settled_step`` settles all successors; ``reduced_step`` those of a stubborn set, if there is one.
 
     ``int64 settle(const uint64* parent, uint64* state, uint32* labels, const uint32* kinds)`` resets cells and takes
     eager steps in place, writes their labels and returns their number. It takes no step with a model error.
@@ -152,6 +157,39 @@ def add_reduced_step(
     chunks: for each eager instance, the function that takes it alone.
     """
     _SettleEmitter(module, system, layout, chunks).write()
+    _add_stubborn_step(module, system, layout)
+    for name, step in (("settled_step", "step"), ("reduced_step", "stubborn_step")):
+        module.define(_SETTLED_STEP.format(name=name, step=step, run=MAX_EAGER_RUN, words=layout.words))
+
+
+def _add_stubborn_step(module: ModuleBuilder, system: TransitionSystem, layout: StateLayout) -> None:
+    """Emit ``stubborn_step``, and ``stubborn_process(state, unused)``, which is its process plus 1, or 0 for all."""
+    assert system.reduction is not None
+    stubborn, size = system.reduction.stubborn, layout.words
+    links = sorted({cell for condition in stubborn.values() for cell, bit, *_ in condition if bit == HAS_HEAD})
+    function = FunctionBuilder(module, "i64 @stubborn_process(ptr %state, i64 %unused)")
+    extended = function.emit(f"alloca [{size + len(links)} x i64]")  # a word for each link says if it has a head
+    copy = f"ptr align 8 {extended}, ptr align 8 %state, i64 {8 * size}, i1 false"
+    function.emit_void(f"call void @llvm.memcpy.p0.p0.i64({copy})")
+    for word, link in enumerate(links, size):
+        flag = function.emit(f"zext i1 {_has_head(function, layout, link)} to i64")
+        function.emit_void(f"store i64 {flag}, ptr {function.emit(f'getelementptr i64, ptr {extended}, i64 {word}')}")
+    for process, condition in stubborn.items():
+        function.branch(_holds(function, condition, layout, extended, links), f"yes{process}", f"no{process}")
+        function.start_block(f"yes{process}")
+        function.emit_void(f"ret i64 {process + 1}")
+        function.start_block(f"no{process}")
+    function.emit_void("ret i64 0")
+    module.add(function)
+    parameters = "ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds"
+    function = FunctionBuilder(module, f"internal i64 @stubborn_step({parameters})")
+    chosen = function.emit("call i64 @stubborn_process(ptr %state, i64 0)")
+    cases = " ".join(f"i64 {process + 1}, label %step_of_{process}" for process in stubborn)
+    function.emit_void(f"switch i64 {chosen}, label %step [ {cases} ]")
+    for name in ("step", *(f"step_of_{process}" for process in stubborn)):
+        function.start_block(name)
+        function.emit_void(f"ret i64 {function.emit(f'call i64 @{name}({parameters})')}")
+    module.add(function)
 
 
 class _SettleEmitter:
@@ -170,7 +208,7 @@ class _SettleEmitter:
         for index in chunks:
             step, condition = system.instances[index], self._reduction.eager[index]
             reads.append({*cells_in([step.guard, step.error]), *(decision.cell for decision in condition)})
-        self._tasks_per_bit = -(-len(reads) // WORD)
+        self._tasks_per_bit = len(reads) // WORD + 1
         self._readers = defaultdict[int, int](int)
         """For each cell, the mask of the tasks that depend on it."""
         for task, cells in enumerate(reads):
@@ -214,8 +252,7 @@ class _SettleEmitter:
         module.declare("void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)")
         for bits in (WORD, wide):
             module.declare(f"i{bits} @llvm.cttz.i{bits}(i{bits}, i1)")
-        sizes = {"run": MAX_EAGER_RUN, "words": words, "wide": wide}
-        module.define(_PROGRAM.format(fields=module.table(tuple(fields)), **sizes))
+        module.define(_PROGRAM.format(fields=module.table(tuple(fields)), words=words, wide=wide))
 
     def _require(self, condition: str, otherwise: str) -> None:
         block = self._function.new_block("on")
@@ -242,11 +279,10 @@ class _SettleEmitter:
         function.jump(following)
 
     def _emit_step(self, index: int, following: str, untried: int) -> None:
-        function, system, terms = self._function, self._system, Terms()
+        function, system = self._function, self._system
         link = system.block_of(system.instances[index].label).queue
-        if link is not None and isinstance(leaf := system.cells[link].leaf, FifoLeaf):
-            has_message = terms.lt(terms.int(0), terms.length(terms.fifo_cell(link, leaf.bits, leaf.capacity)))
-            self._require(NativeTranslator(function, self._layout).scalar(has_message), following)
+        if link is not None and isinstance(system.cells[link].leaf, FifoLeaf):
+            self._require(_has_head(function, self._layout, link), following)
         self._require(_holds(function, self._reduction.eager[index], self._layout), following)
         arguments = "ptr %state, ptr %spare, ptr %label, i64 0, ptr %kinds, i64 0, i64 0"
         counts = function.emit(f"call fastcc {{ i64, i64 }} {self._chunks[index]}({arguments})")
@@ -261,14 +297,31 @@ class _SettleEmitter:
         function.jump("taken")
 
 
-def _holds(function: FunctionBuilder, condition: Condition, layout: StateLayout) -> str:
-    """Emit the test of a condition. A decision is a word: the place of its bit in the state, and two children."""
+def _has_head(function: FunctionBuilder, layout: StateLayout, link: int) -> str:
+    terms, leaf = Terms(), layout.system.cells[link].leaf
+    assert isinstance(leaf, FifoLeaf)
+    length = terms.length(terms.fifo_cell(link, leaf.bits, leaf.capacity))
+    return NativeTranslator(function, layout).scalar(terms.lt(terms.int(0), length))
+
+
+def _holds(
+    function: FunctionBuilder,
+    condition: Condition,
+    layout: StateLayout,
+    state: str = "%state",
+    links: Sequence[int] = (),
+) -> str:
+    """Emit the test of a condition. A decision is a word: the place of its bit in the state, and two children.
+
+    links: those for which a word follows the state, to say whether they have a head.
+    """
     if not condition:
         return "true"
     words = [0, 0]
     for cell, bit, if_set, if_clear in condition:
         place = layout.places[cell]
         field = place.fields[0 if place.shape is None or place.shape.is_short else 1]
-        words.append((64 * field.word + field.shift + bit) << 48 | if_set << 24 | if_clear)
+        index = WORD * (layout.words + links.index(cell)) if bit == HAS_HEAD else WORD * field.word + field.shift + bit
+        words.append(index << 40 | if_set << 20 | if_clear)
     table = function.module.table(tuple(words))
-    return function.emit(f"call fastcc i1 @decide(ptr %state, ptr {table}, i64 {len(words) - 1})")
+    return function.emit(f"call fastcc i1 @decide(ptr {state}, ptr {table}, i64 {len(words) - 1})")

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.expr import Expr, Op, subterms
-from conclave.compiler.system import Instance, TransitionSystem
+from conclave.compiler.system import SHARED, Instance, TransitionSystem
 from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i32, const_i64
 from conclave.native.changes import changed_words
 from conclave.native.eager import add_reduced_step
@@ -55,20 +55,39 @@ def add_step(
         probes.add_observer(system)
     if system.normalizer is not None and any(is_normalized_separately(step, layout) for step in system.instances):
         add_normalize(module, system.normalizer(), layout)
-    # An eager instance has a function of its own, which ``settle`` calls too.
-    eager = {} if system.reduction is None else system.reduction.eager
-    starts = {*range(0, len(system.instances), INSTANCES_PER_FUNCTION), *eager, *(k + 1 for k in eager)}
-    chunks = list(pairwise(sorted({*starts, len(system.instances)})))
-    for number, (first, end) in enumerate(chunks):
+    # An eager instance has a function of its own, which ``settle`` calls too. No two stubborn sets share one.
+    eager, stubborn = ({}, {}) if system.reduction is None else (system.reduction.eager, system.reduction.stubborn)
+    owners = [process if process in stubborn else SHARED for process in map(system.process_of, system.instances)]
+    starts = {*range(0, len(owners), INSTANCES_PER_FUNCTION), *eager, *(k + 1 for k in eager)}
+    starts |= {k for k in range(1, len(owners)) if owners[k - 1] != owners[k]}
+    chunks: dict[int, str] = {}
+    for number, (first, end) in enumerate(pairwise(sorted({*starts, len(owners)}))):
         emitter = _ChunkEmitter(module, layout, number, system.normalizer is not None, probes)
         emitter.write(system.instances[first:end], first)
-    function = FunctionBuilder(module, "i64 @step(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
+        chunks[first] = f"@chunk{number}"
+    _add_calls(module, "i64 @step", [*chunks.values()], probes is not None)
+    for process in stubborn:
+        own = [chunk for first, chunk in chunks.items() if owners[first] == process]
+        _add_calls(module, f"internal i64 @step_of_{process}", own, probes is not None)
+    if system.reduction is not None:
+        add_reduced_step(module, system, layout, {first: chunks[first] for first in eager})
+    if system.normalizer is not None:
+        function = FunctionBuilder(module, "i64 @advances(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
+        arguments = f"ptr %state, ptr %out, ptr %labels, i64 {const_i64(_ADVANCES_BIT)}, ptr %kinds"
+        count = function.emit(f"call i64 @{'stubborn_step' if stubborn else 'step'}({arguments})")
+        function.emit_void(f"ret i64 {count}")
+        module.add(function)
+
+
+def _add_calls(module: ModuleBuilder, head: str, chunks: Sequence[str], is_probed: bool) -> None:
+    """Emit a step function that consists of these chunks."""
+    function = FunctionBuilder(module, f"{head}(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
     count = skipped = "0"
-    if probes is not None:
+    if is_probed:
         function.emit_void("call fastcc void @observe(ptr %state)")
-    for number in range(len(chunks)):
+    for chunk in chunks:
         counts = function.emit(
-            f"call fastcc {_COUNTS} @chunk{number}"
+            f"call fastcc {_COUNTS} {chunk}"
             f"(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds, i64 {count}, i64 {skipped})"
         )
         count = function.emit(f"extractvalue {_COUNTS} {counts}, 0")
@@ -83,15 +102,6 @@ def add_step(
         function.start_block("error")
         function.emit_void("ret i64 -1")
     module.add(function)
-    if system.reduction is not None:
-        names = {first: f"@chunk{number}" for number, (first, _) in enumerate(chunks) if first in eager}
-        add_reduced_step(module, system, layout, names)
-    if system.normalizer is not None:
-        function = FunctionBuilder(module, "i64 @advances(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
-        arguments = f"ptr %state, ptr %out, ptr %labels, i64 {const_i64(_ADVANCES_BIT)}, ptr %kinds"
-        count = function.emit(f"call i64 @step({arguments})")
-        function.emit_void(f"ret i64 {count}")
-        module.add(function)
 
 
 def is_normalized_separately(instance: Instance, layout: StateLayout) -> bool:

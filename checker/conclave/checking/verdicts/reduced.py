@@ -19,7 +19,7 @@ from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped,
 from conclave.compiler.expr import Expr
 from conclave.compiler.state_formulas import StateFormulas
 from conclave.compiler.system import Condition, Reduction, TransitionSystem
-from conclave.confluence.conditions import find_reduction
+from conclave.confluence.reduction import find_reduction
 from conclave.language.formula import atoms_of
 from conclave.language.negation_normal_form import to_nnf
 from conclave.language.network import fifo_networks
@@ -41,6 +41,8 @@ _FULL_LINK = Stop(
     "the reduction can hide a full link, and there is no other model error; "
     f"leave capacity= out, or check it with --engine {EXPLORER}",
 )
+_GRAPH_BYTES = 16
+"""Memory for the search for a cycle, for each state and each transition."""
 
 
 def left_to_explorer(reason: str) -> Stop:
@@ -59,22 +61,20 @@ class ReducedCheck:
         self._has_open_links = any(size.name in fifo_networks(model) for size in open_sizes(model))
         self._states = [prop for prop in request.selection.states if prop.is_plain or not self._has_open_links]
         self._hides_full_link = False
+        self._reduction: Reduction | None = None
         self._reported: set[str] = set()
         self.obstacle: str | None = None
         """Why there is no reduction, if ``check`` has found none."""
 
     def check(self) -> Run:
-        request, chosen = self._request, self._request.selection
+        request = self._request
         try:
-            exploration = explore(
-                replace(request, on_progress=self._on_progress),
-                self._states,
-                not (chosen.errors or chosen.temporal),
-                on_violation=lambda search, k: self._report(self._violation(search, k)),
-                may_reduce=self._may_use_symmetry and not has_tables(request.model),
-                for_graph=bool(chosen.temporal),
-                transform=self._with_reduction,
-            )
+            exploration = self._explore()
+            if exploration.is_complete and _may_ignore_steps(exploration):
+                assert exploration.system.reduction is not None
+                self._reduction = exploration.system.reduction._replace(stubborn={})
+                del exploration  # frees its memory
+                exploration = self._explore()
         except (Unsupported, MemoryError) as problem:
             why = "its proof grows too large" if isinstance(problem, MemoryError) else problem
             self.obstacle = f"there is no reduction, since {why}"
@@ -94,6 +94,18 @@ class ReducedCheck:
         assert result.figures is not None
         return replace(result, figures=replace(result.figures, total=request.deadline.elapsed))
 
+    def _explore(self) -> Exploration:
+        request, chosen = self._request, self._request.selection
+        return explore(
+            replace(request, on_progress=self._on_progress),
+            self._states,
+            not (chosen.errors or chosen.temporal),
+            on_violation=lambda search, k: self._report(self._violation(search, k)),
+            may_reduce=self._may_use_symmetry and not has_tables(request.model),
+            for_graph=True,
+            transform=self._with_reduction,
+        )
+
     def _on_progress(self, progress: Progress) -> None:
         if self._request.on_progress is not None:
             activity = f"partial-order reduction, {format_count(progress.transitions)} transitions"
@@ -108,7 +120,13 @@ class ReducedCheck:
     # The transformation
 
     def _with_reduction(self, system: TransitionSystem) -> TransitionSystem:
-        """Prove which steps are eager. Raise ``Unsupported`` if none is."""
+        """Raise ``Unsupported`` if nothing can be reduced."""
+        self._reduction = reduction = self._reduction or self._prove(system)
+        if not any(reduction):
+            raise Unsupported("no step commutes with all others")
+        return replace(system, reduction=reduction)
+
+    def _prove(self, system: TransitionSystem) -> Reduction:
         proved, open_links = system, frozenset[int]()
         if self._has_open_links:
             try:
@@ -142,10 +160,9 @@ class ReducedCheck:
             for condition, values in reduction.resets
             if is_stored(condition)
         ]
-        if not eager and not resets:
-            raise Unsupported("no step commutes with all others")
+        stubborn = {process: condition for process, condition in reduction.stubborn.items() if is_stored(condition)}
         self._hides_full_link = not open_links.issuperset(links_of(proved))
-        return replace(system, reduction=Reduction(eager, resets, initially_eager))
+        return Reduction(eager, resets, initially_eager, stubborn)
 
     def _questions(self, system: TransitionSystem) -> tuple[list[Expr], list[Expr]]:
         """Return the conditions that an eager step must not make false, and all that is asked of a state."""
@@ -260,6 +277,25 @@ class ReducedCheck:
         ordered = (verdicts[p.name] if p.name in verdicts else builder.unknown(p, stopped) for p, _ in temporal)
         is_interrupted = result.interrupted or stopped.cause is Cause.INTERRUPT
         return replace(result, verdicts=(*result.verdicts, *ordered), interrupted=is_interrupted)
+
+
+def _may_ignore_steps(exploration: Exploration) -> bool:
+    """Return whether partial states form a cycle, on which other processes might be put off forever."""
+    import numpy as np
+
+    from conclave.liveness.graph.scc import has_cycle
+    from conclave.search.memory.state_graph import build_graph, evaluate
+
+    request, search, reduction = exploration.request, exploration.search.all_in_memory, exploration.system.reduction
+    if reduction is None or not reduction.stubborn:
+        return False
+    if search.memory + _GRAPH_BYTES * (search.states + search.transitions) > request.memory:
+        return True
+    is_partial = evaluate(search, exploration.native.address("stubborn_process"), request.threads) != 0
+    if not is_partial.any():
+        return False
+    graph = build_graph(search, request.threads, keeps_log=bool(request.selection.temporal))
+    return has_cycle(graph.offsets, graph.targets, np.where(is_partial, 0, -1).astype(np.int32))
 
 
 def _reset_notes(system: TransitionSystem) -> Iterator[str]:

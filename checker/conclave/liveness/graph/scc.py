@@ -6,6 +6,7 @@ import numpy as np
 
 from conclave.liveness.graph.csr import Int32Array, Int64Array, UInt32Array
 from conclave.liveness.graph.kernel_calls import call
+from conclave.liveness.graph.kernels_csr import trim_sources
 from conclave.liveness.graph.kernels_scc import tarjan
 
 
@@ -36,3 +37,14 @@ def find_sccs(offsets: Int64Array, targets: UInt32Array, region: Int32Array, roo
     stacks = (pending, path, path_edge, path_visit)
     count = call(tarjan, offsets, targets, region, roots, roots.size, low, component, order, bounds, *stacks)
     return Sccs(component, order[: bounds[count]].copy(), bounds[: count + 1].copy())
+
+
+def has_cycle(offsets: Int64Array, targets: UInt32Array, region: Int32Array) -> bool:
+    """Return whether the vertices with the entry 0 in ``region`` contain a cycle. The other entries must be -1."""
+    vertices, members = region.size, np.flatnonzero(region == 0)
+    buffers = np.zeros(vertices, np.uint8), np.empty(vertices, np.int32)
+    if (remaining := call(trim_sources, offsets, targets, region, vertices, *buffers)) >= 0:
+        return remaining > 0
+    sources = np.repeat(np.arange(vertices, dtype=np.uint32), np.diff(offsets))
+    has_loop = bool((region[sources[sources == targets]] == 0).any())
+    return has_loop or find_sccs(offsets, targets, region, members).bounds.size - 1 < members.size

@@ -76,7 +76,7 @@ class NativeSymmetry:
         for name in ("canonical_step", "names_step"):
             _add_step(module, name, self.kernels.slot(name), self.fields.address)
         self._code = JitModule(module.text(), optimized=True)
-        self.group = group
+        self.group, self.concrete_step = group, native.unpruned_step
         self.step = self._code.address("canonical_step")
         self.names_step = self._code.address("names_step")
         self._renamings = {permutation: self._code.address(name) for permutation, name in names.items()}

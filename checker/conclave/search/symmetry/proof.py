@@ -243,5 +243,5 @@ class SampledStates:
         """Return the successors of a state and their rules, or None on a model error."""
         control = self._search.control
         with self._native.without_probes():  # a renamed state need not be reachable
-            edges = successors(self._native.step, state, control.fanout, int(control.kind_of))
+            edges = successors(self._native.address("step"), state, control.fanout, int(control.kind_of))
         return None if edges is None else (edges[0], np.searchsorted(self._rule_start, edges[1], side="right"))

@@ -202,7 +202,7 @@ class ConcreteRuns:
     def successors(self, state: Words) -> tuple[Words, NDArray[np.uint32]]:
         """Return the concrete successors of a state and their labels."""
         control = self._quotient.control
-        expansion = successors(self._symmetry.fields.step, state, control.fanout, int(control.kind_of))
+        expansion = successors(self._symmetry.concrete_step, state, control.fanout, int(control.kind_of))
         assert expansion is not None, "a state that was searched has no step that goes wrong"
         return expansion
 

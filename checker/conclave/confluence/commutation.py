@@ -1,0 +1,189 @@
+"""A system as BDDs, and what both reductions ask of it: in which states two steps commute, and what a step hides."""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from operator import methodcaller
+from typing import NamedTuple
+
+from oxidd.bcdd import BCDDFunction as Bdd
+
+from conclave.bdd.diagrams import AND
+from conclave.compiler.expr import Expr, cells_in
+from conclave.compiler.system import SHARED, Instance, TransitionSystem
+from conclave.confluence.abstract_steps import Abstraction, AbstractStep, LinkEffect, Slot, appended, side_by_side
+from conclave.confluence.dead_variables import dead_cells, reset_step
+from conclave.confluence.invariant import LocalInvariant
+from conclave.confluence.variables import Preimage, Variables
+from conclave.language.tables import has_tables
+
+
+class Comparison(NamedTuple):
+    """How a step *a* relates to a step b, as sets of states t in which *a* succeeds.
+
+    conflict: b is enabled or a model error in t, and none of the following holds, nor is it a model error in a(t).
+    commutes: b(a(t)) = a(b(t)). The other harmless case is that b absorbs *a*: b(a(t)) = b(t).
+    """
+
+    conflict: Bdd
+    commutes: Bdd
+
+
+class _Sequence(NamedTuple):
+    """Two steps in a row. It ``succeeds`` if the second one does, and drops only a head that was there at first."""
+
+    succeeds: Bdd
+    scalars: Mapping[int, Sequence[Bdd]]
+    links: Mapping[int, LinkEffect]
+
+
+class AbstractSystem:
+    """The steps of a system, with their invariant and the dead cells.
+
+    visible: the conditions that must not be made false unnoticed.
+    observed: all that the properties ask of a state.
+    open_links: the links without a capacity, for which ``system`` must be compiled as in ``bdd/subject.py``.
+    """
+
+    def __init__(
+        self,
+        system: TransitionSystem,
+        instances: Sequence[Instance],
+        visible: Sequence[Expr],
+        observed: Sequence[Expr],
+        open_links: Collection[int],
+        memory: int,
+    ) -> None:
+        self.system, self.instances = system, instances
+        self.variables = variables = Variables(system, instances, memory)
+        abstraction = Abstraction(variables, open_links)
+        self.invariant, self.initial = LocalInvariant(abstraction), LocalInvariant(abstraction)
+        is_growing = True
+        while is_growing:  # the steps of actors are known only within the invariant, so both grow in turns
+            variables.begin_task()
+            abstraction.begin(self.invariant.about)
+            steps = [abstraction.step(instance) for instance in instances]
+            is_growing = has_tables(system.model) and self.invariant.close(steps, [])
+        self.shifts = [] if system.normalizer is None else list(abstraction.shifts(system.normalizer()))
+        self._visible = [(abstraction.truth(expr), cells_in([expr])) for expr in visible if not expr.is_const]
+        asked = [] if has_tables(system.model) else [*observed, *(step.condition for step in system.cut_off)]
+        questions = [(abstraction.truth(expr), cells_in([expr])) for expr in asked if not expr.is_const]
+        for step in steps:
+            step.after = abstraction.after(step)
+        self.opaque_bits = abstraction.opaque_bits
+        never_dead = system.variable_cells if has_tables(system.model) else abstraction.opaque_cells
+        self.dead = dead_cells(variables, [*steps, *self.shifts], questions, never_dead)
+        resets = [reset_step(variables, cell, dead) for cell, dead in self.dead.items()]
+        self.invariant.close([*steps, *resets], self.shifts)
+        self._sequences: dict[tuple[AbstractStep, AbstractStep], _Sequence] = {}
+        self._no_effect = LinkEffect(variables.false, variables.false, [])
+        self._preimages: dict[tuple[AbstractStep, frozenset[int]], Preimage] = {}
+        self.steps: dict[int, AbstractStep] = {}
+        """By the index of its instance, each step that is ever enabled or a model error."""
+        self.local_cells: dict[int, set[int]] = {}
+        """For each process, the scalars that it owns or reads, and the shared ones."""
+        for k, step in enumerate(steps):
+            step.heads = frozenset(c for c in step.links if step.succeeds.imp(variables.links[c].has_head).valid())
+            if (self.invariant.about(step.reads, step.heads) & (step.succeeds | step.fails)).satisfiable():
+                self.steps[k] = step
+            process = system.process_of(instances[k])
+            cells = self.local_cells.setdefault(process, {*variables.scalars[process], *variables.scalars[SHARED]})
+            cells |= step.reads & variables.bits.keys() - variables.links.keys()
+
+    def is_driving(self, k: int) -> bool:
+        """Return whether no run ends where the k-th step is enabled, and all that it does is known."""
+        return self.system.rules[self.instances[k].rule].is_fair and not self.steps[k].frozen
+
+    def hiding(self, step: AbstractStep, key: set[int]) -> Iterator[tuple[Bdd, Bdd]]:
+        """Yield the states in which a step makes a visible condition false, each with the invariant that matters."""
+        for holds, cells in self._visible:
+            if cells & step.writes:
+                hides = step.succeeds & holds & ~self.preimage(step)(holds)
+                yield hides, self.invariant.about(key | step.reads | cells, key)
+
+    def preimage(self, step: AbstractStep, following: AbstractStep | None = None) -> Preimage:
+        """Return the effect of a step, right for the states in which it succeeds, and the ``following`` one too.
+
+        It uses that the links from which that receives are not empty: sending then leaves their heads alone.
+        """
+        heads = (following or step).heads.intersection(step.links)
+        if (step, heads) not in self._preimages:
+            cube = self.variables.conjunction(self.variables.links[link].has_head for link in heads)
+            values = {bit: value.apply_exists(AND, cube, cube) for bit, value in step.after.items()}
+            self._preimages[step, heads] = self.variables.preimage(values, step.succeeds)
+        return self._preimages[step, heads]
+
+    def lowering(self, shift: AbstractStep, cells: Collection[int]) -> tuple[Bdd, Preimage]:
+        """Return the states in which counters can be lowered, and what that does to scalars and to these heads."""
+        states, new_bits = shift.succeeds, dict(shift.scalars)
+        for link in shift.links.keys() & cells:
+            is_possible, new_bits[link] = shift.links[link].appends[0]
+            states &= self.variables.links[link].has_head.imp(is_possible)
+        return states, methodcaller("substitute", self.variables.assignment(new_bits))
+
+    def compare(self, step: AbstractStep, other: AbstractStep, states: Bdd) -> Comparison:
+        """Compare two steps in some ``states``, in all of which the first one succeeds."""
+        variables = self.variables
+        fails_later = self.preimage(step)(other.fails)
+        hides_error = states & (other.fails & ~fails_later)
+        both = states & (other.succeeds & ~fails_later)
+        if other.frozen & step.writes or other.frozen & other.writes & step.reads or not both.satisfiable():
+            return Comparison(hides_error | both, variables.false)
+        step_first, step_last = self._sequence(step, other), self._sequence(other, step)
+
+        def agreeing(result: _Sequence | AbstractStep, same: Bdd) -> Bdd:
+            """Return where in ``same`` the ``result`` is that of ``step`` first, but for dead cells."""
+            for cell, effect in step_first.links.items():
+                same = self._where_same(cell, effect, result.links.get(cell, self._no_effect), same)
+            state = dict(step_first.scalars)  # it turns into the other result, cell by cell
+            for cell, bits in step_first.scalars.items():
+                other_bits = result.scalars.get(cell) or variables.of(cell)
+                is_same = _where_equal(bits, other_bits, same)
+                if cell in self.dead and is_same != same:
+                    is_same |= same & self.dead[cell].states.substitute(variables.assignment(state))
+                    state[cell] = other_bits
+                same = is_same
+            return same
+
+        # The states are added last, since their BDD is large.
+        absorbs = both & agreeing(other, step_first.succeeds)
+        commutes = both & ~absorbs & agreeing(step_last, step_first.succeeds & step_last.succeeds)
+        return Comparison(hides_error | (both & ~absorbs & ~commutes), commutes)
+
+    def _sequence(self, first: AbstractStep, second: AbstractStep) -> _Sequence:
+        """Compose two steps, for the states in which each succeeds. This is the costly part, and is needed twice."""
+        if (first, second) in self._sequences:
+            return self._sequences.pop((first, second))
+        after, links = self.preimage(first, second), {}
+        succeeds = after(second.succeeds)
+        scalars = {cell: [*map(after, bits)] for cell, bits in second.scalars.items()}
+        for cell in first.links.keys() | second.links.keys():
+            early, late = first.links.get(cell, self._no_effect), second.links.get(cell)
+            if late is None:
+                links[cell] = early
+                continue
+            clears, pops = after(late.clears), after(late.pops)
+            slots = list(early.appends)
+            if clears.satisfiable():
+                slots = [Slot(is_used & ~clears, [bit & ~clears for bit in bits]) for is_used, bits in slots]
+            for is_used, bits in late.appends:
+                slots = appended(slots, Slot(after(is_used), [*map(after, bits)]))
+            links[cell] = LinkEffect(early.clears | clears, early.pops | pops, slots)
+            succeeds &= pops.imp(self.variables.links[cell].has_head & ~early.clears & ~early.pops)
+        sequence = self._sequences[first, second] = _Sequence(succeeds, {**first.scalars, **scalars}, links)
+        return sequence
+
+    def _where_same(self, cell: int, first: LinkEffect, second: LinkEffect, states: Bdd) -> Bdd:
+        """Return the ``states`` in which two effects leave the same messages on a link."""
+        if first == second or not states.satisfiable():
+            return states
+        keeps_same = first.clears.equiv(second.clears) & (first.clears | first.pops.equiv(second.pops))
+        states &= keeps_same | ~self.variables.links[cell].has_head
+        for x, y in side_by_side(first.appends, second.appends, self.variables.false):
+            states = _where_equal([x.is_used, *x.bits], [y.is_used, *y.bits], states)
+        return states
+
+
+def _where_equal(first: Sequence[Bdd], second: Sequence[Bdd], states: Bdd) -> Bdd:
+    for x, y in zip(first, second, strict=True):
+        if x != y and states.satisfiable():
+            states &= x.equiv(y)
+    return states

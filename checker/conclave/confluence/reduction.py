@@ -1,0 +1,55 @@
+"""Collects the eager steps, dead cells and stubborn sets of a system, as plain data."""
+
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from itertools import groupby
+
+from oxidd.bcdd import BCDDFunction as Bdd
+
+from conclave.compiler.expr import Expr
+from conclave.compiler.system import SHARED, Reduction, TransitionSystem
+from conclave.confluence.commutation import AbstractSystem
+from conclave.confluence.conditions import eager_condition
+from conclave.confluence.stubborn_sets import StubbornSet
+from conclave.runs.horizon import HORIZONS
+
+
+def find_reduction(
+    system: TransitionSystem,
+    visible: Sequence[Expr],
+    observed: Sequence[Expr],
+    open_links: Collection[int],
+    memory: int,
+) -> Reduction:
+    """Return a reduction of which any part may be used. The arguments are those of ``AbstractSystem``.
+
+    Raises ``Unsupported``, and ``MemoryError`` if the BDDs grow too large.
+    """
+    instances = [instance for instance in system.instances if system.rules[instance.rule] not in HORIZONS]
+    abstract = AbstractSystem(system, instances, visible, observed, open_links, memory)
+    # The slots of an unordered link keep changing places.
+    candidates = (k for k in abstract.steps if abstract.is_driving(k) and instances[k].message_code is None)
+    eager: dict[int, Bdd] = {}
+    for _, steps in groupby(candidates, lambda k: instances[k].rule):
+        with suppress(MemoryError):  # a rule is reduced for all nodes or for none, which keeps the symmetry
+            eager |= {k: condition for k in steps if (condition := eager_condition(abstract, k)).satisfiable()}
+    stubborn: dict[int, Bdd] = {}
+    with suppress(MemoryError):
+        for process in sorted(abstract.local_cells.keys() - {SHARED}):
+            stubborn[process] = StubbornSet(abstract, process).condition()
+    resets = defaultdict[Bdd, dict[int, int]](dict)
+    for cell, (states, value) in abstract.dead.items():
+        resets[states][cell] = value
+
+    def may_hold_initially(k: int) -> bool:
+        step = abstract.steps[k]
+        return (abstract.initial.about(step.reads) & step.succeeds & eager[k]).satisfiable()
+
+    decisions = abstract.variables.decisions
+    return Reduction(
+        {k: decisions(condition) for k, condition in eager.items()},
+        [(decisions(states), values) for states, values in resets.items()],
+        frozenset(filter(may_hold_initially, eager)),
+        {process: decisions(condition) for process, condition in stubborn.items() if condition.satisfiable()},
+    )
