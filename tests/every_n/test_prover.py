@@ -239,7 +239,7 @@ def test_a_proof_uses_the_stated_lemmas() -> None:
 def test_a_lemma_that_is_false_proves_nothing() -> None:
     found = InvariantProver(small.Succeeded()).prove(uniqueness)
     assert isinstance(found, ProofGap)
-    assert (found.step, found.lemma.description) == ("succeed", "Only the first node ever had a rank.")
+    assert (found.step.name, found.lemma.description) == ("succeed", "Only the first node ever had a rank.")
 
 
 def test_a_lemma_of_one_property_may_be_rejected_for_the_next() -> None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from itertools import chain, count, repeat
 from typing import Any
 
@@ -22,7 +22,7 @@ from conclave.every_n.invariants.proof import Proof
 from conclave.every_n.termination.conditions import VerificationCondition
 from conclave.every_n.translation.formulas import open_quantifier, subterms
 from conclave.every_n.translation.signature import Term
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.errors import NotValidated
 from conclave.smt.certificate import CertificateSubject, header
 from conclave.smt.limits import Limits
@@ -41,7 +41,6 @@ TRANSLATION = "(set-info :source |Conclave, translation 3|)"
 PROPERTY = "property"
 """The name of a state property inside its certificate."""
 
-
 OPERATORS = frozenset({
     z3.Z3_OP_TRUE, z3.Z3_OP_FALSE, z3.Z3_OP_NOT, z3.Z3_OP_AND, z3.Z3_OP_OR, z3.Z3_OP_XOR, z3.Z3_OP_IMPLIES,
     z3.Z3_OP_EQ, z3.Z3_OP_DISTINCT, z3.Z3_OP_ITE,
@@ -53,19 +52,6 @@ OPERATORS = frozenset({
 
 Discharged = Sequence[tuple[VerificationCondition, Sequence[Lemma]]]
 """Conditions, each with the lemmas that prove it."""
-
-
-@dataclass(frozen=True)
-class CertifiedFormula:
-    """The property or a lemma as a closed formula whose bound variables have unique names."""
-
-    formula: Term
-
-    def violation_after(self, step: GuardedTransition) -> list[Term]:
-        """Return formulas stating that ``step`` falsifies the formula, with its variables as Skolem constants."""
-        is_universal = z3.is_quantifier(self.formula) and self.formula.is_forall()
-        body = open_quantifier(self.formula)[1] if is_universal else self.formula
-        return [*(() if step.is_first else (body,)), z3.Not(step.after(body))]
 
 
 def certificate_text(
@@ -101,7 +87,8 @@ def verify(
     ``validate``: runs translation validation, given the lemmas.
     """
     stored, stored_tokens = ProofScript.read(text), _tokenize(text)
-    lemmas = [line.partition(" Bool\n")[2][:-1] for keyword, line in commands(text) if _is_lemma(keyword, line)]
+    defined = (command for keyword, command in commands(text) if keyword == "define-fun")
+    lemmas = [line.partition(" Bool\n")[2][:-1] for line in defined if defined_name(line).startswith("lemma ")]
     formulas = {} if goal is None else {PROPERTY: rename_bound_variables(goal.closed, 0)}
     formulas |= {f"lemma {k + 1}": _parse_lemma(rules, source, k + 1) for k, source in enumerate(lemmas)}
     names = {symbol(name): name for name in formulas}
@@ -118,7 +105,7 @@ def verify(
     with interruptible(limits):
         cores = [_unsat_core(expected.preamble, obligation) for obligation in expected.obligations]
         try:
-            validate([Lemma((), lemma.formula) for lemma in formulas.values()])
+            validate([Lemma((), lemma) for lemma in formulas.values()])
         except NotValidated as error:
             raise Refused(f"the formulas are not known to be what the model does: {error}") from None
     note = "" if is_current else "; an earlier version wrote the file, so only its lemmas were read"
@@ -144,7 +131,7 @@ def _unsat_core(preamble: Sequence[str], obligation: Obligation) -> Obligation:
     return obligation
 
 
-def rename_bound_variables(formula: Term, number: int) -> CertifiedFormula:
+def rename_bound_variables(formula: Term, number: int) -> Term:
     """Give every bound variable of ``formula`` a unique name."""
     numbers = count(1)
 
@@ -158,16 +145,12 @@ def rename_bound_variables(formula: Term, number: int) -> CertifiedFormula:
         patterns = [z3.MultiPattern(*part.children()) for part in terms[1:]]
         return (z3.ForAll if term.is_forall() else z3.Exists)(names, rename(terms[0]), patterns=patterns)
 
-    return CertifiedFormula(rename(formula))
-
-
-def _is_lemma(name: str, command: str) -> bool:
-    return name == "define-fun" and defined_name(command).startswith("lemma ")
+    return rename(formula)
 
 
 def _build_script(
     rules: TranslatedRules,
-    lemmas: Mapping[str, CertifiedFormula],
+    lemmas: Mapping[str, Term],
     used: Sequence[Sequence[str]],
     extra: Sequence[VerificationCondition],
 ) -> ProofScript:
@@ -180,12 +163,12 @@ def _build_script(
     conditions = _all_conditions(rules, lemmas, extra)
     if extra:
         conditions = [
-            replace(vc, formulas=[rename_bound_variables(part, 0).formula for part in vc.formulas]) for vc in conditions
+            replace(vc, formulas=[rename_bound_variables(part, 0) for part in vc.formulas]) for vc in conditions
         ]
-    axioms = [rename_bound_variables(axiom, 0).formula for axiom in rules.axioms] if extra else rules.axioms
+    axioms = [rename_bound_variables(axiom, 0) for axiom in rules.axioms] if extra else rules.axioms
     all_formulas = [formula for vc in conditions for formula in vc.formulas]
-    declarations = _declarations([*rules.axioms, *(lemma.formula for lemma in lemmas.values()), *all_formulas])
-    definitions = [f"(define-fun {symbol(name)} () Bool\n{lemma.formula.sexpr()})" for name, lemma in lemmas.items()]
+    declarations = _declarations([*rules.axioms, *lemmas.values(), *all_formulas])
+    definitions = [f"(define-fun {symbol(name)} () Bool\n{lemma.sexpr()})" for name, lemma in lemmas.items()]
     initiation = {f"{rules.initially.name} keeps: {name}" for name in lemmas}
     obligations = []
     for condition, premises in zip(conditions, chain(used, repeat(())), strict=False):
@@ -196,12 +179,14 @@ def _build_script(
 
 
 def _all_conditions(
-    rules: TranslatedRules, lemmas: Mapping[str, CertifiedFormula], extra: Sequence[VerificationCondition]
+    rules: TranslatedRules, lemmas: Mapping[str, Term], extra: Sequence[VerificationCondition]
 ) -> list[VerificationCondition]:
     conditions = list(extra)
     for name, lemma in lemmas.items():
+        # The variables of a lemma become Skolem constants.
+        body = open_quantifier(lemma)[1] if z3.is_quantifier(lemma) and lemma.is_forall() else lemma
         for step in (rules.initially, *rules.steps):
-            violation = [step.guard, *lemma.violation_after(step)]
+            violation = [step.guard, *(() if step.is_first else (body,)), z3.Not(step.after(body))]
             conditions.append(VerificationCondition(f"{step.name} keeps: {name}", "", violation))
     return conditions
 
@@ -212,32 +197,25 @@ def _declarations(formulas: Sequence[Term]) -> list[str]:
     return [part for name, part in commands(solver.to_smt2()) if name.startswith("declare-")]
 
 
-def _parse_lemma(rules: TranslatedRules, text: str, number: int) -> CertifiedFormula:
-    """Parse a lemma that may mention only the model's vocabulary."""
-    symbols = [term.decl() for term in subterms(z3.And(rules.axioms)) if z3.is_app(term)]
-    functions = {decl.name(): decl for decl in symbols if decl.kind() == z3.Z3_OP_UNINTERPRETED}
-    functions |= {leaf.name: leaf.function for leaf in rules.leaves.values()}
-    kinds = (kind.sort for leaf in rules.leaves.values() for kind in (*leaf.keys, leaf.value))
-    kinds = (sort.domain() if sort.kind() == z3.Z3_ARRAY_SORT else sort for sort in kinds)
-    sorts = {sort.name(): sort for sort in kinds if sort.kind() == z3.Z3_DATATYPE_SORT}
-    return rename_bound_variables(parse_formula(text, functions, sorts), number)
-
-
 # The forms of SMT-LIB that a lemma of a certificate may have. A step is applied to a lemma by replacing each
 # application of a variable. A form that refers to a variable in another way, such as ``(_ as-array f)``, would keep
 # its value from before the step. So every form that is not listed is refused.
 
 
-def parse_formula(text: str, functions: Mapping[str, Any], enums: Mapping[str, Any]) -> Term:
-    """Parse one formula over the given functions and sorts. Raises ``NotSmtLib`` or ``Z3Exception``."""
+def _parse_lemma(rules: TranslatedRules, text: str, number: int) -> Term:
+    """Parse a lemma that may mention only the model's vocabulary. Raises ``NotSmtLib`` or ``Z3Exception``."""
+    symbols = [term.decl() for term in subterms(z3.And(rules.axioms)) if z3.is_app(term)]
+    functions = {decl.name(): decl for decl in symbols if decl.kind() == z3.Z3_OP_UNINTERPRETED}
+    functions |= {leaf.name: leaf.function for leaf in rules.leaves.values()}
+    kinds = (kind.sort for leaf in rules.leaves.values() for kind in (*leaf.keys, leaf.value))
+    kinds = (sort.domain() if sort.kind() == z3.Z3_ARRAY_SORT else sort for sort in kinds)
+    enums = {sort.name(): sort for sort in kinds if sort.kind() == z3.Z3_DATATYPE_SORT}
     script = f"(assert {text}\n)"
-    if len(list(commands(script))) != 1:
-        raise NotSmtLib("a lemma is no single formula")
-    parsed = list(z3.parse_smt2_string(script, sorts=enums, decls=functions))
+    parsed = z3.parse_smt2_string(script, sorts=enums, decls=functions) if len([*commands(script)]) == 1 else []
     if len(parsed) != 1:
         raise NotSmtLib("a lemma is no single formula")
     _check_admitted(parsed[0], functions, enums.values())
-    return parsed[0]
+    return rename_bound_variables(parsed[0], number)
 
 
 def _check_admitted(formula: Term, functions: Mapping[str, Any], enums: Collection[Any]) -> None:

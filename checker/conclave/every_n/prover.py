@@ -86,19 +86,16 @@ class InvariantProver:
 
     def describe_cti(self, function: Callable[[Any], bool], gap: ProofGap) -> str:
         """Describe a state that further lemmas must exclude. The text is empty if none is found with few nodes."""
-        step = next(step for step in (self._rules.initially, *self._rules.steps) if step.name == gap.step)
-        lemmas = [] if step.is_first else [self._goal(function), *self._stated_lemmas(function)]
-        return describe_example(self._rules, [step.guard, *gap.lemma.violation_after(step)], lemmas) or ""
+        lemmas = [] if gap.step.is_first else [self._goal(function), *self._stated_lemmas(function)]
+        return describe_example(self._rules, gap.violation, lemmas) or ""
 
     def inexact_position(self, gap: ProofGap) -> Position | None:
         """Return a place in the failing step that depends on a count whose exact value the formulas lack."""
-        for step in (step for step in self._rules.steps if step.name == gap.step):
-            writes = [w for name, leaf in step.leaves.items() if not leaf.is_network for w in step.writes.get(name, ())]
-            written = [(term, write.position) for write in writes for term in (write.condition, write.value)]
-            for condition, position in (*step.requirements, *written):
-                if has_havoc_values(condition, ignore_determined=True) and not is_built_in(position):
-                    return position
-        return None
+        step = gap.step
+        writes = [w for name, leaf in step.leaves.items() if not leaf.is_network for w in step.writes.get(name, ())]
+        written = [(term, write.position) for write in writes for term in (write.condition, write.value)]
+        places = (at for term, at in (*step.requirements, *written) if has_havoc_values(term, ignore_determined=True))
+        return next((position for position in places if not is_built_in(position)), None)
 
     def validate(self, function: Callable[[Any], bool], proof: Proof) -> str:
         """Run translation validation, and describe the checks that passed. Raises ``NotValidated``."""

@@ -104,7 +104,6 @@ class TemporalChecker:
 
     @cached_property
     def reachable(self) -> PathTree:
-        """The breadth-first tree from the initial states."""
         return paths_from(self.graph, self.graph.initial)
 
     def holds(self, formula: Formula) -> bool:

@@ -73,7 +73,6 @@ def reward_names(counters: Iterable[str]) -> dict[str, str]:
 
 
 def _index(mdp: ModelMdp, initial: int, branches: int, rewards: list[str]) -> dict[str, Any]:
-    """Return the contents of ``index.json``."""
     return {
         "format-version": 1,
         "format-revision": 0,

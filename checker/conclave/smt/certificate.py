@@ -43,7 +43,6 @@ class CertificateSubject:
 
 
 def certificate(goal: SafetyGoal, lemmas: Sequence[Term], origin: CertificateSubject) -> str:
-    """Return the text of a certificate."""
     return invariant_script(goal, lemmas).text(header(TITLE, origin))
 
 

@@ -26,7 +26,6 @@ class Circuit:
         return self._last + 1
 
     def input(self) -> Literal:
-        """Create a primary input."""
         self._last += 1
         return 2 * self._last
 

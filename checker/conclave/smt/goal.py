@@ -62,7 +62,6 @@ class SafetyGoal:
 
     @property
     def error(self) -> Term:
-        """The condition that some step has a model error."""
         return self.encoding.error
 
     @cached_property

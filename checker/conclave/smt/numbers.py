@@ -64,7 +64,6 @@ def rebound(number: Number, low: int, high: int) -> Number:
 
 
 def choose(condition: Term, a: Number, b: Number, low: int, high: int) -> Number:
-    """Return ``a if condition else b``."""
     return _build(lambda width: z3.If(condition, rebase(a, low, width), rebase(b, low, width)), low, high)
 
 
@@ -150,7 +149,6 @@ def combine_masks(operator: Any, a: Number, b: Number, low: int, high: int) -> N
 
 
 def count_bits(a: Number, low: int, high: int) -> Number:
-    """Return the population count of a mask."""
 
     def term(width: int) -> Term:
         bits = max(1, a.high.bit_length())

@@ -55,7 +55,6 @@ def pop(queue: SlotQueue) -> SlotQueue:
 
 
 def select(condition: Term, a: SlotQueue, b: SlotQueue) -> SlotQueue:
-    """Return ``a if condition else b``."""
     return SlotQueue(
         a.bits,
         tuple(z3.If(condition, x, y) for x, y in zip(a.used, b.used, strict=True)),

@@ -98,8 +98,6 @@ class ProofScript:
 
 @dataclass(frozen=True)
 class CertificateCheck:
-    """Whether a certificate is accepted, with the reason."""
-
     accepted: bool
     reason: str
 

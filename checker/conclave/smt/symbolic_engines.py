@@ -112,7 +112,6 @@ class SymbolicEngines:
     def search(
         self, goal: SafetyGoal, effort: Effort, listed: Callable[[], SafetyGoal] | None = None
     ) -> SymbolicResult:
-        """Run ``BoundedSearch`` on ``goal``."""
         return _run_limited(
             effort, lambda limits: BoundedSearch(goal, self.rounds(limits), limits, effort, listed).search(effort.depth)
         )

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 
 from conclave import Anything, Bool, Map, Range, rule, when
-from conclave.base.deadline import GaveUp
+from conclave.base.deadline import GaveUp, deadline_scope
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
 from conclave.every_n.invariants import samples
@@ -42,7 +42,7 @@ RELAXED = settings(max_examples=cases(15), suppress_health_check=list(HealthChec
 def test_all_reachable_states(name: str) -> None:
     system = compile_model(MODELS[name])
     batches = BatchEvaluator(system)
-    sample = StateSample(batches, 10_000, Limits())
+    sample = StateSample(batches, 10_000)
     reached = explore(system)
     assert sample.complete
     assert {batches.cells(row) for row in sample.rows} == set(reached.distance)
@@ -55,18 +55,17 @@ def test_all_reachable_states(name: str) -> None:
 def test_some_reachable_states(name: str) -> None:
     system = compile_model(MODELS[name])
     batches = BatchEvaluator(system)
-    sample = StateSample(batches, 8, Limits())
+    sample = StateSample(batches, 8)
     reached = set(explore(system).distance)
     assert not sample.complete
     assert 8 <= len(sample) <= len(reached)
     assert {batches.cells(row) for row in sample.rows} <= reached
-    assert all(row in sample for row in sample.rows)
 
 
 def test_a_model_in_which_no_step_is_enabled() -> None:
     """More initial states than are wanted, and no rule."""
     system = compile_model(Motionless())
-    sample = StateSample(BatchEvaluator(system), 5, Limits())
+    sample = StateSample(BatchEvaluator(system), 5)
     assert len(sample) == len(sample.rows) == 8
 
 
@@ -74,11 +73,11 @@ def test_a_model_in_which_no_step_is_enabled() -> None:
 def test_random_initial_states_belong_to_the_model(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     system = compile_model({**SAMPLES, **MODELS}[name])
     batches, every = BatchEvaluator(system), set(system.initial_states())
-    assert {batches.cells(row) for row in StateSample(batches, 0, Limits()).rows} >= every
+    assert {batches.cells(row) for row in StateSample(batches, 0).rows} >= every
     monkeypatch.setattr(samples, "MAX_INITIAL_STATES", 0)
-    assert not len(StateSample(batches, 0, Limits()))
+    assert not len(StateSample(batches, 0))
     monkeypatch.setattr(samples, "MAX_INITIAL_STATES", min(5, len(every) - 1))
-    drawn = {batches.cells(row) for row in StateSample(batches, 0, Limits()).rows}
+    drawn = {batches.cells(row) for row in StateSample(batches, 0).rows}
     assert drawn <= every
 
 
@@ -94,12 +93,13 @@ def test_random_models(random: RandomModel) -> None:
     except ValueError:
         return
     batches = BatchEvaluator(system)
-    found = {batches.cells(row) for row in StateSample(batches, 5000, Limits()).rows}
+    found = {batches.cells(row) for row in StateSample(batches, 5000).rows}
     # Beyond a state with a fault the oracle does not go; here its other steps are taken.
     assert found >= set(reached.distance)
     assert reached.faulty or found == set(reached.distance)
 
 
 def test_no_time_left() -> None:
-    with pytest.raises(GaveUp, match="out of time"):
-        StateSample(BatchEvaluator(compile_model(MODELS["ring"])), 10_000, Limits(seconds=0))
+    batches = BatchEvaluator(compile_model(MODELS["ring"]))
+    with pytest.raises(GaveUp, match="out of time"), deadline_scope(Limits(seconds=0)):
+        StateSample(batches, 10_000)

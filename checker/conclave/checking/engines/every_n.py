@@ -154,7 +154,7 @@ def _prove_invariant(
     evidence: dict[str, Any] = {"seconds": time.perf_counter() - started}
     if isinstance(proof, ProofGap):
         subject = f'the lemma "{proof.lemma.description}"' if proof.lemma.description else prop.name
-        reason = f"no proof found: step {proof.step} may violate {subject}, and no lemma rules this out"
+        reason = f"no proof found: step {proof.step.name} may violate {subject}, and no lemma rules this out"
         if state := prover.describe_cti(prop.function, proof):
             reason += f". Before the step: {state}; all else as it begins. If no run gets there, say why in a @lemma"
         if position := prover.inexact_position(proof):

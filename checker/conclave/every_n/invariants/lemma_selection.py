@@ -5,7 +5,7 @@ one long attempt. A small instance suggests which lemmas to try.
 """
 
 from collections.abc import Sequence
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import product
 
 import z3
@@ -35,7 +35,7 @@ LemmaCore = Sequence[Lemma] | None
 class LemmaSelector:
     def __init__(self, rules: TranslatedRules) -> None:
         self._rules = rules
-        self._case_counts: dict[Lemma, int] = {}
+        self._count_cases = cache(lambda lemma: self._instance.count_cases(lemma.closed))
 
     def refute(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], target: Lemma | None = None) -> LemmaCore:
         """Return lemmas that contradict ``formulas`` for every number of nodes, or None if none are found.
@@ -48,18 +48,13 @@ class LemmaSelector:
         core = self._first_core(formulas, [(*strategy, FIRST_RLIMIT, SEEDS[0]) for strategy in strategies])
         if core is not None:
             return core
-        relevant = self._instance.refute(formulas, lemmas) if self._count_cases(lemmas) <= MAX_CASES else lemmas
+        is_small = sum(map(self._count_cases, lemmas)) <= MAX_CASES
+        relevant = self._instance.refute(formulas, lemmas) if is_small else lemmas
         if relevant is None:
             return None
         short = [(relevant, use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (True, False))]
         long = [(lemmas, False, LONG_RLIMIT, SEEDS[0]), (relevant, True, LONG_RLIMIT, SEEDS[0])]
         return self._first_core(formulas, [*short, *long] if len(relevant) < len(lemmas) else [*long, *short])
-
-    def _count_cases(self, lemmas: Sequence[Lemma]) -> int:
-        for lemma in lemmas:
-            if lemma not in self._case_counts:
-                self._case_counts[lemma] = self._instance.count_cases(lemma.closed)
-        return sum(self._case_counts[lemma] for lemma in lemmas)
 
     @cached_property
     def _instance(self) -> SmallInstance:
@@ -88,9 +83,7 @@ def find_unsat_core(text: str, names: Sequence[str] = ()) -> Sequence[str] | Non
     return None
 
 
-def try_unsat_core(
-    text: str, use_mbqi: bool, rlimit: int, seed: int, names: Sequence[str] = ()
-) -> Sequence[str] | None:
+def try_unsat_core(text: str, use_mbqi: bool, rlimit: int, seed: int, names: Sequence[str]) -> Sequence[str] | None:
     """Make one attempt of ``find_unsat_core``, in a fresh context so that earlier attempts have no influence.
 
     ``use_mbqi`` enables model-based quantifier instantiation besides pattern matching.

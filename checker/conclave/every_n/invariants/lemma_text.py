@@ -28,9 +28,7 @@ def describe_lemma(lemma: Lemma, leaves: Mapping[str, Leaf]) -> str:
     return f"it is never true that {premises}" if premises else f"it is always true that {conclusion}"
 
 
-def describe_state(
-    places: Sequence[tuple[Term, Term]], leaves: Mapping[str, Leaf], parties: Mapping[int, str] = NO_PARTY_NAMES
-) -> str:
+def describe_state(places: Sequence[tuple[Term, Term]], leaves: Mapping[str, Leaf], parties: Mapping[int, str]) -> str:
     """Format a state, such as "leads[1] and row is None". ``parties`` names the external processes."""
     phrases = []
     for place, value in places:

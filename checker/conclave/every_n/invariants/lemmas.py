@@ -94,8 +94,7 @@ class CandidateLemmas:
         # A negated majority predicate would need a Skolem node for each node, and Z3 would not terminate.
         self._existential_masks = [np.uint64(_mask(group, z3.is_quantifier)) for group in predicate_sets]
         self._rejected: set[_Clause] = set()
-        self._keys: dict[int, _Clause] = {}
-        self._keep_alive: list[Lemma] = []
+        self._keys: dict[Lemma, _Clause] = {}
         self.trusted: Sequence[Lemma] = ()
         """Lemmas that are inductive in smaller instances. They are proposed first."""
         self.remaining_ctis = MAX_CTIS
@@ -134,15 +133,14 @@ class CandidateLemmas:
         yield from map(self._make_clause, deferred)
 
     def reject(self, lemma: Lemma) -> None:
-        self._rejected.add(self._keys[id(lemma)])
+        self._rejected.add(self._keys[lemma])
         self.trusted = [other for other in self.trusted if other is not lemma]
 
     def _make_clause(self, key: _Clause) -> Lemma:
         group = self._predicate_sets[key.group]
         atoms = enumerate(group.predicates)
         lemma = clause(group, [(atom, not key.row >> bit & 1) for bit, atom in atoms if key.mask >> bit & 1])
-        self._keys[id(lemma)] = key
-        self._keep_alive.append(lemma)
+        self._keys[lemma] = key
         return lemma
 
 
@@ -171,13 +169,9 @@ def _distinct_rows(group: PredicateSet, states: FiniteStructure) -> Rows:
 
 def _hitting_sets(differences: Rows, size: int) -> Iterator[int]:
     """Yield the masks of ``size`` bits that intersect every element of ``differences``."""
-    if not len(differences):
-        if size == 0:
-            yield 0
-        return
-    if size == 0:
-        return
-    nearest = int(differences[np.bitwise_count(differences).argmin()])
+    if size == 0 and not len(differences):
+        yield 0
+    nearest = int(differences[np.bitwise_count(differences).argmin()]) if size and len(differences) else 0
     while nearest:
         bit = nearest & -nearest
         nearest -= bit

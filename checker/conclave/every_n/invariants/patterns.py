@@ -134,12 +134,7 @@ def split_equalities(formula: Term, is_condition: bool = False) -> Term:
         return z3.Implies(split_equalities(condition, not is_condition), split_equalities(rest, is_condition))
     if z3.is_and(formula) or z3.is_or(formula):
         return formula.decl()(*(split_equalities(part, is_condition) for part in formula.children()))
-    if (
-        is_condition
-        and z3.is_eq(formula)
-        and z3.is_int(formula.arg(0))
-        and not all(map(is_matchable, formula.children()))
-    ):
+    if is_condition and z3.is_eq(formula) and z3.is_int(formula.arg(0)):
         lhs, rhs = formula.children()
-        return z3.And(lhs <= rhs, lhs >= rhs)
+        return formula if is_matchable(lhs) and is_matchable(rhs) else z3.And(lhs <= rhs, lhs >= rhs)
     return formula

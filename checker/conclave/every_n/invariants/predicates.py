@@ -27,7 +27,6 @@ from conclave.language.domains import Integer
 MAX_PREDICATES = 63
 """Maximum size of a predicate set. Its truth values must fit into a 64-bit word."""
 
-
 MAX_VARIABLES = 4
 """Maximum number of quantified variables in an inferred lemma."""
 
@@ -79,7 +78,8 @@ def _history_predicates(rules: TranslatedRules, x: Term, y: Term) -> Iterator[Pr
     key_kinds = {kind.bare: None for leaf in rules.leaves.values() for kind in leaf.keys if kind.low is not None}
     key_kinds.pop(node, None)
     letters = _letters("tuvw")
-    named = {kind: vocabulary.variable(next(letters), kind) for kind in key_kinds if _has_several_values(kind)}
+    with_several_values = (kind for kind in key_kinds if as_bool(kind.high == kind.low + 1) is not True)
+    named = {kind: vocabulary.variable(next(letters), kind) for kind in with_several_values}
     values = {kind: [named.get(kind, kind.low)] for kind in key_kinds} | {node: [x, y]}
     atoms: list[Term] = []
     for leaf in rules.leaves.values():
@@ -148,10 +148,6 @@ def _message_keys(
 
 def _letters(first: str) -> Iterator[str]:
     return chain(first, (f"{first[0]}{k}" for k in count(2)))
-
-
-def _has_several_values(kind: ScalarKind) -> bool:
-    return as_bool(kind.high == kind.low + 1) is not True
 
 
 def _majority_atoms(vocabulary: Vocabulary, leaf: Leaf, keys: Sequence[Sequence[Term]], x: Term) -> Iterator[Term]:

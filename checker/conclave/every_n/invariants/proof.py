@@ -12,6 +12,7 @@ from conclave.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.every_n.invariants.lemmas import MAX_CTIS, CandidateLemmas, Lemma, clause
 from conclave.every_n.invariants.predicates import voting_clauses
 from conclave.every_n.invariants.small_instance import SmallInstance
+from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 
 MAX_INSTANCES = 3
@@ -24,8 +25,12 @@ CANDIDATES_PER_CTI = 12
 class ProofGap:
     """The point at which a proof fails: a step that may violate a lemma."""
 
-    step: str
+    step: GuardedTransition
     lemma: Lemma
+
+    @property
+    def violation(self) -> list[Term]:
+        return [self.step.guard, *self.lemma.violation_after(self.step)]
 
 
 Proof = dict[Lemma, dict[GuardedTransition, Sequence[Lemma]]]
@@ -39,8 +44,7 @@ def infer_invariant(rules: TranslatedRules, goal: Lemma, candidates: CandidateLe
     result: Proof | ProofGap | None = None
     for n in (nodes, nodes + 2) if has_majorities else range(nodes, nodes + MAX_INSTANCES):
         instance = SmallInstance(rules, n)
-        gap = _strengthen(lemmas, candidates, instance)
-        if gap is not None:
+        if gap := _strengthen(lemmas, candidates, instance):
             return gap
         candidates.trusted = lemmas[1:]
         lemmas = _used_lemmas(rules, lemmas, instance)
@@ -88,7 +92,7 @@ def _strengthen(lemmas: list[Lemma], candidates: CandidateLemmas, instance: Smal
         if step is None:
             worklist.pop(0)
         elif worklist[0] is lemmas[0]:
-            return ProofGap(step.name, lemmas[0])
+            return ProofGap(step, lemmas[0])
         else:
             candidates.reject(worklist[0])
             lemmas.remove(worklist[0])
@@ -143,7 +147,7 @@ def prove_inductive(
                 violation = [step.guard, *lemma.violation_after(step)]
                 used = selector.refute(violation, () if step.is_first else lemmas, target=lemma)
             if used is None:
-                return ProofGap(step.name, lemma)
+                return ProofGap(step, lemma)
             proof[lemma][step] = used
             worklist += [other for other in used if other not in worklist]
     return proof

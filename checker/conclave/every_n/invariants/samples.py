@@ -5,8 +5,9 @@ Inferred lemmas are proved afterwards, so soundness does not depend on the sampl
 
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import partial
 from itertools import islice
-from typing import Any
+from random import Random
 
 import numpy as np
 from numpy.typing import NDArray
@@ -18,13 +19,13 @@ from conclave.compiler.system import count_initial
 from conclave.every_n.invariants.structures import SampledStates, ValueColumn
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.language import types
-from conclave.language.model import InitialKind, InitialValues, Model, State
+from conclave.language.data_types import UnionType
+from conclave.language.model import InitialKind, InitialValues, Model
 from conclave.language.rules import IGNORES_BOUNDS, RuleKind
 from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Size, open_sizes, resized
 from conclave.language.types import Plain, Type
 from conclave.runs.absolute_counters import absolute_model
 from conclave.smt.batch import BatchEvaluator, Rows
-from conclave.smt.limits import Limits
 
 MAX_STATES = 1000
 """Approximate number of states that breadth-first search collects per instance."""
@@ -52,11 +53,10 @@ FAULT_RARITY = 10
 class StateSample:
     """Up to about ``max_states`` distinct reachable states, found breadth first; all if ``complete``."""
 
-    def __init__(self, batches: BatchEvaluator, max_states: int, limits: Limits, seed: int = 0) -> None:
+    def __init__(self, batches: BatchEvaluator, max_states: int) -> None:
         self.batches = batches
         self.complete = False
-        self._limits = limits
-        self._random = np.random.default_rng(seed)
+        self._random = np.random.default_rng(0)
         kinds = [batches.system.rules[instance.rule].kind for instance in batches.system.instances]
         self._rarity = np.array([[FAULT_RARITY if kind is RuleKind.FAULT else 1] for kind in kinds])
         self._seen: set[bytes] = set()
@@ -72,9 +72,6 @@ class StateSample:
 
     def __len__(self) -> int:
         return len(self._seen)
-
-    def __contains__(self, row: Any) -> bool:
-        return np.ascontiguousarray(row).tobytes() in self._seen
 
     def add(self, rows: Rows) -> Rows:
         """Add reachable states, and return those that are new."""
@@ -93,7 +90,6 @@ class StateSample:
         while len(level) and len(self) < max_states:
             next_level = [level[:0]]
             for start in range(0, len(level), BATCH_SIZE):
-                self._limits.check_time()
                 next_level.append(self.add(self._successors(level[start : start + BATCH_SIZE])))
                 if len(self) >= max_states:
                     return
@@ -123,45 +119,45 @@ class StateSample:
             after[choice == k] = self.batches.successors(instances[k], rows[choice == k])
         return after, survivors
 
-    # Initial states.
-
     def _initial_rows(self) -> Rows:
         system = self.batches.system
         if count_initial(system.model) <= MAX_INITIAL_STATES:
             return self.batches.rows(system.initial_states())
-        states = [*filter(system.model.may_start, (self._random_state() for _ in range(MAX_INITIAL_STATES)))]
+        random, variables = Random(0), system.model.initial_values.values()
+        drawn = (tuple(_random_start(values, random) for values in variables) for _ in range(MAX_INITIAL_STATES))
+        states = [*filter(system.model.may_start, drawn)]
         states = states or [*islice(system.model.initial_states(), MAX_INITIAL_STATES)]
         return self.batches.rows(map(system.encode, states))
 
-    def _random_state(self) -> State:
-        return tuple(self._random_initial_value(values) for values in self.batches.system.model.initial_values.values())
 
-    def _random_initial_value(self, values: InitialValues) -> Plain:
-        if values.kind is InitialKind.LISTED:
-            return values.listed[self._random.integers(len(values.listed))]
-        if values.kind is InitialKind.PERMUTATIONS:
-            assert isinstance(values.type, types.MapType)
-            pool = list(values.type.element_type.values())
-            chosen = self._random.permutation(len(pool))[: len(values.type.keys)]
-            return tuple(pool[k] for k in chosen)
-        return self._random_value(values.type)
+def _random_start(values: InitialValues, random: Random) -> Plain:
+    if values.kind is InitialKind.PERMUTATIONS:
+        assert isinstance(values.type, types.MapType)
+        return tuple(random.sample(list(values.type.element_type.values()), len(values.type.keys)))
+    return random.choice(values.listed) if values.kind is InitialKind.LISTED else random_value(values.type, random)
 
-    def _random_value(self, value_type: Type) -> Plain:
-        randint = self._random.integers
-        if isinstance(value_type, types.MapType):
-            return tuple(self._random_value(value_type.element_type) for _ in value_type.keys)
-        if isinstance(value_type, types.RecordType):
-            return tuple(self._random_value(part) for part in value_type.types)
-        if isinstance(value_type, types.OptionalType) and not value_type.is_scalar:
-            return self._random_value(value_type.element_type) if randint(2) else None
-        if isinstance(value_type, types.FifoType):
-            return tuple(self._random_value(value_type.element_type) for _ in range(randint(value_type.capacity + 1)))
-        if isinstance(value_type, types.BagType):
-            size = randint(value_type.most + 1)
-            return value_type.canonical([self._random_value(value_type.element_type) for _ in range(size)])
-        if isinstance(value_type, types.SetType):
-            return value_type.join((int(randint(value_type.size)),))
-        return value_type.at(int(randint(value_type.size)))
+
+def random_value(typ: Type, random: Random, counter_values: int | None = None) -> Plain:
+    """Return a random value without enumerating the type. Unbounded counters stay below ``counter_values``."""
+    draw = partial(random_value, random=random, counter_values=counter_values)
+    if isinstance(typ, UnionType):
+        k = random.randrange(len(typ.variants))
+        return typ.inject(k, draw(typ.variants[k]))
+    if isinstance(typ, types.RecordType):
+        return tuple(map(draw, typ.types))
+    if isinstance(typ, types.MapType):
+        return tuple(draw(typ.element_type) for _ in typ.keys)
+    if isinstance(typ, types.OptionalType):
+        return None if random.random() < 0.3 else draw(typ.element_type)
+    if isinstance(typ, types.SetType):
+        return frozenset(item for item in typ.element_type.values() if random.random() < 0.5)
+    if isinstance(typ, types.FifoType):
+        return tuple(draw(typ.element_type) for _ in range(random.randint(0, typ.capacity)))
+    if isinstance(typ, types.BagType):
+        return typ.canonical([draw(typ.element_type) for _ in range(random.randint(0, typ.most))])
+    if isinstance(typ, types.CounterType) and counter_values is not None:
+        return random.randrange(counter_values)
+    return typ.at(random.randrange(typ.size))
 
 
 def sample_instances(
@@ -185,7 +181,7 @@ def sample_instances(
             yield _sample_runs(small, rules)
             continue
         batches = BatchEvaluator(compile_model(small, []))
-        sample = StateSample(batches, MAX_STATES, Limits())
+        sample = StateSample(batches, MAX_STATES)
         rows = sample.rows[:: 1 + len(sample) // WALKERS]
         for _ in range(0 if sample.complete else WALK_LENGTH):  # states that are farther away
             rows, _ = sample.random_step(rows)
@@ -196,7 +192,7 @@ def sample_instances(
 def _sample_runs(model: Model, rules: TranslatedRules) -> SampledStates:
     """Sample whole runs, which history variables need."""
     batches = BatchEvaluator(compile_model(model, []))
-    sample = StateSample(batches, 1, Limits())
+    sample = StateSample(batches, 1)
     rows = sample.initial[np.arange(RUNS) % len(sample.initial)]
     levels, last = [rows], np.arange(RUNS)
     predecessors = [last]

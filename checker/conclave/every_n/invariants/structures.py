@@ -9,12 +9,12 @@ import numpy as np
 import z3
 from numpy.typing import NDArray
 
-from conclave.every_n.translation.formulas import with_sizes
+from conclave.every_n.translation.formulas import range_of
 from conclave.every_n.translation.history import History
 from conclave.every_n.translation.majorities import majority_body
 from conclave.every_n.translation.signature import Leaf, N, ScalarKind, Term, member_terms, members_of
 from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
+from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.language import types
 from conclave.language.data_types import LiteralType
 from conclave.language.ever_sent import SentSetType
@@ -33,6 +33,7 @@ Values = Any
 NONE = -(2**40)
 """The integer that represents None in tables."""
 
+COLLECTIONS = (types.SetType, types.FifoType, types.BagType, SentSetType)
 
 _AXES = -1
 """The key under which a cache of values stores the number of variables."""
@@ -48,11 +49,6 @@ class FiniteStructure(ABC):
         self._values: dict[int, dict[int, Values]] = {}
         self._keep_alive: list[Term] = []
 
-    @property
-    def _all_numbers(self) -> Sequence[int]:
-        """The range of a variable without a declared type."""
-        return sorted({number for numbers in self.ranges.values() for number in numbers})
-
     @abstractmethod
     def constant(self, term: Term) -> int:
         """Return the interpretation of a constant."""
@@ -64,11 +60,10 @@ class FiniteStructure(ABC):
     def evaluate(self, formulas: Sequence[Term], variables: Sequence[tuple[Term, ScalarKind]]) -> list[Values]:
         """Evaluate ``formulas`` in all states, for all values of ``variables``."""
         cache = self._values.setdefault(id(variables), {_AXES: len(variables)})
-        for k, (variable, kind) in enumerate(variables):
-            shape = [1] * (len(variables) + 1)
-            shape[k + 1] = -1
-            values = np.array(self.ranges.get(kind, self._all_numbers), np.int64)
-            cache.setdefault(variable.get_id(), values.reshape(shape))
+        all_numbers = sorted({number for numbers in self.ranges.values() for number in numbers})
+        domains = (np.array(self.ranges.get(kind, all_numbers), np.int64) for _, kind in variables)
+        for (variable, _), values in zip(variables, np.ix_(*domains), strict=True):
+            cache.setdefault(variable.get_id(), values[np.newaxis])
         return [self._value(formula, cache) for formula in formulas]
 
     def _value(self, formula: Term, cache: dict[int, Values]) -> Values:
@@ -147,7 +142,7 @@ class SampledStates(FiniteStructure):
         self._find_ranges(rules.vocabulary, declared, entries)
         self._tables: dict[str, Values] = {}
         for leaf in declared:
-            position = [part.name for part in _sibling_leaves(rules.vocabulary, leaf)].index(leaf.name)
+            position = rules.vocabulary.variable_of(leaf).leaves.index(leaf)
             values = self._table(leaf, position, entries[leaf.variable])
             self._tables[leaf.name] = values[states[leaf.variable][1]]
         for history in rules.histories:
@@ -157,7 +152,7 @@ class SampledStates(FiniteStructure):
         """Set the range of each type. An unbounded counter ranges up to its largest sampled value."""
         largest, smallest = dict.fromkeys(vocabulary.unbounded, 0), 0
         for variable, first in {leaf.variable: leaf for leaf in leaves}.items():
-            parts = _sibling_leaves(vocabulary, first)
+            parts = vocabulary.variable_of(first).leaves
             kinds = [kind.bare for kind in (*parts[0].keys, *(leaf.value for leaf in parts))]
             for entry in entries[variable]:
                 for keys, values in entry:
@@ -166,8 +161,8 @@ class SampledStates(FiniteStructure):
                             largest[kind], smallest = max(largest[kind], abs(number)), min(smallest, number)
         sizes = self._sizes = {N: self.nodes, **{kind.high: end + 1 for kind, end in largest.items()}}
         for kind in vocabulary.declared.values():
-            low, high = (with_sizes(bound, sizes).as_long() for bound in (kind.low, kind.high))
-            self.ranges[kind] = range(max(low, smallest) if kind in largest else low, high)
+            numbers = range_of(kind, sizes)
+            self.ranges[kind] = range(max(numbers.start, smallest), numbers.stop) if kind in largest else numbers
 
     def _table(self, leaf: Leaf, part: int, values: Sequence[Entries]) -> Values:
         """Return the function's table for each of the distinct ``values`` of its variable."""
@@ -216,38 +211,27 @@ class SampledStates(FiniteStructure):
         return table[(states, *indices)]
 
 
-def _sibling_leaves(vocabulary: Vocabulary, leaf: Leaf) -> Sequence[Leaf]:
-    """Return all functions of the variable that ``leaf`` belongs to, including the constant ones."""
-    variable = vocabulary.variables[leaf.variable]
-    assert isinstance(variable, StateVariable)
-    return variable.leaves
+def map_entries(typ: Any, value: Any) -> Iterator[tuple[tuple[int, ...], Any, Any]]:
+    """Yield the keys, the type and the value of each entry of nested maps."""
+    if isinstance(typ, types.MapType) and not isinstance(typ, SentSetType):
+        for key, item in zip(typ.keys, value, strict=True):
+            for keys, entry_type, entry in map_entries(typ.element_type, item):
+                yield (*numbers_of(typ.domain, key), *keys), entry_type, entry
+    else:
+        yield (), typ, value
 
 
 def entries_of(typ: Any, value: Any) -> Iterator[tuple[tuple[int, ...], tuple[int, ...]]]:
     """Yield the keys of a value with the scalars under them. For sets and links, the elements are the keys."""
-    if isinstance(typ, types.MapType) and not isinstance(typ, SentSetType):
-        for key, item in zip(typ.keys, value, strict=True):
-            for keys, values in entries_of(typ.element_type, item):
-                yield (*numbers_of(typ.domain, key), *keys), values
-    elif isinstance(typ, types.SetType | types.FifoType | types.BagType | SentSetType):
-        for element in value:
-            yield numbers_of(element_type(typ), element), (1,)
-    else:
-        yield (), numbers_of(typ, value)
+    for keys, entry_type, entry in map_entries(typ, value):
+        if isinstance(entry_type, COLLECTIONS):
+            yield from (((*keys, *numbers_of(element_type(entry_type), element)), (1,)) for element in entry)
+        else:
+            yield keys, numbers_of(entry_type, entry)
 
 
 def element_type(collection: Any) -> Any:
     return collection.domain if isinstance(collection, SentSetType) else collection.element_type
-
-
-def queues_in(typ: Any, value: Any) -> Iterator[tuple[tuple[int, ...], Any, Any]]:
-    """Yield the keys, the type and the elements of each queue in a value."""
-    if isinstance(typ, types.MapType):
-        for key, item in zip(typ.keys, value, strict=True):
-            for keys, queue, items in queues_in(typ.element_type, item):
-                yield (*numbers_of(typ.domain, key), *keys), queue, items
-    else:
-        yield (), typ, value
 
 
 def numbers_of(typ: Any, value: Any) -> tuple[Any, ...]:
@@ -297,8 +281,7 @@ class CounterexampleToInduction(FiniteStructure):
 
     def _read(self, leaf: Leaf, keys: tuple[int, ...]) -> int:
         if (leaf.name, *keys) not in self._cache:
-            terms = [_term(kind, key) for kind, key in zip(leaf.keys, keys, strict=True)]
-            self._cache[leaf.name, *keys] = self.constant(leaf(*terms))
+            self._cache[leaf.name, *keys] = self.constant(leaf(*map(_term, leaf.keys, keys)))
         return self._cache[leaf.name, *keys]
 
 

@@ -17,9 +17,9 @@ import z3
 from conclave.every_n.invariants.goals import translate_predicate
 from conclave.every_n.invariants.patterns import with_patterns
 from conclave.every_n.termination.measures import Measure, fresh_symbols
-from conclave.every_n.translation.arguments import constants_of
 from conclave.every_n.translation.evidence import PredicateFormula
 from conclave.every_n.translation.formulas import is_unsat
+from conclave.every_n.translation.records import constants_of
 from conclave.every_n.translation.signature import FALSE, TRUE, Term
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.translator import RuleTranslator
@@ -87,12 +87,7 @@ class TerminationConditions:
         for step in self._rules.steps:
             if not self.is_assumed_finite(step.name):
                 yield from self._decrease_conditions(step)
-        yield self.final_condition
-
-    @property
-    def final_condition(self) -> VerificationCondition:
-        """The condition that the property holds wherever a run may end."""
-        return VerificationCondition("the end", self.problem, [z3.Not(self.holds_at_end), *self.ends.formulas])
+        yield VerificationCondition("the end", self.problem, [z3.Not(self.holds_at_end), *self.ends.formulas])
 
     @cached_property
     def ends(self) -> EndConditions:
@@ -173,9 +168,8 @@ class TerminationConditions:
         if self._declared[step.name].function is tick:
             return z3.Not(step.requirements[0][0])
         constants = {str(term): term for term in fresh_symbols(step.narrow_guard)}
-        if not constants:
-            return z3.Not(step.narrow_guard)
-        return with_patterns(z3.ForAll([*constants.values()], z3.Not(step.narrow_guard)))
+        is_disabled = z3.Not(step.narrow_guard)
+        return with_patterns(z3.ForAll([*constants.values()], is_disabled)) if constants else is_disabled
 
     def _translate(self, formula: Nnf) -> Term:
         match formula:
@@ -206,7 +200,3 @@ class QuiescenceConditions(TerminationConditions):
 
     def prevents_end(self, rule: Rule) -> bool:
         return not is_checked_if_enabled(rule, self._scope)
-
-    @property
-    def conditions(self) -> Iterator[VerificationCondition]:
-        yield self.final_condition

@@ -53,7 +53,6 @@ class Measure:
         return [kind.contains(var) for var, kind in self.variables]
 
     def instantiate(self, values: Sequence[Term]) -> Measure:
-        """Return the measure with ``values`` in place of its variables."""
         variables = [(value, kind) for value, (_, kind) in zip(values, self.variables, strict=True)]
         pairs = zip(self.names, values, strict=True)
         return replace(self, variables=variables, value=z3.substitute(self.value, *pairs) if values else self.value)

@@ -67,15 +67,14 @@ class TerminationProver:
 
     def prove(self, name: str, conditions: TerminationConditions) -> TerminationProof:
         """Prove the property called ``name``. Raises ``NotProved``."""
-        lemmas = [*self._lemmas(name), *self._history_lemmas]
+        lemmas = [part for method in lemmas_for(self._model, name) for part in self._stated[method]]
+        lemmas += self._history_lemmas
         discharged = [self._discharge(vc, lemmas) for vc in conditions.conditions]
         used = list(dict.fromkeys(lemma for _, core in discharged for lemma in core))
         result = prove_inductive(self._rules, used, lemmas, self._selector)
         if isinstance(result, ProofGap):
-            step = next(step for step in (self._rules.initially, *self._rules.steps) if step.name == result.step)
-            violation = [step.guard, *result.lemma.violation_after(step)]
-            problem = f'step {step.name} may violate the lemma "{result.lemma.description}"'
-            raise self._failure(problem, violation, () if step.is_first else lemmas)
+            problem = f'step {result.step.name} may violate the lemma "{result.lemma.description}"'
+            raise self._failure(problem, result.violation, () if result.step.is_first else lemmas)
         return TerminationProof(conditions, discharged, result)
 
     def _discharge(
@@ -123,9 +122,6 @@ class TerminationProver:
     @cached_property
     def _validator(self) -> Validator:
         return Validator(self._model, self._rules)
-
-    def _lemmas(self, name: str) -> list[Lemma]:
-        return [part for method in lemmas_for(self._model, name) for part in self._stated[method]]
 
 
 def formula_for_every_n(model: Model, prop: TemporalProperty) -> Formula:

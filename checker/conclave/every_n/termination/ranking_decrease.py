@@ -13,6 +13,7 @@ from conclave.base.errors import ModelFault
 from conclave.every_n.termination.conditions import TerminationConditions
 from conclave.every_n.termination.measures import Measure
 from conclave.every_n.validation.errors import TranslationMismatch
+from conclave.every_n.validation.formula_code import Function
 from conclave.every_n.validation.instances import ConcreteInstance, CopyTable
 from conclave.every_n.validation.sampled import SampledValidation, SamplePoint
 from conclave.language.formula import Atom
@@ -32,9 +33,7 @@ RankComponent = tuple[int, ...]
 
 def check_ranking(validation: SampledValidation, conditions: TerminationConditions) -> None:
     """Raise an error if a step of a small instance decreases no measure, or a run ends in a wrong state."""
-    measures = conditions.measures
-    values = [validation.coder.function(measure.value) for measure in measures]
-    names = [[str(variable) for variable in measure.names] for measure in measures]
+    formulas = [validation.coder.function(measure.value) for measure in conditions.measures]
     for instance, points in validation.instances():
         if instance.nodes <= MAX_NODES:
             checker = _RankingChecker(instance, conditions)
@@ -43,7 +42,7 @@ def check_ranking(validation: SampledValidation, conditions: TerminationConditio
                 if point.is_reached:
                     checker.check(point.state)
             for point in points[:: 1 + len(points) // COMPARED_STATES]:
-                _compare_measures(checker, values, names, point)
+                _compare_measures(checker, formulas, point)
 
 
 class _RankingChecker:
@@ -108,15 +107,13 @@ class _RankingChecker:
         return isinstance(formula, NnfConstant) and formula.value
 
 
-def _compare_measures(
-    checker: _RankingChecker, values: Sequence[Any], names: Sequence[Sequence[str]], point: SamplePoint
-) -> None:
+def _compare_measures(checker: _RankingChecker, formulas: Sequence[Function], point: SamplePoint) -> None:
     """Check that the translated measures agree with Python at ``point``, which need not be reachable."""
     instance = checker.instance
     tables = instance.tables(point.state, point.memory)
     sent = {key[2:] for table in tables if isinstance(table, CopyTable) for key in table}
-    for measure, coded, variables in zip(checker.measures, values, names, strict=True):
-        parts = len(variables) - measure.arity
+    for measure, coded in zip(checker.measures, formulas, strict=True):
+        variables, parts = [*map(str, measure.names)], len(measure.names) - measure.arity
         messages = [message for message in sent if len(message) == parts] if parts else [()]
         with suppress(ModelFault):
             for nodes, value in checker.value(measure, point.state).items():

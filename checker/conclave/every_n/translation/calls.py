@@ -14,19 +14,18 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation import objects, symbolic_values, variables
-from conclave.every_n.translation.cardinality import value_after_send
 from conclave.every_n.translation.evidence import TermWitness
 from conclave.every_n.translation.formulas import HAVOC_PREFIX
 from conclave.every_n.translation.history import history_of
 from conclave.every_n.translation.operators import equal, is_boolean, is_sequence, number, select, term
 from conclave.every_n.translation.records import RecordKind, SetLiteral, as_tuple, parts_of, substitute
 from conclave.every_n.translation.reductions import length
-from conclave.every_n.translation.sets import array_elements, is_array
-from conclave.every_n.translation.signature import FALSE, NIL, TRUE, Leaf, ScalarKind, Term, as_term, is_term
+from conclave.every_n.translation.sets import as_collection
+from conclave.every_n.translation.signature import COPIES, FALSE, NIL, TRUE, Leaf, ScalarKind, Term, as_term, is_term
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import Closure, Method, Place, SymbolicCollection, Untranslatable
 from conclave.every_n.translation.vocabulary import StateVariable
-from conclave.every_n.translation.writes import LoopVariable, Write
+from conclave.every_n.translation.writes import LoopVariable, Write, value_after
 from conclave.frontend import core
 from conclave.frontend.library import is_tabulated
 from conclave.language import domains
@@ -196,8 +195,9 @@ def _send(ctx: RuleTranslator, network: Place, /, source: Any, target: Any, mess
     if variable.ends:
         ctx.require(variable.has_link(*ends))
     arrives = z3.And(is_up(ctx, ends[1]), call_hook(ctx, "reaches", *ends))
-    new_value = value_after_send(leaf, ctx.writes.get(leaf.name, ()), keys)
-    if new_value is not TRUE:
+    new_value = TRUE
+    if leaf.value is COPIES:
+        new_value = value_after(leaf, ctx.writes.get(leaf.name, ()), keys) + 1
         ctx.record_read(leaf, keys)
     ctx.write(leaf, Write(z3.And(ctx.path, arrives), keys, new_value))
 
@@ -321,9 +321,9 @@ def _len(ctx: RuleTranslator, collection: core.Expression) -> Any:
         return z3.simplify(z3.Sum(z3.IntVal(0), *(z3.If(is_duplicate, 0, 1) for is_duplicate in duplicates)))
     if is_sequence(items):
         return len(items)
-    if not isinstance(items, SymbolicCollection) and not is_array(items):
+    if not isinstance(items := as_collection(ctx, items), SymbolicCollection):
         raise Untranslatable
-    return length(ctx, array_elements(ctx, items) if is_array(items) else items)
+    return length(ctx, items)
 
 
 def _abs(ctx: RuleTranslator, value: core.Expression) -> Any:

@@ -15,7 +15,7 @@ from conclave.every_n.translation.evidence import TermWitness
 from conclave.every_n.translation.formulas import conjuncts, is_unsat, subterms
 from conclave.every_n.translation.majorities import for_majority
 from conclave.every_n.translation.records import AnyKind
-from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, Leaf, N, Term, as_bool, is_term, member_terms
+from conclave.every_n.translation.signature import COPIES, Leaf, N, Term, as_bool, is_term, member_terms
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.writes import Write, mentions, value_after
 
@@ -95,11 +95,6 @@ class MessageTotal:
     copies: Term
 
 
-def value_after_send(leaf: Leaf, writes: Sequence[Write], keys: tuple[Term, ...]) -> Term:
-    """Return the value of a network's function at a message that is sent after ``writes``."""
-    return value_after(leaf, writes, keys) + 1 if leaf.value is COPIES else TRUE
-
-
 def exact_copies(leaf: Leaf, writes: Sequence[Write], keys: tuple[Term, ...]) -> Term:
     """Return the number of copies of a message after ``writes``, even if the translation does not count them."""
     if leaf.value is COPIES:
@@ -109,11 +104,6 @@ def exact_copies(leaf: Leaf, writes: Sequence[Write], keys: tuple[Term, ...]) ->
         new = copies + 1 if z3.is_true(write.value) else z3.IntVal(0) if z3.is_false(write.value) else copies - 1
         copies = z3.If(write.at(keys)[0], new, copies)
     return copies
-
-
-def absent_value(leaf: Leaf) -> Term:
-    """Return the value of a network's or set's function at an element that it does not contain."""
-    return z3.IntVal(0) if leaf.value is COPIES else FALSE
 
 
 def number_of_copies(kind: AnyKind, copies: Callable[[Any], Term], parts: Sequence[Term], chosen: Term) -> Term | None:

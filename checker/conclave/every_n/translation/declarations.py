@@ -121,8 +121,7 @@ def _endpoint_kinds(
 
 def variable_of(translator: RuleTranslator, name: str, declared: Domain[Any]) -> StateVariable:
     """Translate a declared variable to functions of its keys."""
-    name = f"self.{name}"
-    whole = declared
+    name, whole = f"self.{name}", declared
     if isinstance(declared, Network):
         for fault in (declared.order, declared.losses, declared.duplicates):
             if depends_on_n(translator, fault):
@@ -166,8 +165,7 @@ def _queue(
 
 def initial_value_of(vocabulary: Vocabulary, leaf: Leaf) -> Any:
     """Return the uniform initial value of ``leaf``, a ``ForEach``, or ``UNKNOWN_START``."""
-    declared = vocabulary.declaration(leaf)
-    whole = declared
+    declared = whole = vocabulary.declaration(leaf)
     while declared.initial is None and isinstance(getattr(declared, "of", None), domains.Map | domains.Variable):
         declared = declared.of  # the initial value may be declared on the entries
     inner = (part for _, part in nested_declarations(declared) if part is not declared)
@@ -179,8 +177,7 @@ def initial_value_of(vocabulary: Vocabulary, leaf: Leaf) -> Any:
         return UNKNOWN_START
     if declared is not whole and isinstance(value, ForEach):
         return UNKNOWN_START
-    variable = vocabulary.variables[leaf.variable]
-    assert isinstance(variable, StateVariable)
+    variable = vocabulary.variable_of(leaf)
     first = variable.leaves[0]
     if isinstance(variable.kind, RecordKind) and not (first.is_set or first.is_network or first.is_length):
         return _initial_part(vocabulary, variable, variable.leaves.index(leaf), value)
@@ -194,7 +191,7 @@ def initial_value_of(vocabulary: Vocabulary, leaf: Leaf) -> Any:
     is_for_nodes = not isinstance(value, ForEach) or (leaf.keys and leaf.keys[0] is vocabulary.node_kind)
     if "." in leaf.title or leaf.is_network or leaf.is_set or not is_for_nodes or not _fits(entry, leaf.value):
         return UNKNOWN_START
-    return value if is_term(entry) or isinstance(value, ForEach) else entry
+    return value
 
 
 def _converted(value: Any, kind: ScalarKind) -> Any:

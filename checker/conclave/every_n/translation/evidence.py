@@ -32,9 +32,10 @@ class Branch:
 
 @dataclass(frozen=True, eq=False)
 class TermWitness:
-    """The havoc value equals a term."""
+    """The havoc value equals a term. If ``is_recurrent``, that may refer to its value in earlier iterations."""
 
     value: Term
+    is_recurrent: bool = False
 
 
 @dataclass(frozen=True, eq=False)
@@ -58,14 +59,7 @@ class ChoiceWitness:
     condition: Term
 
 
-@dataclass(frozen=True, eq=False)
-class RecurrenceWitness:
-    """The havoc value equals a term that may refer to its value in earlier iterations of a loop."""
-
-    value: Term
-
-
-Meaning = TermWitness | SumWitness | ChoiceWitness | RecurrenceWitness
+Meaning = TermWitness | SumWitness | ChoiceWitness
 
 
 @dataclass(frozen=True, eq=False)

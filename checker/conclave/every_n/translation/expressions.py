@@ -61,7 +61,7 @@ def attribute(ctx: RuleTranslator, node: core.Attribute) -> Any:
         return _self_attribute(ctx, name)
     record = base.kind if isinstance(base, Place) and base.is_value else None
     if isinstance(record, RecordKind) and name in record.fields and not record.variants:
-        return variables.field(base, name)
+        return variables.field(base, record, name)
     if isinstance(base, Place) and not base.is_value:
         return Method(place=base, name=name)
     base = ctx.load(base)
@@ -221,7 +221,6 @@ def _first_decisive(ctx: RuleTranslator, is_and: bool, values: list[Any], contin
 
 
 def conditional(ctx: RuleTranslator, node: core.Conditional) -> Any:
-    """Translate ``then if condition else otherwise``."""
     condition, frame = ctx.condition(node.condition), ctx.frame
     if (is_true := as_bool(condition)) is not None:
         return ctx.value(node.then if is_true else node.otherwise)

@@ -5,7 +5,7 @@ from functools import lru_cache
 
 import z3
 
-from conclave.every_n.translation.signature import Term
+from conclave.every_n.translation.signature import ScalarKind, Term
 from conclave.smt.solvers import check
 
 HAVOC_PREFIX = "any!"
@@ -22,6 +22,10 @@ def is_havoc(term: Term) -> bool:
 def with_sizes(term: Term, sizes: Mapping[Term, int]) -> Term:
     """Simplify a bound of a type in the instance that has ``sizes``."""
     return z3.simplify(z3.substitute(term, *((name, z3.IntVal(size)) for name, size in sizes.items())))
+
+
+def range_of(kind: ScalarKind, sizes: Mapping[Term, int]) -> range:
+    return range(with_sizes(kind.low, sizes).as_long(), with_sizes(kind.high, sizes).as_long())
 
 
 def subterms(formula: Term, is_deep: bool = True) -> Iterator[Term]:

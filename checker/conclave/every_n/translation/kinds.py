@@ -15,7 +15,7 @@ from conclave.every_n.translation import signature
 from conclave.every_n.translation.formulas import is_havoc, subterms
 from conclave.every_n.translation.operators import special_method
 from conclave.every_n.translation.records import RecordKind
-from conclave.every_n.translation.signature import BOOL, INT_LIMIT, N, ScalarKind, Term, finite_kind, is_term, set_kind
+from conclave.every_n.translation.signature import BOOL, INT_LIMIT, N, ScalarKind, Term, finite_kind, is_term
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach
 from conclave.language import domains
 from conclave.language.counters import Counter
@@ -50,18 +50,14 @@ def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
         if bare.sort == z3.IntSort() and bare.optional is None:
             return ScalarKind(f"Optional({bare.name})", bare.sort, bare.low, bare.high, bare)
     if type(declared) is domains.Set and isinstance(element := kind_of(ctx, declared.of), ScalarKind):
-        return set_kind(element)
+        return ScalarKind(f"Set({element.name})", z3.ArraySort(element.sort, z3.BoolSort()), element=element)
     if isinstance(declared, domains.Record):
         return _record_kind(ctx, declared)
     if type(declared) is Counter:
         name = declared.name or "number"
         kind = ScalarKind(name, z3.IntSort(), z3.IntVal(0), z3.Int(f"end of {name} {len(vocabulary.unbounded) + 1}"))
-        vocabulary.unbounded.append(kind)
-        vocabulary.ordered.add(kind)
     elif declared is domains.Integer:  # a proof holds for all limits, and every finite run stays within one
         kind = ScalarKind("int", z3.IntSort(), -INT_LIMIT, INT_LIMIT, first=z3.IntVal(0))
-        vocabulary.unbounded.append(kind)
-        vocabulary.ordered.add(kind)
     elif type(declared) is Ticks:
         kind = ScalarKind("timer", z3.IntSort(), z3.IntVal(0), bound(ctx, declared.most, declared) + 1)
         vocabulary.timers.append(kind)
@@ -73,6 +69,9 @@ def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
         subject = "an optional collection" if name == "Optional" else f"this use of {name}"
         remedy = _REMEDIES.get(name, "give the collection a variable of its own: Map(Node, Set(...))")
         raise ModelMistake(f"{subject} cannot be translated for every n", remedy, declared.position)
+    if type(declared) is Counter or declared is domains.Integer:
+        vocabulary.unbounded.append(kind)
+        vocabulary.ordered.add(kind)
     vocabulary.declare(declared, kind)
     return kind
 

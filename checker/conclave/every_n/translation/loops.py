@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import z3
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation.evidence import RecurrenceWitness
+from conclave.every_n.translation.evidence import TermWitness
 from conclave.every_n.translation.formulas import is_unsat, subterms
 from conclave.every_n.translation.frames import Exit, Iteration, merge_exits, path_without, poisoned
 from conclave.every_n.translation.operators import is_concrete, is_sequence, ring_distance, term
@@ -104,8 +104,9 @@ def _parallel_loop(ctx: RuleTranslator, node: core.For, kind: ScalarKind, items:
             if value is variable and kind.low is not None and kind.optional is None:
                 new = z3.If(in_range, at_end, at_start)
                 carried = z3.If(variable <= kind.low, init, _at(new, variable, variable - 1))
-                ctx.witness(at_start, RecurrenceWitness(carried))
-                ctx.witness(final, RecurrenceWitness(_at(new, variable, kind.high - 1 if last is None else last)))
+                ctx.witness(at_start, TermWitness(carried, is_recurrent=True))
+                result = _at(new, variable, kind.high - 1 if last is None else last)
+                ctx.witness(final, TermWitness(result, is_recurrent=True))
     frame.names = outer | after
     by_leaf = sorted(ctx.accesses, key=lambda access: access.leaf.name)
     for leaf, group in groupby(by_leaf, key=lambda access: access.leaf):
@@ -290,7 +291,6 @@ def _specialize(write: Write, exits: Term, at: Callable[[Any], Any]) -> Write:
 
 
 def _at(value: Any, variable: Term, iteration: Term) -> Any:
-    """Substitute ``iteration`` for the loop variable in ``value``."""
     try:
         return substitute(value, (variable, iteration))
     except KindMismatch:

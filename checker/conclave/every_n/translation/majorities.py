@@ -53,7 +53,6 @@ def finite_majorities(nodes: int) -> list[tuple[int, ...]]:
 
 
 def finite_majority_facts(nodes: int) -> Iterator[Term]:
-    """Yield the membership facts for ``finite_majorities``."""
     for k, majority in enumerate(finite_majorities(nodes)):
         yield _IS_MAJORITY(k)
         yield from (_HAS(k, node) == (node in majority) for node in range(nodes))

@@ -41,7 +41,6 @@ _HARMLESS_METHODS = {"__repr__", "__str__", "__format__", "__hash__", "__replace
 
 
 def is_concrete(value: Any) -> bool:
-    """Return whether ``value`` is a concrete Python scalar."""
     return value is None or isinstance(value, bool | int | str | Enum)
 
 
@@ -103,9 +102,8 @@ def truth(ctx: TranslatorState, value: Any) -> Term:
     if isinstance(value, RecordValue):
         return value.is_some
     if isinstance(value, Image):
-        return z3.Or([result[1] if items is None else truth(ctx, items) for items, result in value.pieces])
-    if isinstance(value, SymbolicCollection) or sets.is_array(value):
-        items = sets.array_elements(ctx, value) if sets.is_array(value) else value
+        return z3.Or([result[1] if source is None else truth(ctx, source) for source, result in value.pieces])
+    if isinstance(items := sets.as_collection(ctx, value), SymbolicCollection):
         element, parts = ctx.fresh_value("x", items.kind)
         return z3.Exists(list(parts), items.contains(element))
     if isinstance(value, z3.DatatypeRef):
@@ -123,7 +121,6 @@ def negation(condition: Any) -> Any:
 
 
 def choose(ctx: TranslatorState, condition: Term, then: Any, otherwise: Any) -> Any:
-    """Return ``then`` if ``condition`` holds, and else ``otherwise``."""
     is_true = as_bool(condition)
     if is_true is not None or then is otherwise:
         return then if is_true is not False else otherwise

@@ -162,6 +162,11 @@ def alternatives(value: Any) -> Sequence[Alternative]:
     return [*cases, Alternative(z3.Not(value.is_some), NoneType, {})] if kind.is_optional else cases
 
 
+def constants_of(argument: Any) -> Sequence[Term]:
+    """Return the constants that represent an argument. There are none if its type cannot be translated."""
+    return argument.parts if isinstance(argument, RecordValue) else (argument,) if is_term(argument) else ()
+
+
 def as_tuple(value: Any) -> Any:
     """Return the items of an object that is a tuple unless it is None, and any other value unchanged."""
     cases = [case for case in alternatives(value) if case.cls is not NoneType] if is_object(value) else []

@@ -45,11 +45,13 @@ def element_kind(ctx: TranslatorState, array: Term) -> ScalarKind | None:
     return element_kind(ctx, array.arg(0)) if op == z3.Z3_OP_STORE else None
 
 
-def array_elements(ctx: TranslatorState, array: Term) -> SymbolicCollection:
-    element = element_kind(ctx, array)
-    if element is None:
+def as_collection(ctx: TranslatorState, value: Any) -> Any:
+    """Return the elements of an array, and any other value unchanged."""
+    if not is_array(value):
+        return value
+    if (element := element_kind(ctx, value)) is None:
         raise Untranslatable("a set of which the type is not known")
-    return SymbolicCollection(element, lambda x: z3.And(element.contains(x), z3.Select(array, x)), is_set=True)
+    return SymbolicCollection(element, lambda x: z3.And(element.contains(x), z3.Select(value, x)), is_set=True)
 
 
 def as_sets(ctx: TranslatorState, a: Any, b: Any) -> tuple[SymbolicCollection, SymbolicCollection] | None:
@@ -73,8 +75,7 @@ def _as_set(ctx: TranslatorState, value: Any, kind: ScalarKind) -> SymbolicColle
     if isinstance(value, SetLiteral):
         terms = checked_elements(ctx, value, kind)
         return SymbolicCollection(kind, lambda element: z3.Or([element == value for value in terms]), is_set=True)
-    if is_array(value):
-        return array_elements(ctx, value)
+    value = as_collection(ctx, value)
     return value if isinstance(value, SymbolicCollection) and value.is_set else None
 
 

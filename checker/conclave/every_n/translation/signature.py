@@ -27,7 +27,6 @@ INT_LIMIT = z3.Int("end of int")
 """The type ``int`` has the values from ``-INT_LIMIT`` up to, but excluding, ``INT_LIMIT``."""
 TRUE, FALSE = z3.BoolVal(True), z3.BoolVal(False)
 
-
 MAX_ENUMERATED_VALUES = 16
 
 
@@ -100,15 +99,8 @@ COPIES = ScalarKind("copies", z3.IntSort(), z3.IntVal(0))
 """The type of the number of copies of a message in transit: any natural number."""
 
 
-def set_kind(element: ScalarKind) -> ScalarKind:
-    return ScalarKind(f"Set({element.name})", z3.ArraySort(element.sort, z3.BoolSort()), element=element)
-
-
 def set_of(element: ScalarKind, values: Sequence[Term]) -> Term:
-    array = z3.K(element.sort, FALSE)
-    for value in values:
-        array = z3.Store(array, value, TRUE)
-    return array
+    return reduce(lambda array, value: z3.Store(array, value, TRUE), values, z3.K(element.sort, FALSE))
 
 
 _MEMBERS: dict[str, Sequence[Any]] = {}
@@ -218,7 +210,6 @@ class KindMismatch(TypeError):
 
 
 def member_terms(sort: Any) -> list[Term]:
-    """Return the terms for ``members_of(sort)``."""
     if sort == z3.BoolSort():
         return [FALSE, TRUE]
     return [sort.constructor(k)() for k in range(len(members_of(sort)))]

@@ -21,9 +21,6 @@ from conclave.frontend import core
 RLIMIT = 100_000
 """Z3's resource limit for side conditions such as range checks."""
 
-_RESERVED_NAMES = {"any": "some"}
-"""Replacements for names in the model that the translation reserves."""
-
 
 class TranslatorState:
     """An arbitrary pre-state, and the effects of one step on it so far."""
@@ -50,8 +47,7 @@ class TranslatorState:
     # Fresh constants and havoc values.
 
     def fresh(self, name: str, kind: ScalarKind) -> Term:
-        """Return a fresh constant of type ``kind``."""
-        prefix = _RESERVED_NAMES.get(name, name).lstrip("%")
+        prefix = "some" if f"{name}!" == HAVOC_PREFIX else name.lstrip("%")
         return self.vocabulary.variable(f"{prefix}!{next(self.vocabulary.fresh_ids)}", kind)
 
     def fresh_value(self, name: str, kind: AnyKind) -> tuple[Any, tuple[Term, ...]]:

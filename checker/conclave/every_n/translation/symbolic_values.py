@@ -22,11 +22,8 @@ class Untranslatable(Exception):
         self.reason, self.remedy, self.subject = reason, remedy, subject
 
 
-class SelfReference:
-    """The value of ``self`` in a model's methods."""
-
-
-SELF = SelfReference()
+SELF = object()
+"""The value of ``self`` in a model's methods."""
 
 
 @dataclass(frozen=True, eq=False)

@@ -14,14 +14,25 @@ import z3
 from conclave import language
 from conclave.base.errors import ConclaveError, ModelMistake, Position
 from conclave.every_n.translation import formulas, majorities, signature
-from conclave.every_n.translation.arguments import narrow_parameter
 from conclave.every_n.translation.calls import any_timer_runs, call_hook, decrement_timers, is_up
-from conclave.every_n.translation.declarations import UNKNOWN_START, initial_value_of, vocabulary_of
+from conclave.every_n.translation.declarations import UNKNOWN_START, depends_on_n, initial_value_of, vocabulary_of
 from conclave.every_n.translation.evidence import Branch, TermWitness
 from conclave.every_n.translation.formulas import conjuncts, has_quantifier, is_havoc, is_unsat, subterms, symbols_in
 from conclave.every_n.translation.history import History, history_of
 from conclave.every_n.translation.kinds import declared_value
-from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, Leaf, N, Term, as_bool, as_term, is_term
+from conclave.every_n.translation.records import constants_of
+from conclave.every_n.translation.signature import (
+    COPIES,
+    FALSE,
+    TRUE,
+    Leaf,
+    N,
+    ScalarKind,
+    Term,
+    as_bool,
+    as_term,
+    is_term,
+)
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach, Untranslatable
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
@@ -34,6 +45,7 @@ from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import Order
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timers import tick
+from conclave.language.weighted import Weighted
 
 _LANGUAGE = Path(language.__file__).parent
 
@@ -243,10 +255,9 @@ def translate_rule(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf
             choices.append((arg, declared, arguments[-1]))
         if not translator.is_disabled and rule.actor is not None and (rule.is_node_step or rule.network is not None):
             translator.require(is_up(translator, arguments[rule.actor]))
-        if not translator.is_disabled and rule.is_node_step and vocabulary.attribute("is_paused") is not None:
-            translator.require(z3.Not(call_hook(translator, "is_paused", arguments[rule.actor or 0])))
-        if not translator.is_disabled and rule.may_hang and vocabulary.attribute("is_hung") is not None:
-            translator.require(z3.Not(call_hook(translator, "is_hung", arguments[rule.actor or 0])))
+        for hook, applies in (("is_paused", rule.is_node_step), ("is_hung", rule.may_hang)):
+            if not translator.is_disabled and applies and vocabulary.attribute(hook) is not None:
+                translator.require(z3.Not(call_hook(translator, hook, arguments[rule.actor or 0])))
         if not translator.is_disabled:
             _perform(translator, rule, arguments)
     step = GuardedTransition(rule.name, translator.enabled, dict(translator.writes), leaves, arguments)
@@ -314,9 +325,7 @@ def initial_transition(vocabulary: Vocabulary, leaves: Mapping[str, Leaf]) -> Gu
 def _initial_write(vocabulary: Vocabulary, leaf: Leaf, start: Any) -> Write:
     translator = RuleTranslator(vocabulary)
     keys = [translator.fresh("key", kind) for kind in leaf.keys]
-    value = start
-    if isinstance(start, ForEach):
-        value = start.at(keys[0], leaf.keys[0])
+    value = start.at(keys[0], leaf.keys[0]) if isinstance(start, ForEach) else start
     return Write(TRUE, tuple(keys), as_term(value), tuple(LoopVariable(key, TRUE) for key in keys))
 
 
@@ -329,6 +338,58 @@ def _is_permutation(vocabulary: Vocabulary, leaf: Leaf) -> bool:
         return False
     (key,) = leaf.keys
     return key.low is not None and as_bool(leaf.value.high - leaf.value.low == key.high - key.low) is True
+
+
+# The formulas over-approximate the values of a rule's parameters. This is sound for all steps, but a proof that some
+# step is enabled needs a narrower guard.
+
+
+def narrow_parameter(
+    translator: RuleTranslator, guard: Term, parameter: RuleParameter, declared: Any, argument: Any
+) -> Term:
+    """Return a guard that holds only if ``guard`` holds for a value that the parameter really takes."""
+    for constant in constants_of(argument):
+        kind = translator.vocabulary.kinds[str(constant)]
+        if not any(
+            mentions(required, constant)
+            for required, _ in translator.requirements
+            if not required.eq(kind.contains(constant))
+        ):
+            continue  # every parameter has some value
+        if kind.element is not None:
+            guard = _restrict_to_type(guard, constant, translator.fresh("element", kind.element), kind.element)
+        elif isinstance(declared, Weighted):
+            guard = _restrict_to_support(translator, guard, parameter, declared, constant)
+    return guard
+
+
+def _restrict_to_type(guard: Term, array: Term, element: Term, kind: ScalarKind) -> Term:
+    """Restrict the set ``array`` in ``guard`` to elements of ``kind``. False unless the guard only tests membership."""
+    subset = z3.Lambda([element], z3.And(array[element], kind.contains(element)))
+    guard = z3.simplify(z3.substitute(guard, (array, subset)))
+    return FALSE if any(z3.is_quantifier(part) and part.is_lambda() for part in subterms(guard)) else guard
+
+
+def _restrict_to_support(
+    translator: RuleTranslator, guard: Term, parameter: RuleParameter, declared: Weighted[Any], constant: Term
+) -> Term:
+    """Require the guard for a value that is possible for every n or, if none is known, for all possible values."""
+    uncertain = [value for value, weight in declared.weights if weight is not ... and _may_vary(translator, weight)]
+    if uncertain:
+        uncertain += [value for value, weight in declared.weights if weight is ...]
+    certain = [value for value, _ in parameter.probabilities if value not in uncertain]
+    if len(certain) == parameter.type.size:
+        return guard
+    if certain:
+        return z3.And(guard, z3.Or([constant == as_term(value) for value in certain]))
+    return z3.And([z3.substitute(guard, (constant, as_term(value))) for value in uncertain])
+
+
+def _may_vary(translator: RuleTranslator, weight: Any) -> bool:
+    try:
+        return depends_on_n(translator, weight)
+    except ModelMistake:
+        return True
 
 
 # Queries that need no lemmas.

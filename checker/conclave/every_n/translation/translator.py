@@ -20,10 +20,10 @@ from conclave.every_n.translation.frames import Frame, Iteration, refusal
 from conclave.every_n.translation.objects import from_python
 from conclave.every_n.translation.operators import choose, negation, term, truth
 from conclave.every_n.translation.records import as_tuple
-from conclave.every_n.translation.sets import array_elements, is_array
+from conclave.every_n.translation.sets import as_collection
 from conclave.every_n.translation.signature import KindMismatch, Term, as_bool
 from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import Closure, ListValue, Place, Untranslatable
+from conclave.every_n.translation.symbolic_values import REMEDY, Closure, ListValue, Place, Untranslatable
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.frontend import core
 from conclave.frontend.binding import bind, default_of
@@ -126,7 +126,6 @@ class RuleTranslator(TranslatorState):
             return self.load(result)
 
     def load(self, value: Any) -> Any:
-        """Read ``value`` if it is a place, and otherwise return it unchanged."""
         return variables.load(self, value) if isinstance(value, Place) else value
 
     def condition(self, node: core.Expression) -> Term:
@@ -137,7 +136,7 @@ class RuleTranslator(TranslatorState):
         value = self.value(node)
         if isinstance(value, type) and issubclass(value, Enum):
             return ListValue(value)
-        return array_elements(self, value) if is_array(value) else as_tuple(value)
+        return as_tuple(as_collection(self, value))
 
     def operands(self, nodes: Sequence[core.Expression], may_be_unknown: bool = False) -> list[Any]:
         """Evaluate expressions from left to right.
@@ -167,9 +166,9 @@ class RuleTranslator(TranslatorState):
             raise Untranslatable("in which one operand changes another", "make the call in a statement of its own")
 
 
-def _refuse(reason: str, remedy: str = "") -> Callable[[RuleTranslator, Any], Any]:
+def _refuse(reason: str, remedy: str = REMEDY) -> Callable[[RuleTranslator, Any], Any]:
     def refused(ctx: RuleTranslator, node: core.Node) -> Any:
-        raise Untranslatable(reason, remedy) if remedy else Untranslatable(reason)
+        raise Untranslatable(reason, remedy)
 
     return refused
 

@@ -1,18 +1,16 @@
 """Symbolic reads and writes of state variables: maps, records, sets, network links and queues."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 
 import z3
 
-from conclave.every_n.translation.cardinality import absent_value, cardinality_facts, exact_copies
+from conclave.every_n.translation.cardinality import cardinality_facts, exact_copies
 from conclave.every_n.translation.evidence import DEFAULT_CAPACITY
 from conclave.every_n.translation.operators import as_element, term
 from conclave.every_n.translation.records import RecordKind, SetLiteral, field_slice, parts_of
-from conclave.every_n.translation.sets import array_elements, is_array, record_element_kind
-from conclave.every_n.translation.signature import COPIES, TRUE, KindMismatch, ScalarKind, Term, as_term, convert
+from conclave.every_n.translation.sets import as_collection, record_element_kind
+from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, KindMismatch, ScalarKind, Term, as_term, convert
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import Place, SymbolicCollection, Untranslatable
 from conclave.every_n.translation.writes import Keys, LoopVariable, Write, value_after
@@ -40,10 +38,7 @@ def _checked_key(key: Any, sort: Any, place: Place) -> Term:
         raise Untranslatable(f"which has another type than the keys of {place.leaf.title}") from None
 
 
-def field(place: Place, name: str) -> Place:
-    kind = place.kind
-    if not isinstance(kind, RecordKind) or name not in kind.fields:
-        raise Untranslatable("which is no field")
+def field(place: Place, kind: RecordKind, name: str) -> Place:
     leaves = place.leaves[int(kind.is_optional) :][field_slice(kind, name)]
     return replace(place, leaves=leaves, kind=kind.fields[name])
 
@@ -109,7 +104,6 @@ def contains(ctx: TranslatorState, place: Place, value: Any) -> Any:
 
 
 def writable(place: Any) -> Place:
-    """Return ``place`` if it may be written, and otherwise refuse it."""
     if not isinstance(place, Place) or place.snapshot is not None:
         raise Untranslatable("a change of something that is not reached through self", THROUGH_SELF)
     return place
@@ -120,8 +114,8 @@ def put(ctx: TranslatorState, place: Place, value: Any) -> None:
         clear(ctx, place)
         for element in value:
             set_membership(ctx, place, element, TRUE)
-    elif place.is_set and (isinstance(value, SymbolicCollection) or is_array(value)):
-        _fill(ctx, place, array_elements(ctx, value) if is_array(value) else value)
+    elif place.is_set and isinstance(items := as_collection(ctx, value), SymbolicCollection):
+        _fill(ctx, place, items)
     elif place.is_value:
         for leaf, new in zip(place.leaves, parts_of(place.kind, value), strict=True):
             if leaf.value.bare in ctx.vocabulary.unbounded:
@@ -150,7 +144,8 @@ def _fill(ctx: TranslatorState, place: Place, value: SymbolicCollection) -> None
 def clear(ctx: TranslatorState, place: Place, loop_vars: tuple[LoopVariable, ...] = ()) -> None:
     _, parts = ctx.fresh_value("x", place.kind)
     loop_vars += tuple(LoopVariable(var, kind.contains(var)) for var, kind in zip(parts, place.kind.parts, strict=True))
-    ctx.write(place.leaf, Write(ctx.path, (*place.keys, *parts), absent_value(place.leaf), loop_vars))
+    absent = z3.IntVal(0) if place.leaf.value is COPIES else FALSE
+    ctx.write(place.leaf, Write(ctx.path, (*place.keys, *parts), absent, loop_vars))
 
 
 # A queue is a length and functions from positions to elements. Positions past the end are never read.

@@ -112,10 +112,15 @@ class Vocabulary:
         self.declared[id(declaration)] = kind
         self._keep_alive.append(declaration)  # Python may reuse the id of a freed object
 
+    def variable_of(self, leaf: Leaf) -> StateVariable:
+        """Return the variable that ``leaf`` belongs to, which must not be a ghost variable."""
+        variable = self.variables[leaf.variable]
+        assert isinstance(variable, StateVariable)
+        return variable
+
     def declaration(self, leaf: Leaf) -> Any:
         """Return the declaration of the variable that ``leaf`` belongs to, or None for a ghost variable."""
-        variable = self.variables.get(leaf.variable)
-        return variable.declared if isinstance(variable, StateVariable) else None
+        return self.variable_of(leaf).declared if leaf.variable in self.variables else None
 
     def variable(self, name: str, kind: ScalarKind) -> Term:
         """Return a typed constant that quantifiers may bind."""

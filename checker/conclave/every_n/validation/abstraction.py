@@ -1,7 +1,7 @@
 """The abstraction function: it interprets the functions of the formulas in a state of a compiled instance."""
 
 from collections.abc import Sequence
-from functools import cached_property
+from functools import cached_property, reduce
 from itertools import product
 from typing import Any, NamedTuple
 
@@ -10,7 +10,6 @@ from conclave.compiler.packing import unpack
 from conclave.compiler.typed_values import bool_leaves
 from conclave.every_n.invariants.structures import element_type, is_enumeration
 from conclave.every_n.translation.signature import COPIES, Leaf
-from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.validation.compiled_instance import CompiledInstance
 from conclave.every_n.validation.errors import Inconclusive
 from conclave.every_n.validation.instances import integer_bounds, types_of
@@ -136,9 +135,7 @@ class AbstractedState:
             return self.copies(leaf, keys)
         if leaf.is_set or leaf.is_network:
             return terms.or_(*self._hits(leaf, keys))
-        variable = values.instance.rules.vocabulary.variables[leaf.variable]
-        assert isinstance(variable, StateVariable)
-        depth, part = self._depth(leaf), variable.leaves.index(leaf)
+        depth, part = self._depth(leaf), values.instance.rules.vocabulary.variable_of(leaf).leaves.index(leaf)
         is_key, t, cells = self._entry(leaf.variable, keys[:depth])
         if not isinstance(t, types.FifoType):
             value = values.parts(t, cells)[part]
@@ -154,10 +151,7 @@ class AbstractedState:
         """Count the copies of a message on a link. A persistent network always has another copy."""
         terms = self._terms
         weight = terms.int(2 if self._values.instance.model.networks[leaf.variable].is_monotonic else 1)
-        total = terms.int(0)
-        for hit in self._hits(leaf, keys):
-            total = terms.add(total, terms.ite(hit, weight, terms.int(0)))
-        return total
+        return reduce(terms.add, (terms.ite(hit, weight, terms.int(0)) for hit in self._hits(leaf, keys)), terms.int(0))
 
     def members(self, leaf: Leaf, keys: Parts) -> list[tuple[Expr, Parts]]:
         """Return the possible elements of the set or link at ``keys``, each with the condition that it is present."""

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from itertools import product
+from itertools import count, product
 from math import prod
 from typing import Any
 
@@ -84,7 +84,7 @@ class CompiledInstance:
         self._values = dict(self._state.values)
         self._translator = Translator(self._values)
         self._typing: dict[int, Term] = {}
-        self._count = len(self.system.cells)
+        self._unknowns = count(len(self.system.cells))
         self.cells = [self._cell(cell.number) for cell in self.system.cells]
         self._by_number = dict(enumerate(self.cells))
         self._imported: dict[Expr, Expr] = {}
@@ -122,20 +122,20 @@ class CompiledInstance:
     # Auxiliary unknowns.
 
     def fresh_bool(self) -> Expr:
-        self._count += 1
-        self._values[self._count - 1] = z3.Bool(f"unknown {self._count}")
-        return self.terms.cell(self._count - 1, 0, 1, Sort.BOOL)
+        number = next(self._unknowns)
+        self._values[number] = z3.Bool(f"unknown {number}")
+        return self.terms.cell(number, 0, 1, Sort.BOOL)
 
     def fresh_int(self, low: int, high: int) -> Expr:
         """Return an arbitrary integer from ``low`` to ``high``, inclusive."""
         if high <= low:
             return self.terms.int(low)
-        self._count += 1
-        term = z3.BitVec(f"unknown {self._count}", width_of(low, high))
-        self._values[self._count - 1] = Number(term, low, high)
+        number = next(self._unknowns)
+        term = z3.BitVec(f"unknown {number}", width_of(low, high))
+        self._values[number] = Number(term, low, high)
         if (high - low + 1) & (high - low):
-            self._typing[self._count - 1] = z3.ULE(term, high - low)
-        return self.terms.cell(self._count - 1, low, high, Sort.INT)
+            self._typing[number] = z3.ULE(term, high - low)
+        return self.terms.cell(number, low, high, Sort.INT)
 
     def fresh_leaves(self, typ: Type) -> list[Expr]:
         pairs = zip(typ.scalar_leaves, bool_leaves(typ), strict=True)
@@ -219,4 +219,4 @@ def _compile_for_any_state(model: Model, changing: set[str]) -> TransitionSystem
 def _estimate_steps(model: Model) -> int:
     links = {name: network.node.size**2 for name, network in model.networks.items()}
     choices = [(rule, prod(param.type.size for param in rule.parameters)) for rule in model.rules]
-    return sum(links.get(rule.network or "", 1) * count for rule, count in choices)
+    return sum(links.get(rule.network or "", 1) * number for rule, number in choices)

@@ -10,7 +10,7 @@ from typing import Any
 import z3
 
 from conclave.every_n.invariants.structures import enum_index
-from conclave.every_n.translation.evidence import ChoiceWitness, Meaning, RecurrenceWitness, SumWitness, TermWitness
+from conclave.every_n.translation.evidence import ChoiceWitness, Meaning, SumWitness, TermWitness
 from conclave.every_n.translation.formulas import is_havoc
 from conclave.every_n.translation.majorities import majority_body
 from conclave.every_n.translation.signature import ScalarKind, Term
@@ -127,7 +127,7 @@ class FormulaGraph:
 
     def _meaning(self, meaning: Meaning) -> FormulaNode:
         match meaning:
-            case TermWitness(value) | RecurrenceWitness(value):
+            case TermWitness(value):
                 return self.node(value)
             case SumWitness(variables, condition, weight):
                 names = [self.node(variable).data for variable in variables]

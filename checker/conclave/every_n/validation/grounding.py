@@ -86,7 +86,8 @@ class Grounding:
             otherwise = self._value(rest[1], bound) if form == z3.Z3_OP_ITE else terms.true
             return otherwise if then is None else self._values.ite(truth, then, otherwise)
         if form in (NodeForm.EXISTS, NodeForm.FOR_ALL, NodeForm.MAJORITY, NodeForm.SUMMED, NodeForm.CHOSEN):
-            return self._expand_binder(node, {name: bound[name] for name in bound if name not in _texts(node.data)})
+            shadowed = {name.text for name in node.data}
+            return self._expand_binder(node, {name: bound[name] for name in bound if name not in shadowed})
         return self._apply(node, tuple(self._value(arg, bound) for arg in node.arguments))
 
     def _junction(self, is_and: bool, parts: Iterator[Expr]) -> Expr:
@@ -195,7 +196,7 @@ class Grounding:
         self, names: Sequence[Symbol], body: FormulaNode, is_true: bool, bound: Bound
     ) -> Iterator[tuple[Parts, Bound]]:
         """Yield assignments of ``names`` that include all for which ``body`` has the value ``is_true``."""
-        for case in self._support(body, is_true, {var for var in _texts(names) if var not in bound}, bound):
+        for case in self._support(body, is_true, {var.text for var in names if var.text not in bound}, bound):
             self._spend()
             name = next((var for var in names if var.text not in case), None)
             if name is None:
@@ -249,7 +250,3 @@ class Grounding:
             return [bound]
         members = self._state.members(node.data, tuple(self._value(arg, bound) for arg in ends))
         return [{**bound, **{name: parts[k] for k, name in names.items()}} for _, parts in members]
-
-
-def _texts(names: Sequence[Symbol]) -> list[str]:
-    return [name.text for name in names]

@@ -10,18 +10,16 @@ from typing import Any
 
 import z3
 
-from conclave.base.errors import ModelMistake
-from conclave.every_n.invariants.structures import NONE, element_type, entries_of, numbers_of, queues_in
-from conclave.every_n.translation.arguments import constants_of
+from conclave.every_n.invariants.samples import random_value
+from conclave.every_n.invariants.structures import COLLECTIONS, NONE, element_type, entries_of, map_entries, numbers_of
 from conclave.every_n.translation.formulas import with_sizes
 from conclave.every_n.translation.history import History
+from conclave.every_n.translation.records import constants_of
 from conclave.every_n.translation.signature import COPIES, Leaf, ScalarKind, Term
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.validation.formula_code import FormulaCompiler, Function
 from conclave.language import types
-from conclave.language.data_types import UnionType
-from conclave.language.ever_sent import SentSetType
 from conclave.language.model import Model, State
 from conclave.language.steps import Argument
 
@@ -110,8 +108,7 @@ class ConcreteInstance:
 
     def leaf_values(self, leaf: Leaf, state: State) -> Iterator[Any]:
         """Yield all values of a function, which may be constant. For sets and links, one per element."""
-        variable = self.rules.vocabulary.variables[leaf.variable]
-        assert isinstance(variable, StateVariable)
+        variable = self.rules.vocabulary.variable_of(leaf)
         if variable.leaves[0].is_length:
             table = self.table(leaf, state)
             yield from table.values() if isinstance(table, ValueTable) else map(bool, table)
@@ -122,11 +119,8 @@ class ConcreteInstance:
 
     def ghost_state(self, state: State, memory: GhostState | None = None) -> GhostState:
         """Update the history variables for ``state``. ``memory`` is None for an initial state."""
-        contents = []
-        for k, history in enumerate(self.rules.histories):
-            before: frozenset[Key] = frozenset() if memory is None else memory[k]
-            contents.append(before | frozenset(self._current_entries(history, state)))
-        return tuple(contents)
+        current = tuple(frozenset(self._current_entries(history, state)) for history in self.rules.histories)
+        return current if memory is None else tuple(map(frozenset.union, memory, current))
 
     def _current_entries(self, history: History, state: State) -> Iterator[Key]:
         tables = [self.table(leaf, state) for leaf in history.tracked]
@@ -142,8 +136,8 @@ class ConcreteInstance:
             variable = self.rules.vocabulary.variables.get(name)
             tables: dict[str, Table] = {}
             if isinstance(variable, StateVariable) and variable.leaves[0].is_length:
-                tables = _queue_tables(variable, list(queues_in(self.model.variables[name], value)))
-            elif variable is not None and not isinstance(variable, ModelMistake):
+                tables = _queue_tables(variable, list(map_entries(self.model.variables[name], value)))
+            elif isinstance(variable, StateVariable):
                 entries = [*entries_of(self.model.variables[name], value)]
                 for index, leaf in enumerate(variable.leaves):
                     if leaf.value.sort == z3.BoolSort():
@@ -256,21 +250,11 @@ def _queue_tables(variable: StateVariable, queues: Sequence[tuple[Key, Any, Any]
 
 
 def _random_key(typ: Any, random: Random) -> Iterator[int]:
-    if isinstance(typ, SentSetType | types.SetType | types.FifoType | types.BagType):
-        yield from numbers_of(element_type(typ), _random_element(element_type(typ), random))
+    if isinstance(typ, COLLECTIONS):
+        yield from numbers_of(element_type(typ), random_value(element_type(typ), random, COUNTER_VALUES))
     elif isinstance(typ, types.MapType):
         yield from numbers_of(typ.domain, random.choice(typ.keys))
         yield from _random_key(typ.element_type, random)
-
-
-def _random_element(typ: Any, random: Random) -> Any:
-    if isinstance(typ, types.RecordType) and not isinstance(typ, UnionType):
-        return tuple(_random_element(part, random) for part in typ.types)
-    if isinstance(typ, types.OptionalType):
-        return _random_element(typ.element_type, random) if random.random() < 0.8 else None
-    if isinstance(typ, types.CounterType):
-        return random.randrange(COUNTER_VALUES)
-    return typ.at(random.randrange(typ.size)) if typ.is_numbered else typ.first
 
 
 def types_of(model: Model) -> set[types.Type]:

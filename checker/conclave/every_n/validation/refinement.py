@@ -15,8 +15,8 @@ from conclave.base.errors import Position
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.expr import Expr
 from conclave.compiler.system import Instance
-from conclave.every_n.translation.arguments import constants_of
 from conclave.every_n.translation.evidence import Branch, PredicateFormula
+from conclave.every_n.translation.records import constants_of
 from conclave.every_n.translation.signature import Leaf, Term, as_term
 from conclave.every_n.translation.transitions import GuardedTransition
 from conclave.every_n.validation.abstraction import AbstractedState, ValueEncoder

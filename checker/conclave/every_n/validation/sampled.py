@@ -9,6 +9,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from itertools import islice
+from math import inf
 from random import Random
 from typing import Any
 
@@ -17,10 +18,12 @@ import z3
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError, Disabled, ModelFault, ModelMistake
 from conclave.every_n.invariants.lemmas import Lemma
+from conclave.every_n.invariants.samples import random_value
 from conclave.every_n.translation.evidence import PredicateFormula
 from conclave.every_n.translation.formulas import subterms
 from conclave.every_n.translation.signature import Term, as_term
 from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.validation.coded_steps import CodedStep, PreState
 from conclave.every_n.validation.compiled_instance import InstanceSize, with_size
 from conclave.every_n.validation.errors import TranslationMismatch
@@ -35,7 +38,7 @@ from conclave.every_n.validation.instances import (
 )
 from conclave.language import types
 from conclave.language.counters import counter_values
-from conclave.language.data_types import UnionType
+from conclave.language.ever_sent import SentSetType
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.source_positions import exception_position, position_of
 from conclave.language.steps import Step as Taken
@@ -105,31 +108,18 @@ def _mutate_state(instance: ConcreteInstance, point: SamplePoint, random: Random
     names = {leaf.variable for leaf in rules.identifiers}
     for k, (name, typ) in enumerate(instance.model.variables.items()):
         variable = rules.vocabulary.variables.get(name)
-        if variable is None or isinstance(variable, ModelMistake) or name in names:
-            continue
-        if all(leaf.name in rules.leaves for leaf in variable.leaves) and random.random() < 0.7:
+        is_mutable = isinstance(variable, StateVariable) and all(leaf.name in rules.leaves for leaf in variable.leaves)
+        if is_mutable and name not in names and random.random() < 0.7:
             state[k] = _mutate_value(typ, state[k], random)
     return SamplePoint(tuple(state), instance.ghost_state(tuple(state), point.memory), is_reached=False)
 
 
 def _mutate_value(typ: Any, value: Any, random: Random) -> Any:
-    if isinstance(typ, types.MapType) and type(typ) is types.MapType:
+    if type(typ) is types.MapType:
         return tuple(_mutate_value(typ.element_type, item, random) if random.random() < 0.5 else item for item in value)
-    if isinstance(typ, UnionType):
-        k = random.randrange(len(typ.variants))
-        return typ.inject(k, _mutate_value(typ.variants[k], typ.variants[k].first, random))
-    if isinstance(typ, types.RecordType):
-        return tuple(_mutate_value(part, item, random) for part, item in zip(typ.types, value, strict=True))
-    if isinstance(typ, types.OptionalType):
-        inner = typ.element_type
-        return None if random.random() < 0.3 else _mutate_value(inner, inner.first if value is None else value, random)
-    if isinstance(typ, types.CounterType):
-        return random.randrange(COUNTER_VALUES - 2)
-    if isinstance(typ, types.ScalarType):
-        return typ.at(random.randrange(typ.size))
-    if isinstance(typ, types.SetType):
-        return frozenset(item for item in typ.element_type.values() if random.random() < 0.5)
-    return value if random.random() < 0.5 else typ.first
+    if isinstance(typ, types.FifoType | types.BagType | SentSetType):
+        return value if random.random() < 0.5 else typ.first
+    return random_value(typ, random, COUNTER_VALUES - 2)
 
 
 class SampledValidation:
@@ -214,7 +204,7 @@ class SampledValidation:
         instance = self._instance(size.nodes, size.numbers)
         points = [SamplePoint(state, instance.ghost_state(state), is_reached=False) for state in states]
         for point in points:
-            _StepComparison(instance, self).compare([point], limit=None)
+            _StepComparison(instance, self, limit=inf).compare([point])
         sampled = sample_points(instance, SAMPLED_STATES // 5) if size.nodes > MAX_NODES else []
         _StepComparison(instance, self).compare(sampled)
         self._check_initial_states(instance)
@@ -248,9 +238,8 @@ class SampledValidation:
         for leaf in self._rules.identifiers:
             table = instance.table(leaf, point.state)
             if len({*table.values()}) < len(table):
-                raise TranslationMismatch(
-                    f"{leaf.title} does not tell nodes apart", vocabulary.declaration(leaf).position
-                )
+                problem = f"{leaf.title} does not tell nodes apart"
+                raise TranslationMismatch(problem, vocabulary.declaration(leaf).position)
         self.check_constants(instance, point.state)
 
     def check_constants(self, instance: ConcreteInstance, state: State) -> None:
@@ -262,24 +251,23 @@ class SampledValidation:
 
 
 class _StepComparison:
-    """Compares the interpreter's steps in one instance with their formulas."""
+    """Compares the interpreter's steps in one instance with their formulas, up to ``limit`` of each rule."""
 
-    def __init__(self, instance: ConcreteInstance, validation: SampledValidation) -> None:
+    def __init__(
+        self, instance: ConcreteInstance, validation: SampledValidation, limit: float = STEPS_PER_RULE
+    ) -> None:
         self._instance, self._steps, self._check_constants = instance, validation.steps, validation.check_constants
         self._interpreter = Interpreter(instance.model)
         self._rules = {rule.name: rule for rule in instance.model.rules}
-        self._limit: int | None = STEPS_PER_RULE
-        self._done: dict[tuple[str, bool], int] = {}
+        self._limit, self._done = limit, Counter[tuple[str, bool]]()
 
-    def compare(self, points: Sequence[SamplePoint], limit: int | None = STEPS_PER_RULE) -> None:
-        """Compare up to ``limit`` steps per rule, or all if it is None."""
-        self._limit = limit
+    def compare(self, points: Sequence[SamplePoint]) -> None:
         for point in Random(0).sample(points, len(points)):  # shuffled, since the first states of runs are similar
             tables = self._instance.tables(point.state, point.memory)
             for step in self._interpreter.steps(point.state):
                 check_deadlines()
                 rule = self._rules[step.rule]
-                if rule.name not in self._steps or self._is_enough(rule, is_enabled=True):
+                if rule.name not in self._steps or self._done[rule.name, True] >= self._limit:
                     continue
                 outcome = self._interpreter.perform(point.state, step)
                 if outcome is None:
@@ -287,15 +275,12 @@ class _StepComparison:
                 elif outcome.state is not None and is_covered(self._instance, outcome.state):
                     self._check_enabled(rule, outcome, point, tables)
 
-    def _is_enough(self, rule: Rule, is_enabled: bool) -> bool:
-        return self._limit is not None and self._done.get((rule.name, is_enabled), 0) >= self._limit
-
     def _check_enabled(self, rule: Rule, outcome: StepOutcome, point: SamplePoint, tables: Sequence[Table]) -> None:
         coded, instance = self._steps[rule.name], self._instance
         label = f"{outcome.step} with n={instance.nodes}"
         assert outcome.state is not None
         self._check_constants(instance, outcome.state)
-        self._done[rule.name, True] = self._done.get((rule.name, True), 0) + 1
+        self._done[rule.name, True] += 1
         after = instance.tables(outcome.state, instance.ghost_state(outcome.state, point.memory))
         coded.check(PreState(instance, instance.arguments(coded.step, outcome.step.arguments), tables), after, label)
 
@@ -304,9 +289,9 @@ class _StepComparison:
         coded, instance = self._steps[rule.name], self._instance
         if not coded.is_exact or rule.action is not RuleAction.METHOD:
             return  # the formulas do not track how many messages may still be lost or duplicated
-        if self._is_enough(rule, is_enabled=False):
+        if self._done[rule.name, False] >= self._limit:
             return
-        self._done[rule.name, False] = self._done.get((rule.name, False), 0) + 1
+        self._done[rule.name, False] += 1
         if coded.allows(PreState(instance, instance.arguments(coded.step, step.arguments), tables)):
             obstacle = self._interpreter.obstacle(point.state, step)
             if type(obstacle) is Disabled:  # a proof need not end at the horizon

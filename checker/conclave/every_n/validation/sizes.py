@@ -146,7 +146,7 @@ class BranchSizes:
         witness = vocabulary.witnesses.get(name) if is_havoc(term) else None
         if witness is not None:
             pairs = list(zip(witness.parameters, term.children(), strict=True))
-            if isinstance(witness.meaning, TermWitness):
+            if isinstance(witness.meaning, TermWitness) and not witness.meaning.is_recurrent:
                 definition = z3.substitute(witness.meaning.value, *pairs)
                 yield z3.If(term, self._without_quantifiers(definition), self._without_quantifiers(z3.Not(definition)))
             elif isinstance(witness.meaning, SumWitness) and witness.meaning.upper_bound is not None:

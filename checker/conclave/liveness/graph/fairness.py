@@ -67,7 +67,6 @@ class FairnessGroups:
         return int(self.group_of_label[label]) if label not in (STUTTER, NO_STEP) else -1
 
     def enabled(self, graph: Graph, state: int) -> frozenset[int]:
-        """Return the groups that are enabled in ``state``."""
         return frozenset(self.group(label) for label, _ in graph.successors(state)) - {-1}
 
     def validate(self, graph: Graph) -> None:
