@@ -28,9 +28,10 @@ from conclave.language.formula import (
     weak_until,
 )
 from conclave.language.negation_normal_form import to_nnf
+from conclave.language.rules import Fairness
 from conclave.liveness.decide import check
 from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import WEAK, FairnessGroups
+from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.ltl.buchi import to_buchi
 
 ONE = Graph.from_arrays([0, 1], [0], [0], [0])
@@ -82,7 +83,7 @@ def test_atoms_are_hashable_and_found() -> None:
         (lambda: check(ONE, eventually("p"), TRUE, fairness=FairnessGroups.from_array([], [])), "given for 0 labels"),
         (lambda: check(ONE, eventually("p") & EF("p"), TRUE), "mixes linear and branching time"),
         (lambda: check(ONE, atom(has_leader, "p") & eventually(atom("p")), TRUE), "two different predicates"),
-        (lambda: FairnessGroups.from_array([1], [WEAK]), "kinds are given for 1 groups"),
+        (lambda: FairnessGroups.from_array([1], [Fairness.WEAK]), "kinds are given for 1 groups"),
         (lambda: Graph.from_arrays([0, 1], [1], [0], [0]), "leads to state 1"),
         (lambda: Graph.from_arrays([0, 1], [0], [], [0]), "as many labels as targets"),
         (lambda: Graph.from_arrays([0, 2, 1], [0], [0], [0]), "offsets"),

@@ -7,8 +7,9 @@ from random import Random
 import numpy as np
 
 from conclave.language import formula as f
+from conclave.language.rules import Fairness
 from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import STRONG, WEAK, FairnessGroups
+from conclave.liveness.graph.fairness import FairnessGroups
 
 from .oracle import Case
 
@@ -121,7 +122,9 @@ def graph_of(case: Case) -> Graph:
 
 def fairness_of(case: Case) -> FairnessGroups:
     """The fairness of a case."""
-    return FairnessGroups.from_array(case.group, [STRONG if strong else WEAK for strong in case.strong])
+    return FairnessGroups.from_array(
+        case.group, [Fairness.STRONG if strong else Fairness.WEAK for strong in case.strong]
+    )
 
 
 def arrays(values: dict[str, list[bool]]) -> dict[str, np.ndarray]:

@@ -8,9 +8,9 @@ import networkx
 import numpy as np
 import pytest
 
+from conclave.language.rules import Fairness
 from conclave.liveness import decide, run_graph
 from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import FairnessKind
 from conclave.liveness.graph.valuation import Valuation
 from conclave.liveness.ltl import fair_loops
 from tests.random_cases import cases
@@ -97,4 +97,4 @@ def test_cycles_against_networkx(monkeypatch: pytest.MonkeyPatch, near: int) -> 
 
 def test_fairness_kinds_agree_with_the_oracle() -> None:
     case = random_case(Random(7))
-    assert [kind is FairnessKind.STRONG for kind in fairness_of(case).kinds] == case.strong
+    assert [kind is Fairness.STRONG for kind in fairness_of(case).kinds] == case.strong

@@ -6,10 +6,11 @@ import numpy as np
 import pytest
 
 from conclave.language.formula import eventually, leads_to
+from conclave.language.rules import Fairness
 from conclave.liveness.costs.bounds import cost_bounds
 from conclave.liveness.decide import check
 from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import WEAK, FairnessGroups
+from conclave.liveness.graph.fairness import FairnessGroups
 
 STATES, TRANSITIONS, LAYERS, GROUPS = 1_500_000, 14_000_000, 60, 28
 
@@ -32,7 +33,7 @@ def layered() -> tuple[Graph, dict[str, np.ndarray]]:
     return Graph(offsets, targets, labels, np.arange(10)), {"start": layer == 3, "end": layer == LAYERS - 1}
 
 
-FAIR = FairnessGroups.from_array(np.arange(GROUPS), [WEAK] * GROUPS)
+FAIR = FairnessGroups.from_array(np.arange(GROUPS), [Fairness.WEAK] * GROUPS)
 
 
 @pytest.mark.parametrize("claim", [eventually("end"), leads_to("start", "end")], ids=str)

@@ -16,9 +16,10 @@ from conclave.language.formula import (
     next_,
     step,
 )
+from conclave.language.rules import Fairness
 from conclave.liveness.decide import TemporalResult, check
 from conclave.liveness.graph.csr import STUTTER, Graph
-from conclave.liveness.graph.fairness import STRONG, WEAK, FairnessGroups, FairnessKind
+from conclave.liveness.graph.fairness import FairnessGroups
 
 
 def decide(
@@ -44,7 +45,7 @@ def decide(
         [0],
     )
     groups = weak + strong
-    kinds: list[FairnessKind] = [WEAK] * len(weak) + [STRONG] * len(strong)
+    kinds: list[Fairness] = [Fairness.WEAK] * len(weak) + [Fairness.STRONG] * len(strong)
     return check(
         graph,
         claim,
@@ -175,8 +176,12 @@ def test_random_values_share_a_group() -> None:
     # one instance draws 1 or 2; fairness asks for the instance, not for each value
     graph = Graph.from_arrays([0, 2, 2], [0, 1], [0, 1], [0])
     atoms = {"done": np.array([False, True])}
-    assert not check(graph, eventually("done"), atoms, fairness=FairnessGroups.from_array([0, 0], [STRONG])).holds
-    assert check(graph, eventually("done"), atoms, fairness=FairnessGroups.from_array([0, 1], [WEAK, WEAK])).holds
+    assert not check(
+        graph, eventually("done"), atoms, fairness=FairnessGroups.from_array([0, 0], [Fairness.STRONG])
+    ).holds
+    assert check(
+        graph, eventually("done"), atoms, fairness=FairnessGroups.from_array([0, 1], [Fairness.WEAK, Fairness.WEAK])
+    ).holds
 
 
 def test_unreachable_states_do_not_count() -> None:

@@ -14,9 +14,10 @@ from conclave.language.formula import (
     leads_to,
     step,
 )
+from conclave.language.rules import Fairness
 from conclave.liveness.decide import check
 from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import WEAK, FairnessGroups
+from conclave.liveness.graph.fairness import FairnessGroups
 
 # 0 -> 1, 1 -> 1, and 2, which is not reached
 GRAPH = Graph.from_arrays([0, 1, 2, 3], [1, 1, 1], [0, 1, 2], [0])
@@ -26,7 +27,7 @@ ATOMS = {
     "lost": np.array([0, 0, 1], bool),
 }
 STEPS = {"go": np.array([1, 0, 0], bool), "crash": np.array([0, 0, 1], bool)}
-FAIR = FairnessGroups.from_array([0, 1, 2], [WEAK] * 3)
+FAIR = FairnessGroups.from_array([0, 1, 2], [Fairness.WEAK] * 3)
 
 
 def vacuous(claim, finds_vacuity=True) -> str | None:

@@ -11,7 +11,8 @@ import numpy as np
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.liveness.graph.fairness import STRONG, WEAK, FairnessGroups
+from conclave.language.rules import Fairness
+from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.probability import values
 from conclave.probability.mdp import ModelMdp
 from conclave.probability.queries import ReachabilityQuery
@@ -51,7 +52,7 @@ def prospect_of(table: Table) -> tuple[ReachabilityQuery, np.ndarray]:
         np.array([choice.group for choice in choices]),
         np.arange(len(branches)),
     )
-    fairness = FairnessGroups.from_array([0, 1], [STRONG if strong else WEAK for strong in STRONGLY])
+    fairness = FairnessGroups.from_array([0, 1], [Fairness.STRONG if strong else Fairness.WEAK for strong in STRONGLY])
     goal = np.arange(len(table)) == GOAL
     return ReachabilityQuery(steps, fairness, np.array([1]), goal), np.array([weight for _, weight in branches])
 

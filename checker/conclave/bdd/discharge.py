@@ -60,7 +60,7 @@ class _BatchQueue:
 
     def __init__(self, preamble: str, obligations: Sequence[Obligation], limits: Limits) -> None:
         self._preamble, self._limits, self._is_stopped = preamble, limits, False
-        self._pending = list(enumerate(_batches(obligations)))[::-1]
+        self._pending = iter(list(enumerate(_batches(obligations))))  # unlike a generator, safe among threads
         self.proved: list[Obligation] = []
         self.refuted: list[tuple[int, str]] = []
 
@@ -78,19 +78,13 @@ class _BatchQueue:
         parser = z3.ParserContext(context)
         try:
             parser.from_string(self._preamble)
-            while not self.refuted and not self._is_stopped and (taken := self._next()):
+            while not self.refuted and not self._is_stopped and (taken := next(self._pending, None)):
                 self._solve_batch(*taken, parser)
         except z3.Z3Exception as error:
             self._is_stopped = True
             if any(word in str(error) for word in ("memory", "canceled")):
                 raise self._limits.exception_for(str(error)) from None
             raise
-
-    def _next(self) -> tuple[int, list[Obligation]] | None:
-        try:
-            return self._pending.pop()
-        except IndexError:
-            return None
 
     def _solve_batch(self, number: int, batch: list[Obligation], parser: Any) -> bool:
         def formulas(parts: Sequence[str]) -> Any:

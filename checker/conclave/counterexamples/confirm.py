@@ -31,7 +31,6 @@ from conclave.language.model import Model, State
 from conclave.language.rules import Fairness
 from conclave.language.steps import Argument, Step
 from conclave.language.types import Plain
-from conclave.liveness.graph.fairness import STRONG, WEAK, FairnessKind
 from conclave.liveness.graph.step_names import matches_step_name
 from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
 from conclave.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso, evaluate
@@ -54,7 +53,7 @@ class Observer:
         self.model = model
         self.growing = growing
         self.interpreter = Interpreter(model)
-        self.kinds: list[FairnessKind] = []
+        self.kinds: list[Fairness] = []
         self._rules = {rule.name: rule for rule in model.rules}
         self._groups: dict[Hashable, int] = {}
         self._enabled: dict[State, tuple[Step, ...]] = vars(model).setdefault(ENABLED_STEPS, {})
@@ -81,7 +80,7 @@ class Observer:
         key = group or (step.rule, tuple(arguments))
         if key not in self._groups:
             self._groups[key] = len(self.kinds)
-            self.kinds.append(STRONG if rule.fairness is Fairness.STRONG else WEAK)
+            self.kinds.append(rule.fairness)
         return self._groups[key]
 
     def _without_growing(self, argument: Argument) -> Plain:

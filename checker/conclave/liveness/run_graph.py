@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import combinations
@@ -14,7 +14,7 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import OutOfTime
 from conclave.compiler.expr import Expr, Terms
-from conclave.compiler.system import CutOffStep, Predicate
+from conclave.compiler.system import Predicate
 from conclave.language.counters import counter_types
 from conclave.language.formula import Always, Atom, Eventually, Formula, StepAtom, is_ctl, is_reachability_only
 from conclave.language.model import State
@@ -74,12 +74,16 @@ class RunGraph:
         """Bytes left for products and other temporary graphs."""
         self.exploration = exploration
         raw = build_graph(search, request.threads, _reporter(exploration))
-        self._beyond = self._find_cut_steps()
+        heads = _fifo_heads(exploration)
+        self._beyond = self._find_cut_steps(heads)
         may_pay = bool(exploration.model.counting or exploration.system.reduction)
         self.is_acyclic = may_pay and _is_acyclic(raw, self._first_horizon)
         """Computed only for a reduced search, and with counters, where it saves the analysis of growth and of heads."""
-        ignores_messages = self.is_acyclic and not self._beyond.steps
-        messages = None if ignores_messages else _delivered_messages(exploration, raw.offsets)
+        messages = None  # the code of the FIFO message that each transition delivers, if fairness depends on it
+        if heads and (self._beyond.steps or not self.is_acyclic):
+            system, zero = exploration.system, Terms().int(0)
+            codes = [heads.get(system.block_of(instance.label).queue, zero) for instance in system.instances]
+            messages = weigh_transitions(exploration, codes, raw.offsets)
         self.labels = Labels(exploration.system, raw.labels, messages, self._beyond.steps)
         self.graph = Graph.from_arrays(raw.offsets, raw.targets, self.labels.of_transitions, raw.initial)
         self._values: dict[Atom, AtomValues] = {}
@@ -175,16 +179,11 @@ class RunGraph:
         for atom, holds, has_error in zip(missing, values, values, strict=True):
             self._values[atom] = AtomValues(holds, int(np.argmax(has_error)) if has_error.any() else -1)
 
-    def _find_cut_steps(self) -> CutTransitions:
-        heads = _fifo_heads(self.exploration)
-
-        def code_of(step: CutOffStep) -> Expr | None:
-            return heads.get(step.block.queue) if step.message_code is None else step.message_code
-
+    def _find_cut_steps(self, heads: Mapping[int | None, Expr]) -> CutTransitions:
         system = self.exploration.system
         if system.horizon and not self.exploration.search.all_in_memory.taken[-len(HORIZONS) :].any():
             system = replace(system, cut_off=())
-        return find_cut_transitions(system, self._evaluate, code_of)
+        return find_cut_transitions(system, self._evaluate, heads)
 
     @property
     def _first_horizon(self) -> int:
@@ -282,10 +281,8 @@ def memory_after_graph(states: int, transitions: int, used: int, memory: int) ->
     """Return the bytes left after ``used`` bytes and a graph of this size, or raise ``MemoryError``."""
     free = memory - used - BYTES_PER_STATE * states - BYTES_PER_TRANSITION * transitions
     if free < 0:
-        raise MemoryError(
-            f"the graph of {states} states and {transitions} transitions takes about "
-            f"{(memory - free) >> 20} MB, states included, of {memory >> 20} MB"
-        )
+        needed = f"about {(memory - free) >> 20} MB, states included, of {memory >> 20} MB"
+        raise MemoryError(f"the graph of {states} states and {transitions} transitions takes {needed}")
     return free
 
 
@@ -306,16 +303,6 @@ def _reporter(exploration: Exploration) -> Callable[[int, int], None]:
             raise OutOfTime.after(request.deadline)
 
     return report
-
-
-def _delivered_messages(exploration: Exploration, offsets: NDArray[np.int64]) -> NDArray[np.uint32] | None:
-    """Return the code of the FIFO message that each transition delivers, or None if fairness never depends on it."""
-    system, zero = exploration.system, Terms().int(0)
-    heads = _fifo_heads(exploration)
-    if not heads:
-        return None
-    values = [heads.get(system.block_of(instance.label).queue, zero) for instance in system.instances]
-    return weigh_transitions(exploration, values, offsets)
 
 
 def _fifo_heads(exploration: Exploration) -> dict[int | None, Expr]:

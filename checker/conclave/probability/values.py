@@ -34,10 +34,8 @@ MAX_EXACT_STATES = 300
 PRECISION = 10**8
 """An interval is accepted if the value, and for a probability also its complement, is this many times its width."""
 
-
 ValueArray = NDArray[Any]
 """An array of int64, or a slower one of exact Python numbers."""
-
 
 MAX_UNCERTAINTY = 0.01
 """With more uncertainty, being close to an integer is no evidence."""

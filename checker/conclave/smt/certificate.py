@@ -116,11 +116,8 @@ def parse_subject(text: str, title: str = TITLE) -> CertificateSubject:
     lines = text.splitlines()
     if not lines or lines[0] != title:
         raise UsageError("this is no certificate of Conclave: its first line is not that of one")
-    fields = {}
-    for line in lines[1:4]:
-        title, colon, value = line.removeprefix("; ").partition(":")
-        if colon:
-            fields[title] = value.strip()
+    pairs = (line.removeprefix("; ").partition(":") for line in lines[1:4])
+    fields = {name: value.strip() for name, colon, value in pairs if colon}
     if fields.keys() != {"model", "parameters", "property"}:
         raise UsageError("this certificate does not say what it is about: model, parameters and property are missing")
     try:
@@ -162,6 +159,5 @@ def first_unmet(goal: SafetyGoal, invariant: Term, limits: Limits) -> str | None
 
 def verify_inductive(goal: SafetyGoal, parts: Sequence[Term], limits: Limits) -> None:
     """Raise ``GaveUp`` unless fresh solvers confirm the invariant that ``parts`` strengthen."""
-    unmet = first_unmet(goal, full_invariant(goal, parts), limits)
-    if unmet is not None:
+    if unmet := first_unmet(goal, full_invariant(goal, parts), limits):
         raise GaveUp(f"a second look refutes the invariant that was found: {unmet}")

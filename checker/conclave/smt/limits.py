@@ -12,7 +12,6 @@ from conclave.smt.solvers import check
 SEED = 0
 """The seed of all solvers, for reproducible results."""
 
-
 CONFLICT_LIMIT_REASON = "sat.max.conflicts"
 """Z3's ``reason_unknown`` when a query reaches its conflict limit."""
 NO_LIMIT = 2**32 - 1

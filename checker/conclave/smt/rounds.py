@@ -68,11 +68,6 @@ class RoundUnrolling:
     def __len__(self) -> int:
         return len(self._rounds)
 
-    @property
-    def size(self) -> int:
-        """The number of gates."""
-        return len(self.circuit)
-
     def _initial_state(self) -> list[Literal]:
         encoding = self.system.encoding
         if count_initial(encoding.system.model) == 1:

@@ -89,7 +89,7 @@ def minimize_run(
     try:
         while len(best.cells) - 1 > safe_depth + 1:
             steps = len(best.cells) - 1
-            if len(rounds) and rounds.size * steps > MAX_GATES * len(rounds):
+            if len(rounds) and len(rounds.circuit) * steps > MAX_GATES * len(rounds):
                 return best, False
             failures = rounds.at_end(rounds.system.cone(goal.violated, goal.undefined, goal.error))
             for taken in rounds.taken_since(counted):

@@ -39,16 +39,11 @@ def commands(text: str) -> Iterator[tuple[str, str]]:
         depth += (token == "(") - (token == ")")
         if depth == 0:
             command = text[start : position + 1]
-            yield _keyword(command), command
+            if (keyword := re.match(r"\(\s*([^\s()|;\"]+)", command)) is None:
+                raise NotSmtLib(f"a command without a name: {command[:20]}")
+            yield keyword[1], command
     if depth:
         raise NotSmtLib("( is never closed")
-
-
-def _keyword(command: str) -> str:
-    match = re.match(r"\(\s*([^\s()|;\"]+)", command)
-    if match is None:
-        raise NotSmtLib(f"a command without a name: {command[:20]}")
-    return match.group(1)
 
 
 def defined_name(command: str) -> str:

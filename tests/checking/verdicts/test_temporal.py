@@ -31,8 +31,8 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.run_engine import run_engine
 from conclave.counterexamples.confirm import confirm_lasso
 from conclave.language.network import Order
+from conclave.language.rules import Fairness
 from conclave.language.steps import Step
-from conclave.liveness.graph.fairness import FairnessKind
 from conclave.liveness.resolve import resolve_atoms
 from conclave.liveness.run_graph import RunGraph
 from conclave.models.chang_roberts import ChangRoberts
@@ -113,8 +113,8 @@ def test_fairness_groups_are_links_or_messages_of_unordered_links() -> None:
     for order, model in (("fifo", Overtaking()), ("any", Overtaking(order=ANY))):
         fairness = RunGraph(explore(Request(model, memory=MEMORY), ())).fairness
         groups[order] = fairness.kinds
-    assert groups["fifo"] == (FairnessKind.WEAK,) * 3  # ping, pong, the link
-    assert groups["any"] == (FairnessKind.WEAK,) * 4  # ping, pong, PING on the link, PONG on the link
+    assert groups["fifo"] == (Fairness.WEAK,) * 3  # ping, pong, the link
+    assert groups["any"] == (Fairness.WEAK,) * 4  # ping, pong, PING on the link, PONG on the link
 
 
 def test_a_run_without_fair_steps_may_stutter_and_faults_do_not_help() -> None:

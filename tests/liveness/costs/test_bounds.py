@@ -10,9 +10,10 @@ import pytest
 
 from conclave.base.errors import UsageError
 from conclave.language.formula import always, always_eventually, atom, step
+from conclave.language.rules import Fairness
 from conclave.liveness.costs.bounds import CostBounds, Extremum, cheapest_run, cost_bounds, dijkstra
 from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import WEAK, FairnessGroups
+from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.lasso import Path
 from tests.liveness import oracle
 from tests.liveness.generate import fairness_of, graph_of, random_case
@@ -203,10 +204,10 @@ def test_unfair_and_fair_cycles_are_distinguished() -> None:
     # 0 spins, and is free to go to 1
     graph = Graph.from_arrays([0, 2, 2], [0, 1], [0, 1], [0])
     goal = [False, True]
-    unfair = bounds_of(graph, goal, fairness=FairnessGroups.from_array([0, 1], [WEAK, WEAK]))
+    unfair = bounds_of(graph, goal, fairness=FairnessGroups.from_array([0, 1], [Fairness.WEAK, Fairness.WEAK]))
     assert unfair.most.lasso is not None
     assert not unfair.most.fair
-    fair = bounds_of(graph, goal, fairness=FairnessGroups.from_array([0, -1], [WEAK]))
+    fair = bounds_of(graph, goal, fairness=FairnessGroups.from_array([0, -1], [Fairness.WEAK]))
     assert fair.most.fair
     assert unfair.fewest_to_goal.value == 1
     assert unfair.most_to_end == Extremum()

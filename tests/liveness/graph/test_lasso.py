@@ -20,9 +20,9 @@ from conclave.language.formula import (
     until,
     weak_until,
 )
+from conclave.language.rules import Fairness
 from conclave.liveness import decide
 from conclave.liveness.graph.csr import STUTTER, Graph
-from conclave.liveness.graph.fairness import STRONG, WEAK
 from conclave.liveness.graph.lasso import Lasso, fold_lasso
 from conclave.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso, check_run, evaluate
 from tests.liveness import oracle
@@ -89,8 +89,8 @@ def test_a_loop_must_be_fair() -> None:
         (taken, True, True),
         (before, False, False),
     ]:
-        assert check_lasso(run, eventually("x"), (WEAK,)) == ([] if weak else [unfair.format("weak")])
-        assert check_lasso(run, eventually("x"), (STRONG,)) == ([] if strong else [unfair.format("strong")])
+        assert check_lasso(run, eventually("x"), (Fairness.WEAK,)) == ([] if weak else [unfair.format("weak")])
+        assert check_lasso(run, eventually("x"), (Fairness.STRONG,)) == ([] if strong else [unfair.format("strong")])
 
 
 def test_ctl_has_no_lassos() -> None:

@@ -19,10 +19,11 @@ from conclave.language.formula import (
     recoverable,
     step,
 )
+from conclave.language.rules import Fairness
 from conclave.liveness.ctl import CtlChecker
 from conclave.liveness.decide import check
 from conclave.liveness.graph.csr import Graph
-from conclave.liveness.graph.fairness import WEAK, FairnessGroups
+from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.stuttering import with_stuttering, without_stuttering
 from conclave.liveness.graph.valuation import Valuation
 from tests.liveness.generate import arrays, branching_formula, fairness_of, graph_of, random_case
@@ -30,7 +31,7 @@ from tests.random_cases import cases
 
 # 0 -fault-> 1, 1 -owed-> 2, 2 is terminal
 GRAPH = Graph.from_arrays([0, 1, 2, 2], [1, 2], [0, 1], [0])
-FAIRNESS = FairnessGroups.from_array([-1, 0], [WEAK])
+FAIRNESS = FairnessGroups.from_array([-1, 0], [Fairness.WEAK])
 ATOMS = {"end": np.array([False, False, True])}
 STEPS = {"fault": np.array([True, False])}
 

@@ -4,49 +4,35 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from enum import Enum
 
 import numpy as np
 from numpy.typing import ArrayLike
 
 from conclave.base.errors import UsageError
+from conclave.language.rules import Fairness
 from conclave.liveness.graph.csr import NO_STEP, STUTTER, BoolArray, Graph, Int32Array
-
-
-class FairnessKind(Enum):
-    """The strength of a fairness constraint.
-
-    WEAK: a group that is eventually always enabled is taken infinitely often. STRONG: a group that is enabled
-    infinitely often is taken infinitely often.
-    """
-
-    WEAK = "weak"
-    STRONG = "strong"
-
-
-WEAK = FairnessKind.WEAK
-STRONG = FairnessKind.STRONG
 
 
 @dataclass(frozen=True)
 class FairnessGroups:
     """A partition of labels into groups, each weakly or strongly fair.
 
-    A transition takes the group of its label. A state enables the groups of its outgoing transitions.
+    A transition takes the group of its label. A state enables the groups of its outgoing transitions. A fair run
+    takes a group infinitely often if it is eventually always enabled (weak), or enabled infinitely often (strong).
 
     group_of_label: the group of each label, or -1 if no fairness is assumed, as for faults.
     kinds: the strength of each group. A missing entry raises ``UsageError``.
     """
 
     group_of_label: Int32Array
-    kinds: tuple[FairnessKind, ...] = ()
+    kinds: tuple[Fairness, ...] = ()
 
     def __post_init__(self) -> None:
         if (last := int(self.group_of_label.max(initial=-1))) >= self.groups:
             raise UsageError(f"a label belongs to fairness group {last}; kinds are given for {self.groups} groups")
 
     @staticmethod
-    def from_array(group_of_label: ArrayLike, kinds: Sequence[FairnessKind]) -> FairnessGroups:
+    def from_array(group_of_label: ArrayLike, kinds: Sequence[Fairness]) -> FairnessGroups:
         return FairnessGroups(np.ascontiguousarray(group_of_label, np.int32), tuple(kinds))
 
     @staticmethod
@@ -60,7 +46,7 @@ class FairnessGroups:
 
     @property
     def is_strong(self) -> BoolArray:
-        return np.array([kind is STRONG for kind in self.kinds], np.bool_)
+        return np.array([kind is Fairness.STRONG for kind in self.kinds], np.bool_)
 
     def group(self, label: int) -> int:
         """Return the group of ``label``, or -1 if it has none or stands for stuttering."""

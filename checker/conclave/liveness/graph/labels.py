@@ -17,14 +17,13 @@ from conclave.language.rules import Fairness, RuleKind
 from conclave.language.steps import Argument
 from conclave.language.types import CounterType, Plain
 from conclave.liveness.graph.csr import BoolArray, Int32Array
-from conclave.liveness.graph.fairness import STRONG, WEAK, FairnessGroups, FairnessKind
+from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.step_names import parse_step_names
 from conclave.liveness.horizon.sink import CutStep
 from conclave.runs.horizon import HORIZONS
 
 MAX_SPARSE_LABELS = 1 << 22
 """A system with more labels is renumbered densely."""
-
 
 MAX_UNSCANNED_LABELS = 4096
 """Up to this number, all labels are assumed to occur, which is cheaper than scanning the graph. This does not apply if
@@ -84,7 +83,7 @@ class Labels:
             only in such counters count as retransmissions and share a group.
         """
         groups: dict[tuple[Any, ...], int] = {}
-        kinds: list[FairnessKind] = []
+        kinds: list[Fairness] = []
         group_of_label: Int32Array = np.full(self.count, -1, np.int32)
         for index, label, message, block in self._entries():
             rule = self.system.rules[block.rule]
@@ -99,7 +98,7 @@ class Labels:
                 key = (*key[:2], *erased)
             if key not in groups:
                 groups[key] = len(kinds)
-                kinds.append(STRONG if rule.fairness is Fairness.STRONG else WEAK)
+                kinds.append(rule.fairness)
             group_of_label[index] = groups[key]
         return FairnessGroups(group_of_label, tuple(kinds))
 
@@ -233,19 +232,10 @@ def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:
     return frozenset(unstable)
 
 
-def _keeps_head(queue: Expr, cell: int) -> bool:
-    """Return whether ``queue`` is empty or extends the queue in ``cell``."""
-    if queue.op is Op.FIFO_EMPTY:
-        return True
+def _keeps_head(queue: Expr, cell: int, may_be_empty: bool = True) -> bool:
+    """Return whether ``queue`` is the queue in ``cell`` with zero or more items appended, or else is empty."""
     if queue.op is Op.ITE:
-        return all(_keeps_head(side, cell) for side in queue.args[1:])
-    return _extends(queue, cell)
-
-
-def _extends(queue: Expr, cell: int) -> bool:
-    """Return whether ``queue`` is the queue in ``cell`` with zero or more items appended."""
-    if queue.op is Op.ITE:
-        return all(_extends(side, cell) for side in queue.args[1:])
+        return all(_keeps_head(side, cell, may_be_empty) for side in queue.args[1:])
     if queue.op is Op.PUSH:
-        return _extends(queue.args[0], cell)
-    return cell_of(queue) == cell
+        return _keeps_head(queue.args[0], cell, may_be_empty=False)
+    return may_be_empty if queue.op is Op.FIFO_EMPTY else cell_of(queue) == cell

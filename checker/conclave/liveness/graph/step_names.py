@@ -66,10 +66,8 @@ def _parse_name(model: Model, text: str) -> StepName:
             listed = ", ".join(f"{argument}=..." for argument in allowed) or "none"
             raise UsageError(f"step('{text}'): {part} does not fit {rule.name}; the arguments to ask for are: {listed}")
         if counters_in(allowed[name]):
-            raise UsageError(
-                f"step('{text}'): {name} is an unbounded counter, of which only differences are known; "
-                f"name the step without it: step('{rule.name}')"
-            )
+            problem = f"{name} is an unbounded counter, of which only differences are known"
+            raise UsageError(f"step('{text}'): {problem}; name the step without it: step('{rule.name}')")
         values = _values_of(rule, name, allowed[name])
         if values is not None and value not in values and not _may_widen_to(allowed[name], value):
             raise UsageError(f"step('{text}') matches no step: {name} is never {value}; {_suggestion(value, values)}")

@@ -17,13 +17,12 @@ from conclave.language.formula import (
     Eventually,
     Formula,
     Implies,
-    LtlBinary,
-    LtlUnary,
     Not,
     Or,
     StepAtom,
     Until,
     atoms_of,
+    is_propositional,
     steps_of,
 )
 from conclave.liveness.graph.csr import BoolArray, Graph
@@ -99,9 +98,7 @@ def initially_met_goal(graph: Graph, formula: Formula, valuation: Valuation) -> 
     """Return the goal of an eventuality if all initial states satisfy it, so that ``formula`` holds trivially."""
     match formula:
         case Eventually(goal) | Until(right=goal) | CtlFormula(operator="F", operands=(goal,)):
-            temporal = (StepAtom, LtlUnary, LtlBinary, CtlFormula)
-            is_state_formula = not any(isinstance(part, temporal) for part in goal.walk())
-            is_true = is_state_formula and evaluate_at(goal, valuation, np.asarray(graph.initial, np.int64), None).all()
+            is_true = is_propositional(goal) and evaluate_at(goal, valuation, graph.initial, None).all()
             return goal if is_true else None
         case Implies(right=goal):
             return initially_met_goal(graph, goal, valuation)

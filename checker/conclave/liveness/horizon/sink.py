@@ -5,14 +5,14 @@ These steps thus stay enabled for the purpose of fairness: a run that starves on
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 import numpy as np
 from numpy.typing import NDArray
 
 from conclave.compiler.expr import Expr, Terms
-from conclave.compiler.system import CutOffStep, LabelBlock, Predicate, TransitionSystem
+from conclave.compiler.system import LabelBlock, Predicate, TransitionSystem
 from conclave.liveness.graph.csr import BoolArray, Graph, Int64Array
 
 Evaluator = Callable[[Sequence[Predicate]], Iterator[BoolArray]]
@@ -32,12 +32,13 @@ class CutTransitions:
 
 
 def find_cut_transitions(
-    system: TransitionSystem, evaluate: Evaluator, code_of: Callable[[CutOffStep], Expr | None]
+    system: TransitionSystem, evaluate: Evaluator, heads: Mapping[int | None, Expr]
 ) -> CutTransitions:
-    """Find all transitions that a bound cuts off. ``code_of`` gives the message code of a step, if it matters."""
+    """Find all transitions that a bound cuts off. ``heads`` has the head of each FIFO link on which it matters."""
     states, indices, index_of = [np.empty(0, np.int64)], [np.empty(0, np.uint32)], dict[CutStep, int]()
     terms = Terms()
-    bits = [_bits_of(terms, code_of(step) or terms.int(0)) for step in system.cut_off]
+    messages = (step.message_code or heads.get(step.block.queue, terms.int(0)) for step in system.cut_off)
+    bits = [[terms.truth(terms.extract(code, k, 1)) for k in range(code.high.bit_length())] for code in messages]
     conditions = [part for step, own in zip(system.cut_off, bits, strict=True) for part in (step.condition, *own)]
     values = evaluate([Predicate("", condition, (), terms.false) for condition in conditions])
     for step, own in zip(system.cut_off, bits, strict=True):
@@ -51,10 +52,6 @@ def find_cut_transitions(
     sources, step_indices = np.concatenate(states), np.concatenate(indices)
     order = np.lexsort((step_indices, sources))
     return CutTransitions(sources[order], step_indices[order], tuple(index_of))
-
-
-def _bits_of(terms: Terms, code: Expr) -> list[Expr]:
-    return [terms.truth(terms.extract(code, bit, 1)) for bit in range(code.high.bit_length())]
 
 
 @dataclass(frozen=True)

@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 from functools import reduce
 from itertools import islice, pairwise
 from operator import or_
+from typing import NamedTuple
 
 import numpy as np
 
@@ -24,7 +25,6 @@ from conclave.language.negation_normal_form import (
     Literal,
     Nnf,
     NnfAnd,
-    NnfConstant,
     NnfNext,
     NnfOr,
     NnfRelease,
@@ -70,13 +70,12 @@ class BuchiAutomaton:
         return len(self.transitions)
 
 
-@dataclass(frozen=True)
-class Expansion:
+class Expansion(NamedTuple):
     """A tableau branch: the literals that hold now, the formulas that hold next, and the postponed untils."""
 
-    literals: frozenset[Literal]
-    pending: FormulaSet
-    delayed: frozenset[NnfUntil]
+    literals: frozenset[Literal] = frozenset()
+    pending: FormulaSet = frozenset()
+    delayed: frozenset[NnfUntil] = frozenset()
 
 
 def to_buchi(formula: Formula) -> BuchiAutomaton:
@@ -86,7 +85,7 @@ def to_buchi(formula: Formula) -> BuchiAutomaton:
     table: list[list[Expansion]] = []
     queue = [start]
     for pending in queue:  # the list grows during the loop
-        expansions = list(islice(_expand(sorted(pending, key=repr)), MAX_EXPANSIONS + 1))
+        expansions = list(islice(_expand(sorted(pending, key=repr), Expansion(), frozenset()), MAX_EXPANSIONS + 1))
         if len(expansions) > MAX_EXPANSIONS or len(numbers) > MAX_STATES:
             raise UsageError(f"{formula} needs too large an automaton: split it into parts")
         table.append(_drop_subsumed(expansions))
@@ -120,52 +119,39 @@ def _conjuncts(formula: Nnf) -> FormulaSet:
     return frozenset() if formula == NNF_TRUE else frozenset({formula})
 
 
-def _expand(
-    todo: Sequence[Nnf],
-    literals: frozenset[Literal] = frozenset(),
-    pending: FormulaSet = frozenset(),
-    delayed: frozenset[NnfUntil] = frozenset(),
-    done: frozenset[Nnf] = frozenset(),
-) -> Iterator[Expansion]:
-    """Yield every tableau expansion of the formulas in ``todo``."""
+def _expand(todo: Sequence[Nnf], branch: Expansion, done: FormulaSet) -> Iterator[Expansion]:
+    """Yield every extension of ``branch`` by a tableau expansion of the formulas in ``todo``."""
     if not todo:
-        yield Expansion(literals, pending, delayed)
+        yield branch
         return
-    formula, rest = todo[0], todo[1:]
-    if formula in done:
-        yield from _expand(rest, literals, pending, delayed, done)
-        return
-    done |= {formula}
+    formula, *rest = todo
+    done, is_done = done | {formula}, formula in done
     match formula:
-        case NnfConstant(value):
-            if value:
-                yield from _expand(rest, literals, pending, delayed, done)
-        case Literal(operand, positive):
-            if Literal(operand, not positive) not in literals:
-                yield from _expand(rest, literals | {formula}, pending, delayed, done)
+        case _ if is_done or formula == NNF_TRUE:
+            yield from _expand(rest, branch, done)
+        case Literal(operand, positive) if Literal(operand, not positive) not in branch.literals:
+            yield from _expand(rest, branch._replace(literals=branch.literals | {formula}), done)
         case NnfAnd(parts):
-            yield from _expand((*sorted(parts, key=repr), *rest), literals, pending, delayed, done)
+            yield from _expand((*sorted(parts, key=repr), *rest), branch, done)
         case NnfOr(parts):
             for part in sorted(parts, key=repr):
-                yield from _expand((part, *rest), literals, pending, delayed, done)
+                yield from _expand((part, *rest), branch, done)
         case NnfNext(operand):
-            yield from _expand(rest, literals, pending | _conjuncts(operand), delayed, done)
+            yield from _expand(rest, branch._replace(pending=branch.pending | _conjuncts(operand)), done)
         case NnfUntil(left, right):
-            yield from _expand((right, *rest), literals, pending, delayed, done)
-            yield from _expand((left, *rest), literals, pending | {formula}, delayed | {formula}, done)
+            yield from _expand((right, *rest), branch, done)
+            postponed = Expansion(branch.literals, branch.pending | {formula}, branch.delayed | {formula})
+            yield from _expand((left, *rest), postponed, done)
         case NnfRelease(left, right):
-            yield from _expand((left, right, *rest), literals, pending, delayed, done)
-            yield from _expand((right, *rest), literals, pending | {formula}, delayed, done)
+            yield from _expand((left, right, *rest), branch, done)
+            yield from _expand((right, *rest), branch._replace(pending=branch.pending | {formula}), done)
 
 
 def _drop_subsumed(expansions: list[Expansion]) -> list[Expansion]:
     """Drop each expansion for which another one requires no more, now and later, and postpones no more."""
     kept: list[Expansion] = []
-    for branch in sorted(expansions, key=lambda m: (len(m.literals), len(m.pending), len(m.delayed))):
-        if not any(
-            weaker.literals <= branch.literals and weaker.pending <= branch.pending and weaker.delayed <= branch.delayed
-            for weaker in kept
-        ):
+    for branch in sorted(expansions, key=lambda branch: [*map(len, branch)]):
+        if not any(all(map(frozenset.issubset, weaker, branch)) for weaker in kept):
             kept.append(branch)
     return kept
 

@@ -29,8 +29,9 @@ from conclave.language.formula import (
     atoms_of,
     steps_of,
 )
+from conclave.language.rules import Fairness
 from conclave.liveness.graph.csr import STUTTER, Graph
-from conclave.liveness.graph.fairness import FairnessGroups, FairnessKind
+from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.lasso import Lasso
 from conclave.liveness.graph.valuation import Valuation
 
@@ -90,7 +91,7 @@ def check_run(graph: Graph, lasso: Lasso) -> list[str]:
     return problems
 
 
-def check_lasso(run: ObservedRun, formula: Formula, kinds: Sequence[FairnessKind]) -> list[str]:
+def check_lasso(run: ObservedRun, formula: Formula, kinds: Sequence[Fairness]) -> list[str]:
     """Return the reasons why ``run`` is not a fair counterexample to an LTL formula, if any."""
     if not 0 <= run.loop_start < len(run.positions):
         return ["the loop has no steps"]
@@ -105,14 +106,14 @@ def check_lasso(run: ObservedRun, formula: Formula, kinds: Sequence[FairnessKind
     return problems
 
 
-def starved_groups(run: ObservedRun, kinds: Sequence[FairnessKind]) -> list[int]:
+def starved_groups(run: ObservedRun, kinds: Sequence[Fairness]) -> list[int]:
     """Return the groups whose fairness constraint the loop violates."""
     starved = []
     loop = run.positions[run.loop_start :]
     for group in sorted(frozenset().union(*(position.enabled for position in loop))):
         taken = any(group in position.taken for position in loop)
         enabled = [group in position.enabled for position in loop]
-        if not taken and (all(enabled) if kinds[group] is FairnessKind.WEAK else any(enabled)):
+        if not taken and (all(enabled) if kinds[group] is Fairness.WEAK else any(enabled)):
             starved.append(group)
     return starved
 

@@ -53,14 +53,9 @@ class StreettPair:
 
 def split_negation(formula: Formula) -> tuple[list[StreettPair], Formula]:
     """Split the negation of ``formula`` into a conjunction of Streett pairs and a remaining formula."""
-    pairs, rest = [], []
-    for part in _operands(~formula, And):
-        pair = _as_pair(part)
-        if pair is None:
-            rest.append(part)
-        else:
-            pairs.append(pair)
-    return pairs, reduce(And, rest) if rest else TRUE
+    parts = [(part, _as_pair(part)) for part in _operands(~formula, And)]
+    rest = [part for part, pair in parts if pair is None]
+    return [pair for _, pair in parts if pair is not None], reduce(And, rest) if rest else TRUE
 
 
 def _operands(formula: Formula, operator: type[Formula]) -> Iterator[Formula]:

@@ -4,7 +4,7 @@ The SCC is unfolded into pairs of a representative and a permutation. A fair loo
 permutation, so it is a loop of the model itself.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 import numpy as np
@@ -68,8 +68,9 @@ class UnfoldedScc:
 
 @dataclass(frozen=True)
 class _Candidate:
-    """A candidate counterexample: the entry state of its loop, and the loop, which is empty if the run ends."""
+    """A counterexample of ``length`` steps: the entry state of its loop, and the loop, empty if the run ends."""
 
+    length: int
     entry: int
     unfolded: UnfoldedScc | None = None
     start: int = 0
@@ -126,38 +127,33 @@ def lift_lasso(
     ltl_graph: the quotient graph with stuttering edges.
     """
     depth = tree.depth.astype(np.int64)
-    candidates: list[tuple[int, _Candidate]] = []
+    candidates: list[_Candidate] = []
     for index in np.argsort(np.diff(fair.bounds), kind="stable").tolist():
         members, scc = fair.members(index), fair.annotations[index]
         if depth[members].max() < 0:
             continue
         if scc is None:
             is_copy = int(members[0]) >= ltl_graph.first  # the edge to a stuttering copy is not a step
-            candidates.append((int(depth[members[0]]) - is_copy, _Candidate(int(members[0]))))
-            continue
-        if len([candidate for _, candidate in candidates if candidate.loop]) >= MAX_LOOPS_TRIED:
+            candidates.append(_Candidate(int(depth[members[0]]) - is_copy, int(members[0])))
+        elif sum(bool(candidate.loop) for candidate in candidates) >= MAX_LOOPS_TRIED:
             break
-        unfolded = unfold(threads, scc)
-        if unfolded is not None:
+        elif unfolded := unfold(threads, scc):
             candidates += _find_candidates(unfolded, depth)
     if not candidates:
         raise NeedsFullGraph
-    return _concretize(search, ltl_graph, threads, tree, min(candidates, key=lambda pair: pair[0])[1])
+    return _concretize(search, ltl_graph, threads, tree, min(candidates, key=lambda candidate: candidate.length))
 
 
-def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> list[tuple[int, _Candidate]]:
-    """Return fair loops of the unfolding, each with the total length of its lasso."""
+def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> Iterator[_Candidate]:
     arena = unfolded.arena
     region = np.zeros(arena.vertices, np.int32)
     region[-1] = -1
     fair = find_fair_sccs(arena, region, np.arange(arena.vertices - 1))
     members = fair.members(0)  # the other SCCs are symmetric to this one
     distance = depth[unfolded.scc.members[members % unfolded.scc.members.size]]
-    candidates = []
     for start, loop in loops_in(arena, members, distance):
         entry, _ = unfolded.decode(int(members[start]))
-        candidates.append((int(distance[start]) + len(loop), _Candidate(entry, unfolded, int(members[start]), loop)))
-    return candidates
+        yield _Candidate(int(distance[start]) + len(loop), entry, unfolded, int(members[start]), loop)
 
 
 def _concretize(
