@@ -30,8 +30,6 @@ NODES_PER_TASK = 3_000_000
 MAX_PRODUCT = 200_000_000
 """Limit on the product of the sizes of two operands. An operation cannot be stopped, and may take that many steps."""
 
-_CACHE_ENTRIES = 1 << 16
-"""Most operations are small, and faster with a cache that fits the processor's."""
 _MAX_DECISIONS = 500_000
 """A node may become two decisions, one for its complement, and ``native/eager.py`` numbers them with 20 bits."""
 _MAX_SUBSTITUTED = 64
@@ -71,7 +69,7 @@ class Variables:
     def __init__(self, system: TransitionSystem, instances: Sequence[Instance], memory: int) -> None:
         self.system, self.manager = (
             system,
-            new_manager(min(2 * NODES_PER_TASK, memory // BYTES_PER_NODE), _CACHE_ENTRIES),
+            new_manager(min(2 * NODES_PER_TASK, memory // BYTES_PER_NODE)),
         )
         self._node_limit = NODES_PER_TASK
         self.true, self.false = self.manager.true(), self.manager.false()
