@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from pathlib import Path
+from random import Random
 
 import pytest
 import z3
@@ -22,7 +23,7 @@ from conclave.models.itai_rodeh import ItaiRodeh
 from conclave.models.redlock import Redlock
 from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits
-from conclave.smt.smtlib import NotSmtLib
+from conclave.smt.smtlib import NotSmtLib, commands, tokenize
 from conclave.specs.election import uniqueness
 from tests.every_n.small_models import Chosen
 from tests.random_cases import large
@@ -85,6 +86,7 @@ def test_cvc5_cross_checks_the_certificate(proof: Path) -> None:
     [
         (r"(lemma 1. \(\) Bool\n).*?\n(?=\()", r"\1true)\n"),
         (r"\(assert \|lemma 1\|\)", "(assert false)"),
+        (r"(\(assert .*?)\(and ", r"\1(or "),
         (r"\(check-sat\)\n", ""),
         ("property: uniqueness", "property: validity"),
         (":Promoted", ":TwoFromFiveOn"),
@@ -96,6 +98,25 @@ def test_changes_are_noticed(proof: Path, tmp_path: Path, old: str, new: str) ->
     changed = tmp_path / "changed.smt2"
     changed.write_text(text)
     assert not check_certificate(changed)[1].accepted
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_the_order_of_operands_is_no_change(proof: Path, tmp_path: Path, seed: int) -> None:
+    """Z3 orders operands by numbers that it reuses, so two runs may write the same formula differently."""
+    rng = Random(seed)
+
+    def shuffled(tokens: Iterator[str]) -> list[str]:
+        parts = []
+        while (token := next(tokens, ")")) != ")":
+            parts.append(f"({' '.join(shuffled(tokens))})" if token == "(" else token)
+        return parts[:1] + rng.sample(parts[1:], len(parts) - 1) if parts[:1] in (["and"], ["or"], ["="]) else parts
+
+    text = original = proof.read_text()
+    for command in sorted({command for keyword, command in commands(original) if keyword == "assert"}):
+        text = text.replace(command, shuffled(iter(tokenize(command)))[0])
+    assert tokenize(text) != tokenize(original)
+    (changed := tmp_path / "changed.smt2").write_text(text)
+    assert check_certificate(changed)[1].accepted
 
 
 def test_a_lemma_about_something_unknown_is_refused(proof: Path, tmp_path: Path) -> None:

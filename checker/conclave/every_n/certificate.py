@@ -1,8 +1,8 @@
 """Certificates of parameterized proofs: SMT-LIB 2 scripts that any solver can check.
 
 Only the lemmas of a certificate are read. The script is regenerated from them and the model, and solvers check the
-regenerated script. A certificate with the current ``TRANSLATION`` must match it token by token. The formula that is
-proved for a lemma is exactly the one that is assumed elsewhere.
+regenerated script. A certificate with the current ``TRANSLATION`` must match it, up to the order of operands. The
+formula that is proved for a lemma is exactly the one that is assumed elsewhere.
 """
 
 from __future__ import annotations
@@ -49,6 +49,8 @@ OPERATORS = frozenset({
     z3.Z3_OP_SELECT, z3.Z3_OP_STORE, z3.Z3_OP_CONST_ARRAY, z3.Z3_OP_DT_CONSTRUCTOR,
 })  # fmt: skip
 """Operators that a lemma may use, besides ``forall``, ``exists``, ``let`` and the model's functions."""
+
+_COMMUTATIVE = {z3.Z3_OP_AND, z3.Z3_OP_OR, z3.Z3_OP_EQ, z3.Z3_OP_DISTINCT, z3.Z3_OP_ADD, z3.Z3_OP_MUL}
 
 Discharged = Sequence[tuple[VerificationCondition, Sequence[Lemma]]]
 """Conditions, each with the lemmas that prove it."""
@@ -100,7 +102,7 @@ def verify(
             assumed[obligation.name] |= dict.fromkeys(lemma_names)
         used = [[*(assumed[echoed(vc.name)] or formulas)] for vc in _all_conditions(rules, formulas, extra)]
     expected = _build_script(rules, formulas, used, extra)
-    if is_current and _tokenize(expected.text()) != stored_tokens:
+    if is_current and _tokenize(expected.text()) != stored_tokens and not _is_reordered(text, expected):
         raise Refused("it says or asks other things than the model demands")
     with interruptible(limits):
         cores = [_unsat_core(expected.preamble, obligation) for obligation in expected.obligations]
@@ -114,6 +116,40 @@ def verify(
 
 def _tokenize(text: str) -> list[list[str]]:
     return [tokenize(command) for _, command in commands(text)]
+
+
+def _is_reordered(text: str, expected: ProofScript) -> bool:
+    """Return whether a script differs only in the order of operands, which in Z3 depends on when memory was freed."""
+    numbers: dict[object, int] = {}
+
+    def outline(script: str) -> object:
+        """Return the declarations in any order, and the other commands in theirs, without formulas."""
+        all_tokens = _tokenize(script)
+        others = [tokens for tokens in all_tokens if not tokens[1].startswith("declare-")]
+        declarations = sorted(tokens for tokens in all_tokens if tokens[1].startswith("declare-"))
+        return declarations, [tokens[: {"assert": 2, "define-fun": 3}.get(tokens[1])] for tokens in others]
+
+    def shapes(script: ProofScript) -> list[int]:
+        by_id: dict[int, int] = {}
+
+        def shape(term: Any) -> int:
+            if term.get_id() in by_id:
+                return by_id[term.get_id()]
+            if z3.is_quantifier(term):
+                sorts = (term.var_sort(k).sexpr() for k in range(term.num_vars()))
+                head: object = (term.is_forall(), term.is_lambda(), *sorts)
+            else:
+                head = term.decl().sexpr() if z3.is_app(term) and term.num_args() else term.sexpr()
+            parts = [*map(shape, term.children())]
+            is_unordered = z3.is_app(term) and term.decl().kind() in _COMMUTATIVE
+            key = head, *(sorted(parts) if is_unordered else parts)
+            return by_id.setdefault(term.get_id(), numbers.setdefault(key, len(numbers)))
+
+        assertions = (command for one in script.obligations for command in one.assertions)
+        formulas = z3.parse_smt2_string("\n".join([*script.preamble, *assertions]))
+        return [*map(shape, formulas)]
+
+    return outline(text) == outline(expected.text()) and shapes(ProofScript.read(text)) == shapes(expected)
 
 
 def _unsat_core(preamble: Sequence[str], obligation: Obligation) -> Obligation:
