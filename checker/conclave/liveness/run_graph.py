@@ -24,11 +24,9 @@ from conclave.language.types import CounterType, FifoLeaf
 from conclave.liveness.decide import TemporalChecker, TemporalResult, check
 from conclave.liveness.graph.csr import STUTTER, BoolArray, Graph
 from conclave.liveness.graph.fairness import FairnessGroups
-from conclave.liveness.graph.kernel_calls import call
-from conclave.liveness.graph.kernels_csr import trim_sources
 from conclave.liveness.graph.labels import Labels, queues_with_unstable_head
 from conclave.liveness.graph.lasso import Lasso, Steps
-from conclave.liveness.graph.scc import find_sccs
+from conclave.liveness.graph.scc import find_sccs, has_cycle
 from conclave.liveness.graph.stuttering import StutteringGraph, with_stuttering, without_stuttering
 from conclave.liveness.graph.valuation import Valuation, holds_somewhere
 from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
@@ -256,25 +254,14 @@ class RunGraph:
 def _is_acyclic(graph: Graph | StateGraph, first_horizon: int) -> bool:
     """Return whether the graph is acyclic, ignoring the edges of horizon pseudo-rules."""
     offsets, targets = graph.offsets, graph.targets
-    # Most cyclic graphs have an early cycle.
-    if offsets.size > 8 * _CYCLE_PROBE_STATES and _has_long_cycle(offsets, targets, _CYCLE_PROBE_STATES):
-        return False
     if (horizon_edges := np.flatnonzero(graph.labels >= first_horizon)).size:
         offsets, targets = offsets - np.searchsorted(horizon_edges, offsets), np.delete(targets, horizon_edges)
-    states = offsets.size - 1
-    region, in_degree = np.zeros(states, np.int32), np.zeros(states, np.uint8)
-    remaining = call(trim_sources, offsets, targets, region, states, in_degree, np.empty(states, np.int32))
-    if remaining >= 0:
-        return remaining == 0
-    sources = np.repeat(np.arange(states, dtype=np.uint32), np.diff(offsets))
-    return not _has_long_cycle(offsets, targets, states) and not (sources == targets).any()
-
-
-def _has_long_cycle(offsets: NDArray[np.int64], targets: NDArray[np.uint32], first: int) -> bool:
-    """Return whether the ``first`` states contain a cycle other than a self-loop."""
     region = np.zeros(offsets.size - 1, np.int32)
-    region[first:] = -1
-    return find_sccs(offsets, targets, region, np.arange(first)).bounds.size - 1 < first
+    if region.size > 8 * _CYCLE_PROBE_STATES:  # most cyclic graphs have an early cycle
+        early = np.where(np.arange(region.size) < _CYCLE_PROBE_STATES, region, -1)
+        if find_sccs(offsets, targets, early, np.arange(_CYCLE_PROBE_STATES)).bounds.size <= _CYCLE_PROBE_STATES:
+            return False
+    return not has_cycle(offsets, targets, region)
 
 
 def memory_after_graph(states: int, transitions: int, used: int, memory: int) -> int:
