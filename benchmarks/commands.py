@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import re
 import tempfile
 from importlib.util import find_spec
 from typing import Any
@@ -34,13 +35,24 @@ TABLES = {
     "por": [
         f"{configuration} --engine {engine}"
         for configuration in (
+            "chang-roberts n=17 identities=ORDER",
             "franklin n=6",
             "lamport n=4",
+            "ring n=3 crashes=1 restarts=1",
+            "benchmarks/drafts/kraft.py n=3 crashes=1 max_epoch=3",
             "benchmarks/drafts/echo.py n=5",
-            "benchmarks/drafts/vr.py n=4 crashes=1 wrong_suspicions=1",
+            "benchmarks/drafts/vr.py n=4 crashes=1 wrong_suspicions=2",
             "bully n=4",
         )
-        for engine in ("explorer", "por")
+        for engine in ("explorer --seconds 60", "por --reduced-only")
+    ],
+    "por-alone": [
+        f"{configuration} --engine por --reduced-only --seconds 60"
+        for configuration in (
+            "benchmarks/drafts/kraft.py n=4 crashes=1",
+            "lamport n=4 crashes=1",
+            "benchmarks/drafts/vr.py n=5 crashes=1 wrong_suspicions=1",
+        )
     ],
     "bmc": [
         f"paxos-promise-not-on-disk n=5 crashes=1 restarts=1 --property one_value {BMC}",
@@ -75,6 +87,7 @@ def main() -> None:
         if table == "bmc":
             print(f"The SAT solver is {'CaDiCaL' if find_spec('pysat') else 'that of Z3'}.\n")
         result = {"bmc": ["result"], "large": ["states", "bytes per state"]}.get(table, ["states"])
+        result += ["unknown properties"] * table.startswith("por")
         print(page.head("`conclave run`", *result, "time", "processor time", "memory"))
         for command in (entry for entry in TABLES[table] if args.only in entry):
             print(_row(table, command), flush=True)
@@ -83,12 +96,17 @@ def main() -> None:
 
 def _row(table: str, command: str) -> str:
     with tempfile.TemporaryDirectory() as directory:
-        arguments = command.replace("ORDER", ",".join(map(str, one_order(19)[0]))).split()
+        size = re.search(r"n=(\d+)", command)
+        assert size is not None
+        arguments = command.replace("ORDER", ",".join(map(str, one_order(int(size[1]))[0]))).split()
         report, process = Conclave().invoke([directory if argument == "DIR" else argument for argument in arguments])
     if table == "bmc":
         result = [_verdict(report)]
     else:
         result = [page.count(report["states"]) + ("" if report["complete"] else ", not all")]
+        if table.startswith("por"):
+            verdicts = (v for name, v in report["properties"].items() if name != "no model error")
+            result.append(str(sum(verdict["verdict"] == "unknown" for verdict in verdicts)))
     if table == "large":
         result.append("on disk" if report["on_disk"] else page.rounded(report["memory"] / report["states"]))
     costs = page.seconds(process.seconds), page.seconds(process.cpu_time), page.megabytes(process.memory)

@@ -19,7 +19,8 @@ if TYPE_CHECKING:
     from conclave.native.successors import Words
     from conclave.search.memory.memory_search import MemorySearch
 
-_MIN_STATES, _SAMPLE, _MIN_EAGER_SHARE = 20_000, 40, 0.2
+_MIN_STATES, _SAMPLE, _MIN_SAVING_SHARE = 20_000, 40, 0.2
+_STEP_FUNCTIONS = "step", "reduced_step"
 
 
 def with_eager_steps(
@@ -54,7 +55,7 @@ def eager_labels(native: NativeSystem, stored: Words, successor: Words) -> list[
 
 
 def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | None:
-    """Return whether eager steps follow many steps from a sample of the stored states; None if these are too few."""
+    """Return whether many steps from sampled states are put off or followed by eager ones; None for too few states."""
     if search.states < _MIN_STATES:
         return None
     import numpy as np
@@ -63,11 +64,14 @@ def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | Non
 
     kinds = np.zeros(native.system.labels + 1, np.uint32)
     states = map(search.state, range(search.states // 2, search.states, search.states // (2 * _SAMPLE)))
-    goes_on = []
+    is_saving = []
     for state in states:
-        if expansion := successors(native.address("step"), state, native.fanout, kinds.ctypes.data):
-            goes_on += [bool(eager_labels(native, state, successor)) for successor in expansion[0]]
-    return sum(goes_on) >= _MIN_EAGER_SHARE * len(goes_on)
+        pair = [successors(native.address(name), state, native.fanout, kinds.ctypes.data) for name in _STEP_FUNCTIONS]
+        if pair[0] and pair[1]:
+            (targets, labels), (_, taken) = pair[0], pair[1]
+            edges = zip(targets, labels, strict=True)
+            is_saving += [label not in taken or bool(eager_labels(native, state, target)) for target, label in edges]
+    return sum(is_saving) >= _MIN_SAVING_SHARE * len(is_saving)
 
 
 def _successor(system: TransitionSystem, cells: CellState, label: int) -> CellState:
