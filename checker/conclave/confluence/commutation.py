@@ -15,6 +15,9 @@ from conclave.confluence.invariant import LocalInvariant
 from conclave.confluence.variables import Preimage, Variables
 from conclave.language.tables import has_tables
 
+_MAX_CARE_NODES = 2000
+"""Comparing results only within a set of states saves work, unless the BDD of that set is larger than this."""
+
 
 class Comparison(NamedTuple):
     """How a step *a* relates to a step b, as sets of states t in which *a* succeeds.
@@ -143,9 +146,9 @@ class AbstractSystem:
                 same = is_same
             return same
 
-        # The states are added last, since their BDD is large.
-        absorbs = both & agreeing(other, step_first.succeeds)
-        commutes = both & ~absorbs & agreeing(step_last, step_first.succeeds & step_last.succeeds)
+        care = step_first.succeeds & (both if both.node_count() < _MAX_CARE_NODES else variables.true)
+        absorbs = both & agreeing(other, care)
+        commutes = both & ~absorbs & agreeing(step_last, care & step_last.succeeds)
         return Comparison(hides_error | (both & ~absorbs & ~commutes), commutes)
 
     def _sequence(self, first: AbstractStep, second: AbstractStep) -> _Sequence:

@@ -176,7 +176,8 @@ def explore(
             system = compile_system(model, on_rule=_compile_reporter(request))
         system = system if transform is None else transform(system)
         # On the first call in a process, optimization is free: it overlaps with the imports below.
-        has_time = not has_company and "conclave.search.memory.memory_search" not in sys.modules
+        is_first = "conclave.search.memory.memory_search" not in sys.modules
+        has_time = is_first and not has_company and system.reduction is None  # which has many functions, few states
         native = compile_native(system, None if has_time else False, is_probed=not has_tables(model))
     # These imports overlap with the compilation.
     import numpy as np
