@@ -88,6 +88,13 @@ def test_random_symmetric_protocols(first: int, monkeypatch: pytest.MonkeyPatch)
     assert first or shown["symmetry"], shown
 
 
+def test_eager_steps_whose_end_depends_on_the_names_of_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The path of representatives to this protocol's model error cannot be lifted."""
+    monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
+    monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 1000)
+    assert compare_protocol(277, True)["model error"]
+
+
 def compare_actors(seed: int) -> bool:
     """Compare the engines on a generated actor, and return whether there was a reduction."""
     text, faults = generated(seed), [{}, {"crashes": 1}, {"losses": 1}][seed % 3]

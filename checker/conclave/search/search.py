@@ -7,6 +7,8 @@ from enum import Enum
 from itertools import pairwise
 from typing import TYPE_CHECKING, Protocol
 
+from conclave.base.errors import ConclaveError
+
 if TYPE_CHECKING:
     from pathlib import Path
 
@@ -14,6 +16,12 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from conclave.search.memory.memory_search import MemorySearch
+
+
+class NoConcreteRun(ConclaveError):
+    """A path of representatives cannot be lifted. With eager steps that is no bug: where they end may depend on their
+    order, and so on the names of the nodes, if they form a cycle or one is a model error.
+    """
 
 
 class SearchStatus(Enum):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
@@ -34,7 +35,7 @@ from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
 from conclave.search.exploration import Exploration, explore
-from conclave.search.search import SearchStatus
+from conclave.search.search import NoConcreteRun, SearchStatus
 
 _FULL_LINK = Stop(
     Cause.UNSUPPORTED,
@@ -67,6 +68,12 @@ class ReducedCheck:
         """Why there is no reduction, if ``check`` has found none."""
 
     def check(self) -> Run:
+        with suppress(NoConcreteRun):
+            return self._check()
+        self._may_use_symmetry = False
+        return self._check()
+
+    def _check(self) -> Run:
         request = self._request
         try:
             exploration = self._explore()

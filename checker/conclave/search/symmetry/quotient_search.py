@@ -11,7 +11,7 @@ from numpy.typing import NDArray
 from conclave.base.deadline import check_deadlines
 from conclave.native.successors import Words, successors
 from conclave.search.memory.memory_search import SHARDS, MemorySearch
-from conclave.search.search import Search, SearchStatus
+from conclave.search.search import NoConcreteRun, Search, SearchStatus
 from conclave.search.symmetry.native_symmetry import NativeSymmetry
 from conclave.search.symmetry.proof import SymmetryProver
 
@@ -208,4 +208,7 @@ class ConcreteRuns:
 
     def _index_in_orbit(self, states: Words, representative: Words) -> int:
         """Return the index of the first state that is in the orbit of ``representative``."""
-        return int(np.flatnonzero((self._symmetry.canonicalize(states)[0] == representative).all(axis=1))[0])
+        matches = np.flatnonzero((self._symmetry.canonicalize(states)[0] == representative).all(axis=1))
+        if not matches.size:
+            raise NoConcreteRun("a path of representatives stands for no run of the model")
+        return int(matches[0])
