@@ -37,6 +37,7 @@ class PortfolioRole:
     start_seconds: the explorer's head start, from the start of its search. Most checks end within it.
     max_idle_seconds: it never works longer than this without showing progress.
     outlasts_search: whether it is still of use when the explorer has all states.
+    keeps_trial: whether its trial goes on while another engine shows progress.
     """
 
     trial_seconds: float
@@ -45,6 +46,7 @@ class PortfolioRole:
     max_idle_seconds: float = math.inf
     outlasts_search: bool = False
     options: Mapping[str, Any] = field(default_factory=dict)
+    keeps_trial: bool = False
 
 
 class Engine(ABC):

@@ -63,7 +63,13 @@ def test_nobody_disturbs_a_search_that_is_about_to_end():
 def test_bdds_get_to_prove_bully_with_a_crash_long_before_the_explorer():
     ticks = play(recorded(BULLY_WITH_A_CRASH, True), 33, lambda name, worked: name == "bdd" and worked > 1, 5)
     assert TICK * len(ticks) < 9
-    assert ticks[-1] == {"bdd"}
+    assert ticks[-1] - {"por"} == {"bdd"}
+
+
+def test_the_reduction_gets_to_the_end_of_its_proof_while_bdds_show_progress():
+    ticks = play(steady(1000), 5, lambda name, worked: name == "bdd" and 1 < worked < 40)
+    waiting = [tick for tick in ticks if "explorer" not in tick]
+    assert (waiting[0], waiting[-1]) == ({"bdd", "por"}, {"bdd"})
 
 
 @pytest.mark.parametrize("seed", range(40))

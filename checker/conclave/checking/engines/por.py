@@ -31,6 +31,7 @@ class PartialOrderEngine(Engine):
             start_seconds=1.5,
             max_idle_seconds=60,
             options={REDUCED_ONLY.name: True},
+            keeps_trial=True,  # it shows progress only after its proof, and a waiting explorer leaves it a core
         )
         if has_bdd_library()
         else None

@@ -56,9 +56,11 @@ def schedule(explorer: Progress, engines: Mapping[str, EngineStatus], last: Sche
     crowded = {name for name, status in live.items() if _is_in_the_way(explorer, status.role)}
     promising = frozenset(name for name, status in live.items() if status.is_promising)
     stopped = last.stopped | (crowded - promising)
-    if promising and (credit > 0 or promising & crowded):
-        return Schedule(promising, stopped, True, delay)
     trying = {name for name, status in live.items() if _may_try(explorer, status, credit)}
+    if promising and (credit > 0 or promising & crowded):
+        on_trial = {name for name in trying if live[name].idle_seconds < live[name].role.trial_seconds}
+        kept = {name for name in on_trial if live[name].role.keeps_trial}
+        return Schedule(promising | (kept - stopped), stopped, True, delay)
     return Schedule((promising | trying) - stopped, stopped, False, delay)
 
 
