@@ -57,7 +57,7 @@ def add_step(
         add_normalize(module, system.normalizer(), layout)
     # An eager instance has a function of its own, which ``settle`` calls too. No two stubborn sets share one.
     eager, stubborn = ({}, {}) if system.reduction is None else (system.reduction.eager, system.reduction.stubborn)
-    owners = [process if process in stubborn else SHARED for process in map(system.process_of, system.instances)]
+    owners = [system.process_of(instance) if stubborn else SHARED for instance in system.instances]
     starts = {*range(0, len(owners), INSTANCES_PER_FUNCTION), *eager, *(k + 1 for k in eager)}
     starts |= {k for k in range(1, len(owners)) if owners[k - 1] != owners[k]}
     chunks: dict[int, str] = {}

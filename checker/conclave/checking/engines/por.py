@@ -19,7 +19,7 @@ _CAPACITY_STATES = 1_000_000
 
 
 class PartialOrderEngine(Engine):
-    """Searches with confluence reduction, and asks the explorer about the properties that this leaves open."""
+    """Searches with the reduction, and asks the explorer about the properties that this leaves open."""
 
     name = POR
     summary = "partial-order reduction: the explorer, with far fewer states"

@@ -1,4 +1,4 @@
-"""Verdicts of a search with confluence reduction. ``confluence/conditions.py`` says what such a search preserves."""
+"""Verdicts of a search with partial-order reduction. The package ``confluence`` says what such a search preserves."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Temporal properties on the graph of a search with confluence reduction.
+"""Temporal properties on the graph of a search with partial-order reduction.
 
 If that graph has no cycle, all runs of the model are finite, and each ends in a stored state. These states decide an
 LTL formula such as "eventually always p". For ``AG (p -> EF q)``, every state reaches a stored one, in which p is still
