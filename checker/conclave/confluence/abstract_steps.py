@@ -327,7 +327,7 @@ class Abstraction:
             if (effect_on := step.links.get(link_cell)) is not None:
                 value = ~effect_on.clears & effect_on.pops.ite(behind_head, anywhere)
                 for is_used, bits in effect_on.appends:
-                    value |= is_used & test.substitute(variables.assignment({link_cell: bits}))
+                    value |= is_used & variables.assignment({link_cell: bits})(test)
                 pairs.append((anywhere, value))
         for cells, old in self._opaque:
             if cells & step.writes:

@@ -1,7 +1,6 @@
 """A system as BDDs, and what both reductions ask of it: in which states two steps commute, and what a step hides."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from operator import methodcaller
 from typing import NamedTuple
 
 from oxidd.bcdd import BCDDFunction as Bdd
@@ -120,7 +119,7 @@ class AbstractSystem:
         for link in shift.links.keys() & cells:
             is_possible, new_bits[link] = shift.links[link].appends[0]
             states &= self.variables.links[link].has_head.imp(is_possible)
-        return states, methodcaller("substitute", self.variables.assignment(new_bits))
+        return states, self.variables.assignment(new_bits)
 
     def compare(self, step: AbstractStep, other: AbstractStep, states: Bdd) -> Comparison:
         """Compare two steps in some ``states``, in all of which the first one succeeds."""
@@ -141,7 +140,7 @@ class AbstractSystem:
                 other_bits = result.scalars.get(cell) or variables.of(cell)
                 is_same = _where_equal(bits, other_bits, same)
                 if cell in self.dead and is_same != same:
-                    is_same |= same & self.dead[cell].states.substitute(variables.assignment(state))
+                    is_same |= same & variables.assignment(state)(self.dead[cell].states)
                     state[cell] = other_bits
                 same = is_same
             return same

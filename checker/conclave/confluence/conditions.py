@@ -1,9 +1,10 @@
 """Confluence reduction: proves for each step in which local states a search may take it at once.
 
 A step *a* is *eager* in a state if it is enabled there and its *condition* holds. The search takes eager steps as long
-as there are any, and stores only the state at the end, from which it takes all steps. A condition depends on the state
-of the step's process, on the message that it receives, and on little else. It is the greatest one for which the
-following hold in every state t that satisfies ``invariant.py`` and in which *a* is eager:
+as there are any, and stores only the state at the end, from which it takes all steps or those of a stubborn set
+(``stubborn_sets.py``). A condition depends on the state of the step's process, on the message that it receives, and on
+little else. It is the greatest one for which the following hold in every state t that satisfies ``invariant.py`` and in
+which *a* is eager:
 
 1. *Confluence.* For every other step b that is enabled in t, b is enabled in a(t), and either b(a(t)) = b(t), as when a
    crash wipes out all that *a* did; or *a* is eager in b(t), and b(a(t)) = a(b(t)). It also suffices that b is a model

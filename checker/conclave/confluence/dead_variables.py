@@ -9,7 +9,6 @@ Logics*, FMSD 25, 2004).
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from operator import methodcaller
 from typing import NamedTuple
 
 from oxidd.bcdd import BCDDFunction as Bdd
@@ -96,7 +95,7 @@ def _dead_states(
             survives = variables.false
             for bit in step.scalars.get(cell) or variables.of(cell):
                 survives |= affected(bit, dead & step.succeeds)
-            must_stay.append((survives, methodcaller("substitute", variables.assignment(step.scalars))))
+            must_stay.append((survives, variables.assignment(step.scalars)))
     return variables.greatest_stable(dead, must_stay, hidden)
 
 

@@ -11,7 +11,6 @@ from operator import and_, methodcaller, or_
 from typing import cast
 
 from oxidd.bcdd import BCDDFunction as Bdd
-from oxidd.bcdd import BCDDSubstitution
 
 from conclave.base.deadline import check_deadlines
 from conclave.bdd.bit_vectors import Arithmetic, BitVector
@@ -67,10 +66,7 @@ class Variables:
     """
 
     def __init__(self, system: TransitionSystem, instances: Sequence[Instance], memory: int) -> None:
-        self.system, self.manager = (
-            system,
-            new_manager(min(2 * NODES_PER_TASK, memory // BYTES_PER_NODE)),
-        )
+        self.system, self.manager = system, new_manager(min(2 * NODES_PER_TASK, memory // BYTES_PER_NODE))
         self._node_limit = NODES_PER_TASK
         self.true, self.false = self.manager.true(), self.manager.false()
         self._cube, self._in_cube = self.true, 0
@@ -142,11 +138,10 @@ class Variables:
         self._in_cube = count
         return self._cube.exists(self.conjunction(kept))
 
-    def assignment(self, new_bits: Mapping[int, Sequence[Bdd]]) -> BCDDSubstitution:
-        """Return the substitution that gives some scalars or heads new values."""
-        return Bdd.make_substitution(
-            p for cell, bits in new_bits.items() for p in zip(self.bits[cell], bits, strict=True)
-        )
+    def assignment(self, new_bits: Mapping[int, Sequence[Bdd]]) -> Preimage:
+        """Return the effect of giving some scalars or heads new values, in all states."""
+        pairs = (pair for cell, bits in new_bits.items() for pair in zip(self.bits[cell], bits, strict=True))
+        return methodcaller("substitute", Bdd.make_substitution(pairs))
 
     def preimage(self, values: Mapping[int, Bdd], care: Bdd) -> Preimage:
         """Return the effect of giving some variables new values. It is right for the states in ``care``.

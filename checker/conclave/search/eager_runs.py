@@ -20,7 +20,6 @@ if TYPE_CHECKING:
     from conclave.search.memory.memory_search import MemorySearch
 
 _MIN_STATES, _SAMPLE, _MIN_SAVING_SHARE = 20_000, 40, 0.2
-_STEP_FUNCTIONS = "step", "reduced_step"
 
 
 def with_eager_steps(
@@ -66,10 +65,10 @@ def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | Non
     states = map(search.state, range(search.states // 2, search.states, search.states // (2 * _SAMPLE)))
     is_saving = []
     for state in states:
-        pair = [successors(native.address(name), state, native.fanout, kinds.ctypes.data) for name in _STEP_FUNCTIONS]
-        if pair[0] and pair[1]:
-            (targets, labels), (_, taken) = pair[0], pair[1]
-            edges = zip(targets, labels, strict=True)
+        full = successors(native.address("step"), state, native.fanout, kinds.ctypes.data)
+        reduced = successors(native.step, state, native.fanout, kinds.ctypes.data)
+        if full and reduced:
+            edges, taken = zip(*full, strict=True), reduced[1]
             is_saving += [label not in taken or bool(eager_labels(native, state, target)) for target, label in edges]
     return sum(is_saving) >= _MIN_SAVING_SHARE * len(is_saving)
 

@@ -175,9 +175,10 @@ def explore(
         with compile_limits(model, compile_system, deadline):
             system = compile_system(model, on_rule=_compile_reporter(request))
         system = system if transform is None else transform(system)
-        # On the first call in a process, optimization is free: it overlaps with the imports below.
+        # On the first call in a process, optimization is free: it overlaps with the imports below. A reduced system
+        # has too many functions for that, and often few states.
         is_first = "conclave.search.memory.memory_search" not in sys.modules
-        has_time = is_first and not has_company and system.reduction is None  # which has many functions, few states
+        has_time = is_first and not has_company and system.reduction is None
         native = compile_native(system, None if has_time else False, is_probed=not has_tables(model))
     # These imports overlap with the compilation.
     import numpy as np
