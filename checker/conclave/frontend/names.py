@@ -9,6 +9,7 @@ from enum import Enum
 from types import FunctionType
 from typing import Any
 
+from conclave.base.annotations import own_annotations
 from conclave.base.errors import ModelMistake
 from conclave.frontend import core
 from conclave.frontend.core import Attribute, Function, Local, Node, Outer
@@ -93,7 +94,7 @@ def _attribute_mistakes(
 def missing_member(model: Model, name: str, node: core.Node) -> ModelMistake:
     """Return the mistake for ``self.name``, which the model does not have."""
     cls, remedy = type(model), f"declare it in the body of the class: {name} = Var(...) or Map(...)"
-    if any(name in vars(base).get("__annotations__", {}) for base in cls.__mro__):
+    if any(name in own_annotations(base) for base in cls.__mro__):
         remedy = f"write {name} = Map(...), not {name}: Map(...), in the body of the class"
         return node.refuse(f"{name} is annotated, but not declared", remedy)
     word = name.removeprefix("is_").removeprefix("has_")

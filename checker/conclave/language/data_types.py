@@ -11,6 +11,7 @@ from functools import cached_property, lru_cache
 from types import MemberDescriptorType
 from typing import Any, ForwardRef
 
+from conclave.base.annotations import own_annotations
 from conclave.language.source_positions import mistake_here, user_frame
 from conclave.language.types import Leaf, Plain, RecordType, ScalarLeaf, ScalarType, SetType, Type
 
@@ -227,10 +228,10 @@ def annotations_of(cls: type) -> dict[str, Any]:
     caller_scope = {**frame.f_globals, **frame.f_locals} if frame is not None else {}
     annotations = {}
     for name in field_names(cls):
-        owner = next((base for base in cls.__mro__ if name in vars(base).get("__annotations__", {})), None)
+        owner = next((base for base in cls.__mro__ if name in own_annotations(base)), None)
         if owner is None:
             raise mistake_here(f"{cls.__name__}.{name} has no type", "derive the class from typing.NamedTuple")
-        annotation = owner.__annotations__[name]
+        annotation = own_annotations(owner)[name]
         annotation = annotation.__forward_arg__ if isinstance(annotation, ForwardRef) else annotation
         scope = caller_scope | vars(sys.modules.get(owner.__module__, object))
         try:
