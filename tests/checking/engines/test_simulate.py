@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Mapping
 from random import Random
 from typing import Any
@@ -12,6 +11,7 @@ import pytest
 from conclave import Anything, Bool, Map, Model, Permutations, Range, Var, check, fault, invariant, rule, when
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.checking.engines import simulate
 from conclave.checking.run_engine import run_engine
 from conclave.language.model import Model as AnyModel
 from conclave.language.model import State
@@ -35,6 +35,7 @@ from tests.random_models import model_of
 from tests.smt.sample_models import Handing
 
 MEMORY = 256 << 20
+HOUR = 3600
 
 
 def simulated(model: AnyModel, *properties: str, deadline: Deadline | None = None, **options: Any) -> Run:
@@ -174,20 +175,41 @@ def test_invalid_options_are_refused() -> None:
         simulated(Still(), steps=10**12)
 
 
-def test_runs_go_on_until_the_time_is_up() -> None:
-    started = time.perf_counter()
-    run = simulated(ChangRoberts(n=3), runs=None, deadline=Deadline(1.5))
-    assert 1.5 <= time.perf_counter() - started < 2.5
+class ScriptedDeadline(Deadline):
+    """A deadline whose clock advances by one hour at each report of progress, and stands still otherwise."""
+
+    reports = 0
+
+    @property
+    def elapsed(self) -> float:
+        return self.reports * HOUR
+
+    def advance(self, progress: object) -> None:
+        self.reports += 1
+
+
+def simulated_for(hours: int, model: AnyModel, monkeypatch: pytest.MonkeyPatch, **options: Any) -> Run:
+    """The result of random runs during which an hour passes before each run and at each pause in a run."""
+    monkeypatch.setattr(simulate, "_PROGRESS_SECONDS", 0)
+    deadline = ScriptedDeadline(hours * HOUR)
+    request = Request(model, "model", (), MEMORY, deadline, on_progress=deadline.advance, options=options)
+    run = run_engine(request, "simulate")
+    assert deadline.reports == hours + 1, "the first pause after the deadline ends the simulation"
     assert not run.interrupted
-    assert run.verdict("uniqueness").reason.startswith("no violation in ")
+    return run
 
 
-def test_a_long_run_ends_in_time_and_reports_its_results() -> None:
-    started = time.perf_counter()
-    run = simulated(Flipping(), runs=None, steps=10_000_000, deadline=Deadline(1))
-    assert time.perf_counter() - started < 2
+def test_runs_go_on_until_the_time_is_up(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(simulate, "DEFAULT_RUNS", 10)
+    run = simulated_for(30, ChangRoberts(n=3), monkeypatch, runs=None)
+    assert run.verdict("uniqueness").reason == "no violation in 31 random runs of up to 200 steps"
+
+
+def test_a_long_run_ends_in_time_and_reports_its_results(monkeypatch: pytest.MonkeyPatch) -> None:
+    run = simulated_for(3, Flipping(), monkeypatch, runs=None, steps=10_000_000)
     assert run.verdict("all off").outcome is Outcome.VIOLATED
-    assert not run.interrupted
+    # The first run ends with the violation. The second one looks for a model error until the deadline cuts it off.
+    assert any(note.startswith("1 random run, ") for note in run.notes)
 
 
 def test_an_interrupt_returns_partial_results() -> None:
