@@ -1,6 +1,9 @@
 """What all tests rely on."""
 
+import os
 import signal
+import sys
+from pathlib import Path
 
 import pytest
 from hypothesis import settings
@@ -10,6 +13,10 @@ from tests import random_cases
 
 # Shells start what runs in the background with Ctrl-C ignored, for its child processes, too.
 signal.signal(signal.SIGINT, signal.default_int_handler)
+
+# Without cached bytecode, each process that a test starts compiles Conclave's source, which costs a second.
+os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+sys.dont_write_bytecode = False
 
 settings.register_profile("conclave", deadline=None)  # how long an example takes depends on what else the machine does
 settings.load_profile("conclave")
@@ -27,7 +34,13 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_configure(config: pytest.Config) -> None:
     """The tests ask for the number of cases when they are imported."""
     random_cases.is_full = config.getoption("full")
-    config.addinivalue_line("markers", "full: takes long, and runs with --full alone")
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """For ``-m quick``, import only the files with that mark. The others take time, and need more packages."""
+    if config.getoption("markexpr") != "quick" or not collection_path.match("test_*.py"):
+        return None
+    return None if b"pytest.mark.quick" in collection_path.read_bytes() else True
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
