@@ -65,10 +65,14 @@ class PartialOrderEngine(Engine):
         decided = {v.property: v for v in full.verdicts if v.property in names and (v.is_final or not is_optional)}
         verdicts = {verdict.property: verdict for verdict in reduced.verdicts} | decided | errors
         note = [f"{', '.join(decided)}: by a search without the reduction"] if decided else []
+
+        # The figures and notes describe a search from which some verdict comes.
+        source = reduced if any(verdict.engine == POR for verdict in verdicts.values()) else full
         return replace(
-            reduced,
+            source,
             verdicts=tuple(verdicts.values()),
-            figures=replace(reduced.figures, total=request.deadline.elapsed),
-            notes=(*reduced.notes, *note),
+            figures=source.figures and replace(source.figures, total=request.deadline.elapsed),
+            notes=(*source.notes, *note),
             interrupted=full.interrupted,
+            left_out=reduced.left_out,
         )
