@@ -11,6 +11,7 @@ from conclave.compiler.substitution import with_args
 UNBOUNDED = 2**61
 """Upper bound on the length of a link without a capacity. Such a length can only be compared with a constant."""
 COUNTING_UNSUPPORTED = "the model counts the messages on a link without a capacity, or looks at their order"
+INDEXING_UNSUPPORTED = "the model reads the messages on a link without a capacity one by one, not with any() or all()"
 
 Entry = tuple[Expr, Expr]
 """The condition that an element is present, and the packed element."""

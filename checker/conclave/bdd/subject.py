@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from conclave.bdd.encoding import Encoding, links_of, spine
 from conclave.bdd.properties import NegatedProperty, negate_state_property, negate_temporal_property
-from conclave.bdd.queues import COUNTING_UNSUPPORTED, UNBOUNDED
+from conclave.bdd.queues import COUNTING_UNSUPPORTED, INDEXING_UNSUPPORTED, UNBOUNDED
 from conclave.bdd.variables import Role, Unsupported
 from conclave.compiler.compile import compile_model
 from conclave.compiler.expr import Expr, Op, Terms, cell_of
@@ -83,7 +83,7 @@ def subject_of(
             refused[name] = str(error)
     links = frozenset(link for link in links_of(system) if system.cells[link].variable in networks)
     if terms.is_indexed:
-        raise Unsupported(COUNTING_UNSUPPORTED)
+        raise Unsupported(INDEXING_UNSUPPORTED)
     filled = (check.capacity_of for step in system.instances for check in step.checks if check.capacity_of is not None)
     if links and any(terms.is_open(queue) and _refills(queue) for queue in filled):
         raise Unsupported(f"a step empties a link without a capacity, and sends more than {SLOTS} messages on it")
@@ -95,6 +95,9 @@ class OpenLinkTerms(Terms):
 
     Their lengths have no upper bound that could decide a comparison. They still have ``SLOTS`` slots, which represent
     all messages only inside a quantifier. ``is_indexed`` records whether other code has read a slot behind the head.
+
+    The normalization of counters is exempt, though it sees only these slots. No proof reads its result: ``bdd`` encodes
+    absolute counters, and ``confluence/abstract_steps.py`` normalizes message by message.
     """
 
     def __init__(self, cells: set[int | None]) -> None:

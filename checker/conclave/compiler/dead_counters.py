@@ -93,7 +93,8 @@ class DeadCounters:
 
     def _substitute(self, expr: Expr, literals: Mapping[int, Expr]) -> Expr:
         cache = self._substituted.setdefault(tuple(sorted(literals.items(), key=lambda item: item[0])), {})
-        return substitute(self._terms, expr, literals, cache)
+        with self._terms.quantifying():  # this rebuilds the model's reads of slots, and adds none
+            return substitute(self._terms, expr, literals, cache)
 
     def _is_dead(self, k: int) -> Expr:
         evaluator = SymbolicExecution(self.model, Context(self._cells, writable=False))

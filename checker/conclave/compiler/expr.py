@@ -486,7 +486,7 @@ class Terms:
         return self.shape(queue)[1]
 
     def quantifying(self) -> AbstractContextManager[None]:
-        """Mark a block that reads slots only to test whether any or all elements satisfy a predicate."""
+        """Mark a block that reads slots only for ``any`` or ``all``, or for the compiler's handling of counters."""
         return nullcontext()
 
     def item(self, queue: Expr, index: Expr) -> Expr:

@@ -217,8 +217,9 @@ def _parts_of(terms: Terms, value: Value) -> Iterator[tuple[Value, Expr]]:
         for slot in value.leaves:
             yield unpack(terms, value_type.element_type, slot_content(terms, slot)), terms.truth(slot)
     elif isinstance(value_type, types.FifoType):
-        for k in range(value_type.capacity):
-            item = terms.item(value.leaf, terms.int(k))
+        with terms.quantifying():  # normalization treats all elements alike, however many there are
+            items = [terms.item(value.leaf, terms.int(k)) for k in range(value_type.capacity)]
+        for k, item in enumerate(items):
             yield unpack(terms, value_type.element_type, item), terms.lt(terms.int(k), terms.length(value.leaf))
 
 

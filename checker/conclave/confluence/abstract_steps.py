@@ -3,6 +3,23 @@
 A step may test whether a link is empty, read its head, and ask whether ``any`` message on it has some fixed property.
 It may drop the head, clear the link, and append to it. Whatever else it reads of a queue is *opaque*: a free variable,
 which stays the same only while no step writes that queue. Whatever else it writes is *scrambled*.
+
+*Counters in messages.* The search follows each step with a normalization, which reads and rewrites every message on
+every link. Its expressions cover only the slots that were compiled, so the proof never reads them. It translates the
+step alone (``written_cells``), and treats normalization as a sequence of *shifts*, each of which lowers all counters of
+one kind by 1. That holds for links of any length:
+
+1. A model cannot observe a shift, except that it leaves more room below the spread. So a step that succeeds or is a
+   model error stays so after a shift, and its result has the same normal form. Steps that commute without normalization
+   therefore commute with it. A fixed property of a message keeps its value, and so does ``any`` over a link.
+2. A shift is possible only if no counter of its kind is 0. The proof asks that of the scalars and of some heads, and
+   not of the messages behind them. It thus considers every real shift, and some more.
+3. More shifts only make the proof harder. The invariant must be closed under them, which ``shifts`` arranges for one
+   arbitrary message of each link. The condition of an eager step or a stubborn set must stay true under them, and they
+   must enable no step of a stubborn set. No condition relies on a shift taking place.
+
+A stale message may thus hold back normalization from any place in a link. Receiving it early can only lower the other
+counters sooner, which by (1) disables nothing.
 """
 
 from __future__ import annotations
@@ -19,7 +36,7 @@ from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.bdd.bit_vectors import BitVector
 from conclave.bdd.encoding import spine
-from conclave.bdd.queues import COUNTING_UNSUPPORTED, UNBOUNDED, match_slot
+from conclave.bdd.queues import UNBOUNDED, match_slot
 from conclave.bdd.variables import Unsupported
 from conclave.compiler.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
 from conclave.compiler.system import Instance, Normalizer
@@ -29,6 +46,13 @@ from conclave.language.types import ScalarLeaf
 
 MAX_ROWS = 50_000
 """Rows of a live table that a proof may have computed. Many of them are for states that are not reachable."""
+
+LENGTH_UNSUPPORTED = "the model computes with the number of messages on a link without a capacity"
+_CHANGED_LINK_UNSUPPORTED = "a step reads a link without a capacity after changing it, or selects it by a variable"
+_CONTENT_UNSUPPORTED = (
+    "the model compares the messages on a link without a capacity with its variables, or asks more than "
+    "whether any of them has a fixed property"
+)
 
 
 class Slot(NamedTuple):
@@ -101,6 +125,15 @@ def side_by_side(first: Sequence[Slot], second: Sequence[Slot], false: Bdd) -> I
     return zip_longest(first, second, fillvalue=Slot(false, [false] * width))
 
 
+def _why_unsupported(read: Expr) -> str:
+    """Return why the abstraction cannot express the length or an item of a link without a capacity."""
+    if read.op is Op.LENGTH:
+        return LENGTH_UNSUPPORTED
+    if read.args[0].op is not Op.FIFO_CELL:
+        return _CHANGED_LINK_UNSUPPORTED
+    return _CONTENT_UNSUPPORTED
+
+
 class Abstraction:
     """Translates expressions and steps. Call ``after`` only after everything has been translated.
 
@@ -155,7 +188,7 @@ class Abstraction:
             return variables.number(link)
         if expr.op in (Op.ITEM, Op.LENGTH):
             if expr.high == UNBOUNDED or any(cell in self._open_links for cell in cells_in(args[:1])):
-                raise Unsupported(COUNTING_UNSUPPORTED)
+                raise Unsupported(_why_unsupported(expr))
             return BitVector(tuple(self._new_opaque(expr, expr.high.bit_length())), 0)
         if expr.op is Op.ENTRY:
             return self._entry(expr, self._value(args[0], values))
@@ -249,7 +282,7 @@ class Abstraction:
 
     def _scalars(self, updates: Mapping[int, Expr], values: dict[Expr, Any]) -> dict[int, Sequence[Bdd]]:
         if not updates.keys() <= set(self.variables.system.variable_cells):
-            raise Unsupported("a counter is 0 in every state")
+            raise Unsupported("a step changes a counter whose distance from the lowest is the same in every state")
         numbers = {
             cell: self.variables.number(cell) for cell, update in updates.items() if update.kind is not Sort.FIFO
         }

@@ -12,7 +12,7 @@ from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count
 from conclave.base.waiting import await_result, start_in_thread
 from conclave.bdd.encoding import links_of
-from conclave.bdd.queues import COUNTING_UNSUPPORTED
+from conclave.bdd.queues import INDEXING_UNSUPPORTED
 from conclave.bdd.subject import OpenLinkTerms, subject_of
 from conclave.bdd.variables import Unsupported
 from conclave.checking.engine import EXPLORER, POR
@@ -20,6 +20,7 @@ from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped,
 from conclave.compiler.expr import Expr
 from conclave.compiler.state_formulas import StateFormulas
 from conclave.compiler.system import Condition, Reduction, TransitionSystem
+from conclave.confluence.abstract_steps import LENGTH_UNSUPPORTED
 from conclave.confluence.reduction import find_reduction
 from conclave.language.formula import atoms_of
 from conclave.language.negation_normal_form import to_nnf
@@ -130,7 +131,7 @@ class ReducedCheck:
         """Raise ``Unsupported`` if nothing can be reduced."""
         self._reduction = reduction = self._reduction or self._prove(system)
         if not any(reduction):
-            raise Unsupported("no step commutes with all others")
+            raise Unsupported("its proof finds no step that the search may take at once or put off")
         return replace(system, reduction=reduction)
 
     def _prove(self, system: TransitionSystem) -> Reduction:
@@ -139,13 +140,15 @@ class ReducedCheck:
             try:
                 subject = subject_of(self._request.model, self._states, {}, True, None)
             except ModelMistake:  # an unbounded length does not fit into a type
-                raise Unsupported(COUNTING_UNSUPPORTED) from None
+                raise Unsupported(LENGTH_UNSUPPORTED) from None
             proved, open_links = subject.system, subject.open_links
             if len(proved.cells) != len(system.cells):  # it has resized those links, too
                 raise Unsupported("some links without a capacity keep their order, and others do not")
+            if _forgotten_counters(proved) != _forgotten_counters(system):  # they would be normalized differently
+                raise Unsupported("the model may read a counter of a crashed node if a link grows longer")
         visible, observed = self._questions(proved)
         if isinstance(proved.terms, OpenLinkTerms) and proved.terms.is_indexed:
-            raise Unsupported(COUNTING_UNSUPPORTED)
+            raise Unsupported(INDEXING_UNSUPPORTED)
         prove = partial(find_reduction, proved, visible, observed, open_links, self._request.memory)
         # An operation on BDDs cannot be interrupted; the handlers of actors must run in this thread.
         reduction = prove() if has_tables(system.model) else await_result(start_in_thread(prove))
@@ -284,6 +287,11 @@ class ReducedCheck:
         ordered = (verdicts[p.name] if p.name in verdicts else builder.unknown(p, stopped) for p, _ in temporal)
         is_interrupted = result.interrupted or stopped.cause is Cause.INTERRUPT
         return replace(result, verdicts=(*result.verdicts, *ordered), interrupted=is_interrupted)
+
+
+def _forgotten_counters(system: TransitionSystem) -> set[str]:
+    """Return the variables whose counters do not hold back normalization once their node is permanently down."""
+    return {variable.name for variable in system.model.counting if variable.ignores_dead}
 
 
 def _may_ignore_steps(exploration: Exploration) -> bool:
