@@ -12,6 +12,7 @@ from types import CodeType
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
+from conclave.language.bytecode import instructions_of
 from conclave.language.marks import MARK_KINDS
 from conclave.language.source_positions import is_checker_file, position_of
 
@@ -131,7 +132,7 @@ def _contains_false(collection: Any, depth: int = 0) -> bool:
 def _returning_lines(code: CodeType) -> frozenset[int]:
     """Return the lines that may return something other than None."""
     lines = set()
-    for before, op in pairwise(dis.get_instructions(code)):
+    for before, op in pairwise(instructions_of(code)):
         is_none = not op.is_jump_target and before.opname == "LOAD_CONST" and before.argval is None
         if (op.opname == "RETURN_CONST" and op.argval is not None) or (op.opname == "RETURN_VALUE" and not is_none):
             lines.add((op.positions and op.positions.lineno) or code.co_firstlineno)

@@ -4,22 +4,61 @@ import inspect
 import sys
 from collections.abc import Callable
 from types import FunctionType
-from typing import Any
+from typing import Any, get_args, get_origin
+
+ANNOTATION_ATTRIBUTES = frozenset({"__annotations__", "__annotations_cache__", "__annotate__", "__annotate_func__"})
+"""The names under which a class keeps its annotations. Reading the annotations may add one of them."""
 
 
 def own_annotations(owner: type | Callable[..., object]) -> dict[str, Any]:
     """Return the annotations of a function, or those in the body of a class, without those of its bases.
 
-    An annotation that names something undefined is a string or a ``ForwardRef``.
+    If a deferred annotation cannot be evaluated, all are strings, as under ``from __future__ import annotations``.
     """
     if sys.version_info >= (3, 14):
         import annotationlib
 
-        return annotationlib.get_annotations(owner, format=annotationlib.Format.FORWARDREF)
+        try:
+            return annotationlib.get_annotations(owner)
+        except (NameError, AttributeError, TypeError):
+            # Format.FORWARDREF would hide an undefined name inside of a value, as in Annotated[int, Node].
+            return annotationlib.get_annotations(owner, format=annotationlib.Format.STRING)
     return inspect.get_annotations(owner)
 
 
-def copy_annotations(source: Callable[..., object], target: FunctionType) -> None:
+def own_members(cls: type) -> dict[str, Any]:
+    """Return ``vars(cls)`` without the annotations. From 3.14 on, a function holds them, which looks like a method."""
+    return {name: value for name, value in vars(cls).items() if name not in ANNOTATION_ATTRIBUTES}
+
+
+def is_alias(annotation: object) -> bool:
+    """Return whether a ``type`` statement defines an annotation. A generic alias may have arguments."""
+    return type(get_origin(annotation) or annotation).__name__ == "TypeAliasType"
+
+
+def alias_value(alias: Any) -> Any:
+    """Evaluate the right side of a ``type`` statement, with the arguments of a generic alias filled in."""
+    value = alias.__value__
+    if not get_args(alias):
+        return value
+
+    arguments = dict(zip(alias.__type_params__, get_args(alias), strict=False))
+    if parameters := getattr(value, "__parameters__", ()):
+        return value[tuple(arguments.get(parameter, parameter) for parameter in parameters)]
+    return arguments.get(value, value)
+
+
+def signature_of(function: Callable[..., object], follow_wrapped: bool = True) -> inspect.Signature:
+    """Like ``inspect.signature``, which from 3.14 on fails if an annotation names something undefined."""
+    if sys.version_info >= (3, 14):
+        import annotationlib
+
+        unevaluated = annotationlib.Format.STRING
+        return inspect.signature(function, follow_wrapped=follow_wrapped, annotation_format=unevaluated)
+    return inspect.signature(function, follow_wrapped=follow_wrapped)
+
+
+def copy_annotations(source: FunctionType, target: FunctionType) -> None:
     """Give a function the annotations of another, without evaluating those that Python defers."""
     if sys.version_info >= (3, 14) and source.__annotate__ is not None:
         target.__annotate__ = source.__annotate__

@@ -9,6 +9,7 @@ from itertools import pairwise
 from types import CodeType, FunctionType
 from typing import Any
 
+from conclave.base.annotations import own_members
 from conclave.language.domains import Domain
 from conclave.language.expressions import Expression
 from conclave.language.referenced_names import names_in
@@ -26,6 +27,17 @@ def is_environment_class(cls: type) -> bool:
 def is_user_class(cls: type) -> bool:
     """Return whether ``cls`` is neither part of the environment nor a shipped model."""
     return cls is not object and not cls.__module__.startswith("conclave.")
+
+
+def instructions_of(code: CodeType) -> Iterator[dis.Instruction]:
+    """Yield the instructions, with ``LOAD_CONST`` for each constant: Python 3.14 has two more ways to load one."""
+    for op in dis.get_instructions(code):
+        if op.opname == "LOAD_SMALL_INT":
+            yield op._replace(opname="LOAD_CONST")
+        elif op.opname == "LOAD_COMMON_CONSTANT":
+            yield op._replace(opname="LOAD_CONST", argval=vars(dis)["_common_constants"][op.arg])
+        else:
+            yield op
 
 
 @dataclass(frozen=True)
@@ -47,7 +59,7 @@ def uses_in(function: FunctionType) -> tuple[AttributeUse, ...]:
 
 @lru_cache(maxsize=1024)
 def _uses(code: CodeType, self_name: str | None) -> tuple[AttributeUse, ...]:
-    ops = [op for op in dis.get_instructions(code) if op.opname not in _IGNORED_OPS]
+    ops = [op for op in instructions_of(code) if op.opname not in _IGNORED_OPS]
     uses = []
     for k, op in enumerate(ops):
         if op.opname not in _ATTRIBUTE_OPS:
@@ -69,7 +81,7 @@ def _uses(code: CodeType, self_name: str | None) -> tuple[AttributeUse, ...]:
 
 
 def _is_constant(op: dis.Instruction) -> bool:
-    return op.opname in ("LOAD_CONST", "LOAD_SMALL_INT") or op.argval == "UNLIMITED"
+    return op.opname == "LOAD_CONST" or op.argval == "UNLIMITED"
 
 
 def calls_base(function: object, name: str) -> bool:
@@ -80,7 +92,7 @@ def calls_base(function: object, name: str) -> bool:
 def returns_nothing(function: FunctionType) -> bool:
     returned = [
         op if op.opname == "RETURN_CONST" else previous
-        for previous, op in pairwise(dis.get_instructions(function))
+        for previous, op in pairwise(instructions_of(function.__code__))
         if op.opname in ("RETURN_CONST", "RETURN_VALUE")
     ]
     return bool(returned) and all(op.opname.endswith("_CONST") and op.argval is None for op in returned)
@@ -95,7 +107,7 @@ def function_of(value: object) -> FunctionType | None:
 def functions_of(classes: Iterable[type]) -> Iterator[FunctionType]:
     """Yield the methods of the classes, and the functions of the same module that they refer to."""
     for cls in classes:
-        for function in filter(None, map(function_of, vars(cls).values())):
+        for function in filter(None, map(function_of, own_members(cls).values())):
             yield function
             yield from _module_callees(function)
 

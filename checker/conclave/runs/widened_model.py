@@ -2,6 +2,7 @@
 
 import dis
 from collections.abc import Callable, Hashable, Iterator, Sequence
+from itertools import pairwise
 from random import Random
 from types import FunctionType
 
@@ -97,12 +98,13 @@ def _arguments_of_within(function: FunctionType) -> Iterator[list[str]]:
         name for name in function.__code__.co_names if name == "within" or function.__globals__.get(name) is within
     }
     names: list[str] | None = None
-    for op in dis.get_instructions(function) if aliases else ():
+    for previous, op in pairwise(dis.get_instructions(function)) if aliases else ():
         if op.opcode in dis.hasname and names is not None:
             names.append(op.argval)
         elif op.opcode in dis.hasname and op.argval in aliases:
             names = []
-        elif op.opname == "POP_TOP" and names is not None:
+        elif op.opname == "POP_TOP" and previous.opname.startswith("CALL") and names is not None:
+            # Without a call, POP_TOP is inside of the condition: `and`, `or`, `all` and `any` may compile to one.
             yield names
             names = None
 

@@ -10,11 +10,13 @@ from typing import Any
 import z3
 
 from conclave import language
+from conclave.base.lazy_imports import global_value
 from conclave.every_n.translation.evidence import DEFAULT_CAPACITY, Branch, SumWitness, TermWitness
 from conclave.every_n.translation.formulas import is_havoc, subterms
 from conclave.every_n.translation.signature import COPIES, N, Term
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.compiled_instance import InstanceSize
+from conclave.language.bytecode import instructions_of
 from conclave.language.domains import Domain
 from conclave.language.expressions import Expression
 from conclave.language.model import Model
@@ -51,7 +53,7 @@ class _ConstantFinder:
         elif isinstance(value, FunctionType) and not value.__module__.startswith(language.__name__):
             for tokens in _lines(value.__code__):
                 yield from self._beside(tokens, value.__globals__)
-                inner += [value.__globals__.get(item) for item in tokens if isinstance(item, str)]
+                inner += [global_value(value.__globals__, item) for item in tokens if isinstance(item, str)]
             inner = [item for item in inner if isinstance(item, FunctionType)]
         elif isinstance(value, type) and issubclass(value, Model):
             inner = [item for base in value.__mro__ if base not in Model.__mro__ for item in vars(base).values()]
@@ -65,19 +67,28 @@ class _ConstantFinder:
     def _beside(self, tokens: Sequence[Any], outer: dict[str, Any]) -> Iterator[int]:
         for token in tokens if "n" in tokens else ():
             if isinstance(token, str) and token != "n":
-                token = self._model.parameters.get(token, getattr(type(self._model), token, outer.get(token)))
+                token = self._model.parameters.get(token, getattr(type(self._model), token, global_value(outer, token)))
             numbers = token if isinstance(token, tuple | frozenset) else (token,)
             yield from (abs(number) for number in numbers if type(number) is int)
 
 
 def _lines(code: CodeType) -> Iterator[list[Any]]:
     lines: defaultdict[int | None, list[Any]] = defaultdict(list)
-    for instruction in dis.get_instructions(code):
+    for instruction in instructions_of(code):
         if isinstance(instruction.argval, CodeType):
             yield from _lines(instruction.argval)
-        elif instruction.opname.startswith("LOAD_") and instruction.positions is not None:
-            lines[instruction.positions.lineno].append(instruction.argval)
+        elif instruction.positions is not None:
+            lines[instruction.positions.lineno] += _loaded_by(instruction)
     yield from lines.values()
+
+
+def _loaded_by(instruction: dis.Instruction) -> list[Any]:
+    """Return the names and constants that an instruction loads. From Python 3.13 on, it may access two variables."""
+    if instruction.opname.count("FAST") == 2:
+        return list(instruction.argval[instruction.opname.count("STORE") :])
+    if instruction.opname.startswith("LOAD_"):
+        return [instruction.argval]
+    return []
 
 
 class BranchSizes:
