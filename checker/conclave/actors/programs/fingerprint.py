@@ -26,13 +26,16 @@ from conclave.actors.programs.machine import Machine, Thread, frames_of, positio
 from conclave.actors.programs.rewriting import HIDDEN
 from conclave.actors.programs.sockets import Socket
 from conclave.actors.snapshot import CONTENTS, DESCRIPTORS, HEAP_TYPE, WRAPPERS, layout, pickled_state
+from conclave.base.annotations import ANNOTATION_ATTRIBUTES
 from conclave.language.source_positions import is_checker_file
 
 PLAIN = {int, str, bytes, float, bool, type(None)}
 _VALUES = {tuple, frozenset, MethodType, range, slice, complex, type(len)}
 """Immutable, so that it does not matter whether two references lead to the same one."""
-_CLASS_METADATA = {"__annotations__", "__dataclass_fields__", "__doc__", "__slotnames__", "_abc_impl"}
+_CLASS_METADATA = {*ANNOTATION_ATTRIBUTES, "__dataclass_fields__", "__doc__", "__slotnames__", "_abc_impl"}
 _IRRELEVANT = {*_CLASS_METADATA, "__dict__", "__weakref__"}
+_WARNING_REGISTRY = "__warningregistry__"
+"""A warning from C adds this global to a module. It counts the changes of the checker's own warning filters."""
 _DEVICE_NAMES = ("clock", "entropy", "files", "network", "rewriting", "sockets", "threads", "library")
 _DEVICES = tuple(f"{__package__}.{name}" for name in _DEVICE_NAMES)
 _OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
@@ -215,7 +218,7 @@ class Fingerprint:
     def digest(self, roots: Sequence[Any], changes: Iterable[Any]) -> bytes:
         """Walk from the roots, and from the changes of shared collections."""
         for collection, removed, entries in changes:
-            kept = [entry for entry in entries if type(entry[0]) is not str or entry[0] not in self._ignored]
+            kept = [entry for entry in entries if not self._is_ignored(entry[0])]
             self._deferred.append((-id(collection), isinstance(collection, set), [*((key,) for key in removed), *kept]))
         self._walk([*roots])
         while self._deferred:
@@ -262,9 +265,12 @@ class Fingerprint:
         frames, context = frames_of(thread.greenlet.gr_frame), thread.greenlet.gr_context
         return (thread.ident, thread.is_daemon, left and max(left, 0)), (*frames, context or None, thread.is_ready)
 
+    def _is_ignored(self, key: object) -> bool:
+        return type(key) is str and (key == _WARNING_REGISTRY or key in self._ignored)
+
     def _dict(self, value: dict[Any, Any]) -> Parts:
-        if self._ignored:
-            value = {key: item for key, item in value.items() if type(key) is not str or key not in self._ignored}
+        if self._ignored or _WARNING_REGISTRY in value:
+            value = {key: item for key, item in value.items() if not self._is_ignored(key)}
         items = [*value, *value.values()]
         if items and (_is_weak(items[len(value) - 1]) or _is_weak(items[-1])):
             return self._defer(False, list(value.items()))

@@ -27,7 +27,7 @@ _heapq _io _lzma _math_integer _md5 _operator _sha1 _sha2 _sha256 _sha3 _sha512 
 _weakref abc annotationlib array ast base64 binascii bisect cmath codecs collections conclave contextvars copy copyreg
 decimal dis encodings errno fractions gc gettext hashlib heapq hmac importlib inspect io ipaddress itertools keyword
 linecache locale marshal math numbers opcode operator pprint pyexpat pytest re reprlib ssl stat string struct sysconfig
-textwrap token tokenize traceback types typing typing_extensions unicodedata warnings zlib
+textwrap token tokenize traceback types typing typing_extensions unicodedata warnings zlib _zstd
 """
 SHARED = frozenset(_SHARED.split())
 """Modules of the checker's own Python that only compute, or read installed code."""

@@ -246,6 +246,9 @@ class _Scope:
         match node:
             case ast.Constant():
                 return node
+            case ast.Name("__lazy_modules__"):  # would make imports lazy, like the keyword
+                node.id = HIDDEN + node.id
+                return node
             case ast.Name(name, context):
                 (self._read if type(context) is ast.Load else self._bound).add(name)
                 return node
