@@ -112,6 +112,17 @@ def test_the_stages_of_a_proof_import_one_way() -> None:
             assert [name for _, name in imports_of(path) if name.startswith(later)] == [], path.name
 
 
+def test_annotations_are_read_in_one_place() -> None:
+    reads = re.compile(r"__annotat|annotationlib\.|get_annotations|get_type_hints|inspect\.signature|getfullargspec")
+    readers = []
+    for folder in (PACKAGE, *(PACKAGE / name for name in CONTENT)):
+        for path in folder.glob("**/*.py"):
+            text = path.read_text()
+            if reads.search(text) or re.search(r"^\s*from inspect import .*\bsignature\b", text, re.M):
+                readers.append(str(path.relative_to(PACKAGE)))
+    assert readers == ["base/annotations.py"]
+
+
 def test_the_map_has_the_layers_in_their_order() -> None:
     table = MAP.partition("## Packages")[2].partition("\n## ")[0]
     rows = re.findall(r"^\| `([^`]+)`", table, re.M)

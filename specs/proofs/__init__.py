@@ -13,6 +13,8 @@ from importlib import import_module
 from types import FunctionType
 from typing import Any
 
+from conclave.base.annotations import copy_annotations
+
 ENDS = ("termination", "agreement", "no stuck state")
 """The properties that follow from the termination argument of an election."""
 
@@ -35,6 +37,6 @@ class ProofIn:
             if isinstance(member, FunctionType) and not name.startswith("__") and name not in vars(model):
                 method = FunctionType(member.__code__, names, name, member.__defaults__)
                 method.__module__, method.__qualname__ = model.__module__, f"{model.__qualname__}.{name}"
-                method.__annotations__ = member.__annotations__
+                copy_annotations(member, method)
                 vars(method).update(vars(member))
                 setattr(model, name, method)

@@ -8,6 +8,7 @@ from typing import Any
 
 from conclave.actors.actor import HANDLERS, Actor, DeclaredAttribute
 from conclave.actors.programs.program import Program
+from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelMistake
 from conclave.language.mistakes import raise_all
 from conclave.language.params import Parameter, PerNodeParameter
@@ -89,7 +90,7 @@ def config_of(cls: type[Actor], parameters: Mapping[str, Any], *checks: _Check) 
 
 def _handler_mistakes(cls: type[Actor]) -> Iterator[ModelMistake]:
     for name in ("__init__", *HANDLERS):
-        arguments = list(inspect.signature(getattr(Actor, name)).parameters)[1:] if name in HANDLERS else []
+        arguments = list(signature_of(getattr(Actor, name)).parameters)[1:] if name in HANDLERS else []
         method = getattr(cls, name)
         if not inspect.isfunction(method):
             continue
@@ -100,7 +101,7 @@ def _handler_mistakes(cls: type[Actor]) -> Iterator[ModelMistake]:
             problem = f"only run may wait, and it must be async: {name} does not fit"
             yield ModelMistake(problem, f"write {header}", position)
         try:
-            inspect.signature(method, follow_wrapped=False).bind("self", *arguments)
+            signature_of(method, follow_wrapped=False).bind("self", *arguments)
         except TypeError:
             remedy = f"write {header}" + ("; declare parameters in the class: lease = Param(3)" * (name == "__init__"))
             yield ModelMistake(f"{cls.__name__}.{name} takes other arguments than it gets", remedy, position)

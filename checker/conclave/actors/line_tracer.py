@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterable
 from types import CodeType, FrameType
 from typing import Any, TypeVar
 
+from conclave.base.annotations import ANNOTATION_ATTRIBUTES, own_members
 from conclave.language.source_positions import LIBRARY_DIRS, is_checker_file
 
 T = TypeVar("T")
@@ -18,7 +19,8 @@ SourceLine = tuple[str, int]
 
 def user_functions(cls: type) -> list[Any]:
     """Return the functions in the body of a class, unless the class belongs to Conclave or to a library."""
-    members = (getattr(member, "__func__", None) or getattr(member, "fget", member) for member in vars(cls).values())
+    values = own_members(cls).values()
+    members = (getattr(member, "__func__", None) or getattr(member, "fget", member) for member in values)
     functions = [inspect.unwrap(member) for member in members if inspect.isfunction(member)]
     prefix = f"{cls.__qualname__}."
     own = [f for f in functions if inspect.isfunction(f) and f.__code__.co_qualname.startswith(prefix)]
@@ -28,7 +30,8 @@ def user_functions(cls: type) -> list[Any]:
 
 def lines_of(code: CodeType) -> set[int]:
     """Return the lines that have instructions in a code object or in one inside of it."""
-    inner = (lines_of(constant) for constant in code.co_consts if isinstance(constant, CodeType))
+    nested = (constant for constant in code.co_consts if isinstance(constant, CodeType))
+    inner = (lines_of(one) for one in nested if one.co_name not in ANNOTATION_ATTRIBUTES)  # annotations never run
     return {line for _, _, line in code.co_lines() if line}.union(*inner)
 
 

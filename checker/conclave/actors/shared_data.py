@@ -10,7 +10,7 @@ import linecache
 import re
 import sys
 import threading
-from collections.abc import Hashable, Iterable, Mapping
+from collections.abc import Hashable, Iterable
 from dataclasses import dataclass, field
 from types import CodeType, FrameType, ModuleType
 from typing import Any
@@ -18,7 +18,9 @@ from typing import Any
 from conclave.actors.actor import Actor, DeclaredAttribute
 from conclave.actors.import_draws import find_draw, is_stdlib
 from conclave.actors.snapshot import CACHE, Snapshot
+from conclave.base.annotations import own_members
 from conclave.base.errors import ModelMistake, Position
+from conclave.base.lazy_imports import global_value
 from conclave.language.mistakes import raise_all
 from conclave.language.source_positions import is_checker_file
 
@@ -49,7 +51,9 @@ class _Root:
 
     @property
     def member(self) -> Any:
-        return (self.owner if isinstance(self.owner, dict) else vars(self.owner)).get(self.name, _MISSING)
+        if isinstance(self.owner, dict):
+            return global_value(self.owner, self.name, _MISSING)
+        return vars(self.owner).get(self.name, _MISSING)
 
     @property
     def value(self) -> Any:
@@ -159,9 +163,8 @@ class SharedData:
             file = getattr(sys.modules.get(base.__module__), "__file__", None) or ""
             if base in self._classes or is_stdlib(base.__module__) or is_checker_file(file):
                 continue
-            members: Mapping[str, Any] = vars(base)
-            self._classes[base] = set(members)
-            for name, value in list(members.items()):
+            self._classes[base] = set(vars(base))
+            for name, value in own_members(base).items():
                 is_special = name.startswith(("__", "_abc_")) or (name[0] == name[-1] == "_" and len(name) > 2)
                 if not isinstance(value, DeclaredAttribute) and (not is_special or hasattr(value, "__code__")):
                     self._add(_Root(base, name))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
 import math
 from collections import defaultdict
 from collections.abc import Callable, Sequence
@@ -17,6 +16,7 @@ from conclave.actors.local import LocalState, MoveOutcome
 from conclave.actors.numbering import LookupKind, Numbering, alternatives
 from conclave.actors.predicates import truth_of
 from conclave.actors.process import ActorEvent, CheckedProcess, Clock, EventKind
+from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelFault, UsageError
 from conclave.language.sizes import INFINITE_SIZE, Overflow, Size
 from conclave.language.source_positions import position_of
@@ -182,7 +182,7 @@ def _folds(size: int, state_bits: int) -> tuple[bool, ...]:
 
 def predicate_of(function: Any, owner: type, is_party: bool, combine: Callable[[list[Any]], bool]) -> GlobalPredicate:
     """Wrap a property in any of its signatures. One that takes ``self`` applies to each running actor of its class."""
-    names = list(inspect.signature(function).parameters)
+    names = list(signature_of(function).parameters)
 
     def version(actor: Any) -> Any:
         is_own = actor is not None and is_program(owner)

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import inspect
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from functools import cache
 from typing import Any
 
+from conclave.base.annotations import signature_of
 from conclave.compiler import dicts, lists, queues, records, sets
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.formatting import format_values
@@ -109,7 +109,7 @@ def method_of(evaluator: Evaluator, receiver: Any, name: str, node: Node) -> Met
     raise refuse(f"{describe(receiver)} has no {name}{did_you_mean(name, methods)}", remedy)
 
 
-_signature = cache(inspect.signature)
+_signature = cache(signature_of)
 
 
 def call_method(

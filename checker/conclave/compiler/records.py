@@ -1,6 +1,5 @@
 """Records, dataclasses, named tuples and enums: construction, copying, ``type`` and ``isinstance``."""
 
-import inspect
 from collections import defaultdict, deque
 from dataclasses import replace
 from enum import Enum, EnumMeta
@@ -8,6 +7,7 @@ from functools import partial
 from types import UnionType
 from typing import Any, get_args
 
+from conclave.base.annotations import signature_of
 from conclave.compiler import dicts
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.expr import Expr
@@ -68,7 +68,7 @@ def make_instance(evaluator: Evaluator, cls: type, positional: Any, keywords: di
     if "__new__" in user_attributes(cls):
         return tabulate(evaluator, *positional_call(cls, positional, keywords), node)
     try:
-        fields = inspect.signature(cls).bind(*positional, **keywords).arguments
+        fields = signature_of(cls).bind(*positional, **keywords).arguments
     except TypeError as problem:
         raise node.would_raise(
             f"{cls.__name__}(...): {problem}", f"its fields are {', '.join(field_names(cls))}"

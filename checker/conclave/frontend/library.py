@@ -14,6 +14,7 @@ import sys
 from collections.abc import Callable
 from typing import Any, cast
 
+from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelMistake
 from conclave.frontend import core
 from conclave.frontend.core import Builtin, Call, Constant, Expression, Generator, Local, Reduce, as_condition
@@ -94,7 +95,7 @@ def lower_call(function: Any, call: Call, scope: core.Function) -> Expression | 
     return lowering(builder, *call.arguments, **keywords)
 
 
-_signature = functools.cache(inspect.signature)
+_signature = functools.cache(signature_of)
 
 
 class _CallBuilder:

@@ -13,7 +13,9 @@ from inspect import iscoroutinefunction
 from types import CodeType, FunctionType
 from typing import Any
 
+from conclave.base.annotations import own_members
 from conclave.base.errors import ModelMistake, Position
+from conclave.base.lazy_imports import global_value
 from conclave.base.stack import raise_recursion_limit
 from conclave.language.domains import Domain
 from conclave.language.shipped_additions import GUARDED_TREE
@@ -126,7 +128,7 @@ class FunctionSource:
             except ValueError:
                 raise KeyError(name) from None
         scope = self.function.__globals__
-        return scope[name] if name in scope else vars(builtins)[name]
+        return global_value(scope, name) if name in scope else vars(builtins)[name]
 
 
 def covers_line(node: ast.stmt | ast.expr, line: int) -> bool:
@@ -312,7 +314,7 @@ def is_foreign(function: FunctionType, model: type) -> bool:
 
 def body_of(cls: type) -> tuple[list[ast.stmt], str]:
     """Return the statements of a class body, and its file. Both are empty if the source cannot be found."""
-    for value in vars(cls).values():
+    for value in own_members(cls).values():
         if isinstance(value, FunctionType) and value.__qualname__.startswith(f"{cls.__qualname__}."):
             file, line = value.__code__.co_filename, value.__code__.co_firstlineno
         elif isinstance(value, Domain) and value.position is not None:

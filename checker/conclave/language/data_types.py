@@ -11,7 +11,7 @@ from functools import cached_property, lru_cache
 from types import MemberDescriptorType
 from typing import Any, ForwardRef
 
-from conclave.base.annotations import own_annotations
+from conclave.base.annotations import own_annotations, own_members
 from conclave.language.source_positions import mistake_here, user_frame
 from conclave.language.types import Leaf, Plain, RecordType, ScalarLeaf, ScalarType, SetType, Type
 
@@ -79,7 +79,7 @@ def _user_attributes(cls: type) -> frozenset[str]:
     is_user_defined: dict[str, bool] = {}
     for base in reversed(cls.__mro__):
         is_record = "_fields" in vars(base) or "__dataclass_fields__" in vars(base)
-        for name, value in vars(base).items():
+        for name, value in own_members(base).items():
             code = getattr(getattr(value, "__func__", value), "__code__", None)
             is_generated = is_record and getattr(code, "co_filename", None) in _GENERATED_FILES
             is_user_defined[name] = base not in (object, Enum, *BUILTIN_CLASSES) and not is_generated

@@ -4,6 +4,7 @@ from functools import cache, partial
 from types import FunctionType
 from typing import Any, ClassVar
 
+from conclave.base.annotations import own_annotations
 from conclave.base.errors import ModelMistake
 from conclave.language import domains
 from conclave.language.additions import resolve_additions
@@ -105,7 +106,7 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
 
 @cache
 def _reserved_names(root: type) -> frozenset[str]:
-    names = {name for base in root.__mro__ for name in (*vars(base), *getattr(base, "__annotations__", ()))}
+    names = {name for base in root.__mro__ for name in (*vars(base), *own_annotations(base))}
     return frozenset(name for name in names if not name.startswith("__")) - {*_OVERRIDABLE, *vars(Declarations)}
 
 

@@ -14,6 +14,7 @@ from itertools import combinations
 from types import UnionType
 from typing import TYPE_CHECKING, Annotated, Any, Generic, Literal, TypeVar, Union, cast, get_args, get_origin, overload
 
+from conclave.base.annotations import alias_value, is_alias, signature_of
 from conclave.base.errors import ModelFault, ModelMistake, Position
 from conclave.language import data_types, types
 from conclave.language.data_types import annotations_of
@@ -77,6 +78,9 @@ class Domain(Generic[T]):
             self.position, self.keywords = current_position(), frozenset(named)
             return self
 
+        def __ror__(self, other):
+            return self | other
+
         def __set_name__(self, owner, name):
             if self.name is None:
                 self.name = name
@@ -90,7 +94,7 @@ class Domain(Generic[T]):
 
 @lru_cache
 def _signature(cls: type) -> inspect.Signature:
-    return inspect.signature(cls.__init__)  # type: ignore[misc]
+    return signature_of(cls.__init__)  # type: ignore[misc]
 
 
 _EXAMPLES = {
@@ -133,15 +137,20 @@ def as_domain(spec: Any) -> Domain[Any]:
 
 def _from_annotation(annotation: Any) -> Domain[Any] | None:
     """Convert a Python type annotation to a domain, or return None if it is unsupported."""
+    if is_alias(annotation):
+        return as_domain(_expand_alias(annotation))
+
     origin, parts = get_origin(annotation), get_args(annotation)
     if data_types.is_record_class(annotation):
         return _class_record(annotation)
     if origin is Annotated:
-        return as_domain(next((part for part in parts if isinstance(part, Domain)), parts[0]))
+        expanded = map(_expand_alias, parts)
+        return as_domain(next((part for part in expanded if isinstance(part, Domain)), parts[0]))
     if origin is Literal:
         strings = StringLiteral(tuple(part for part in parts if part is not None))
         return _OptionalOf(strings) if None in parts else strings
     if origin in (Union, UnionType):
+        parts = _union_members(annotation)
         members = [part for part in parts if part is not type(None)]
         domain = as_domain(members[0]) if len(members) == 1 else Variants(members)
         return _OptionalOf(domain) if len(members) < len(parts) else domain
@@ -152,6 +161,36 @@ def _from_annotation(annotation: Any) -> Domain[Any] | None:
     if origin is tuple:
         return ClassRecord(tuple, {str(k): part for k, part in enumerate(parts)}, {})
     return Map(*parts) if origin is dict else None
+
+
+def _expand_alias(annotation: Any, enclosing: tuple[Any, ...] = ()) -> Any:
+    """Return what an alias from a ``type`` statement stands for, and any other annotation as it is."""
+    if not is_alias(annotation):
+        return annotation
+
+    name = annotation.__name__
+    if annotation in enclosing:
+        raise mistake_here(f"{name} contains itself", "keep the parts in a Fifo or a Map")
+    try:
+        value = alias_value(annotation)
+    except NameError as error:
+        remedy = f"define {error.name} above the place where {name} is used"
+        raise mistake_here(f"the type {name}: {error}", remedy) from None
+
+    enclosing = (*enclosing, annotation)
+    parts = list(get_args(value))
+    for part in parts:  # The list grows during the loop.
+        _expand_alias(part, enclosing)  # as_domain would not end on a recursive alias
+        parts += get_args(part)
+    return _expand_alias(value, enclosing)
+
+
+def _union_members(annotation: Any) -> tuple[Any, ...]:
+    """Return the distinct members of a union. Python does not flatten a union that is behind an alias."""
+    annotation = _expand_alias(annotation)
+    if get_origin(annotation) not in (Union, UnionType):
+        return (annotation,)
+    return tuple(dict.fromkeys(member for part in get_args(annotation) for member in _union_members(part)))
 
 
 def _evaluate_bound(value: Any, known: Mapping[str, Any], model: Any, description: str) -> int:

@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from conclave.base.annotations import own_annotations
 from conclave.language.additions import is_leftover_parameter
 from conclave.language.bound_rules import Rule
 from conclave.language.bytecode import (
@@ -47,7 +48,7 @@ def budget_variables(cls: Any, rules: Sequence[str], parameters: Mapping[str, Pa
         if bound is not None and is_fault and not is_self_limiting(cls, name, bound):
             bounds.append(bound)
     shipped = (base for base in cls.__mro__ if not is_user_class(base))
-    annotated = {name for base in shipped for name in getattr(base, "__annotations__", ())}
+    annotated = {name for base in shipped for name in own_annotations(base)}
     bounds += [name for name in parameters if f"{name}_left" in annotated]
     variables: dict[str, Domain[Any]] = {}
     for bound in bounds:

@@ -11,6 +11,7 @@ from types import CellType, CodeType, FrameType, FunctionType
 from typing import Any, TypeVar, cast
 from weakref import WeakKeyDictionary
 
+from conclave.base.annotations import copy_annotations
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.source_positions import is_checker_file
 
@@ -57,8 +58,9 @@ def bind_loop_variables(value: T, callers: tuple[FunctionType, ...] = ()) -> T:
             return cast("T", copy)
     closure = tuple(CellType(bound[name]) if name in bound else cell for name, cell in cells.items())
     copy = FunctionType(code, function.__globals__, function.__name__, tuple(defaults) or None, closure)
-    for attribute in ("__kwdefaults__", "__doc__", "__qualname__", "__module__", "__annotations__"):
+    for attribute in ("__kwdefaults__", "__doc__", "__qualname__", "__module__"):
         setattr(copy, attribute, getattr(function, attribute))
+    copy_annotations(function, copy)
     vars(copy).update(vars(function))
     copies.append((values, copy))
     return cast("T", copy)

@@ -3,6 +3,9 @@
 from collections.abc import Iterable, Iterator
 from types import CodeType, FunctionType
 
+from conclave.base.annotations import own_members
+from conclave.base.lazy_imports import global_value
+
 
 def names_in(code: CodeType) -> Iterator[str]:
     yield from code.co_names
@@ -25,12 +28,13 @@ def reachable_names(cls: type, methods: Iterable[str]) -> set[str]:
             visited.add(item)
             names = set(names_in(item.__code__)) - seen_names
             stack += names
-            stack += [item.__globals__[name] for name in names if isinstance(item.__globals__.get(name), FunctionType)]
+            values = (global_value(item.__globals__, name) for name in names)
+            stack += [value for value in values if isinstance(value, FunctionType)]
     return seen_names
 
 
 def is_mentioned(cls: type, name: str) -> bool:
     """Return whether ``name`` occurs in a method of the model, excluding the environment's methods."""
     bases = (base for base in cls.__mro__ if not base.__module__.startswith("conclave.language."))
-    members = (member for base in bases for member in vars(base).values())
+    members = (member for base in bases for member in own_members(base).values())
     return any(name in names_in(member.__code__) for member in members if isinstance(member, FunctionType))

@@ -16,6 +16,7 @@ from functools import cache
 from types import CodeType, FunctionType
 from typing import Any
 
+from conclave.base.annotations import copy_annotations
 from conclave.language.referenced_names import names_in
 
 GAINED: dict[str, dict[str, int | None]] = {
@@ -68,7 +69,7 @@ def _guarded(function: FunctionType) -> FunctionType:
     for name in function.__qualname__.split("."):
         (compiled,) = (inner for inner in compiled.co_consts if isinstance(inner, CodeType) and inner.co_name == name)
     copy = FunctionType(compiled, function.__globals__, function.__name__, function.__defaults__, function.__closure__)
-    copy.__annotations__ = function.__annotations__
+    copy_annotations(function, copy)
     vars(copy).update(vars(function), **{GUARDED_TREE: tree})
     return copy
 

@@ -12,6 +12,7 @@ from types import CodeType, FrameType
 from typing import Any
 
 from conclave.actors.replay import classes_of, prepared_step
+from conclave.base.annotations import own_members
 from conclave.base.errors import Position
 from conclave.language.model import Model, RuleAction
 from conclave.language.tables import has_tables
@@ -98,7 +99,7 @@ def _method_sources(classes: Sequence[type]) -> list[MethodSource]:
     """Return the source of each method of the classes and their bases, excluding Conclave's base classes."""
     bases = dict.fromkeys(base for cls in classes for base in cls.__mro__ if base not in Model.__mro__)
     own = (base for base in bases if not base.__module__.startswith("conclave.actors."))
-    functions = (value for base in own for value in vars(base).values() if inspect.isfunction(value))
+    functions = (value for base in own for value in own_members(base).values() if inspect.isfunction(value))
     return list(filter(None, map(method_source, functions)))
 
 

@@ -17,7 +17,9 @@ from functools import lru_cache
 from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
+from conclave.base.annotations import own_members
 from conclave.base.errors import ModelFault, ModelMistake
+from conclave.base.lazy_imports import global_value
 from conclave.frontend.core import MAX_WHILE_ITERATIONS, TOO_MANY_ITERATIONS
 from conclave.frontend.library import LOG_LEVELS
 from conclave.frontend.source import CODE_LOCK, FunctionSource, is_foreign, source_of
@@ -113,10 +115,12 @@ def _instrumentation(model: type[Model], extra: FunctionType | None) -> Instrume
 
 def user_functions(model: type[Model], extra: FunctionType | None = None) -> dict[FunctionType, bool]:
     """Map each user function that the model's methods may call to whether it is itself such a method."""
-    methods = {method: True for cls in model.__mro__ for method in _functions_in(vars(cls).values(), methods=True)}
+    methods = {
+        method: True for cls in model.__mro__ for method in _functions_in(own_members(cls).values(), methods=True)
+    }
     worklist = [
         *methods,
-        *(callee for cls in model.__mro__ for callee in _functions_in(vars(cls).values())),
+        *(callee for cls in model.__mro__ for callee in _functions_in(own_members(cls).values())),
         *([extra] if extra else []),
     ]
     seen: dict[FunctionType, bool] = {}
@@ -129,7 +133,7 @@ def user_functions(model: type[Model], extra: FunctionType | None = None) -> dic
         for cell in function.__closure__ or ():
             with suppress(ValueError):  # empty cell
                 cells.append(cell.cell_contents)
-        for value in [*cells, *(function.__globals__[name] for name in names if name in function.__globals__)]:
+        for value in [*cells, *(global_value(function.__globals__, name) for name in names)]:
             is_module = isinstance(value, ModuleType)
             worklist += _functions_in([vars(value).get(name) for name in names] if is_module else [value])
     return seen
@@ -149,7 +153,10 @@ def _functions_in(values: Iterable[Any], methods: bool = False) -> Iterator[Func
             yield value
         elif isinstance(value, type) and not methods and (is_record_class(value) or issubclass(value, Enum)):
             yield from _functions_in(
-                member for base in value.__mro__ for member in vars(base).values() if not isinstance(member, type)
+                member
+                for base in value.__mro__
+                for member in own_members(base).values()
+                if not isinstance(member, type)
             )
 
 
@@ -195,6 +202,7 @@ def _recompile(function: FunctionType, is_method: bool, keeps_assertions: bool) 
     assert isinstance(wrapper.body[0], ast.FunctionDef)
     if isinstance(tree, ast.FunctionDef):
         tree.name = "%function"  # Otherwise its own name would become a free variable.
+        vars(tree)["type_params"] = []  # Otherwise its code would be nested one level deeper.
     wrapper.body[0].body = [tree if isinstance(tree, ast.stmt) else ast.Expr(tree)]
     code = compile(ast.fix_missing_locations(wrapper), source.file, "exec", dont_inherit=True)
     for _ in range(2):

@@ -20,6 +20,7 @@ from conclave.base.sent_files import local_path
 from conclave.checking.loading.sibling_modules import (
     NoBytecodeLoader,
     package_of,
+    resolve_lazy_imports,
     sibling_files,
     sibling_imports,
     unload_siblings,
@@ -181,11 +182,13 @@ def _load(path: Path) -> ModuleType:
     spec = importlib.util.spec_from_file_location(name, path, loader=NoBytecodeLoader(name, str(path)))
     assert spec is not None and spec.loader is not None
     module = importlib.util.module_from_spec(spec)
+    known = set(sys.modules)
     sys.modules[name] = module
     texts = {path: _read_or_none(path)}
     try:
         with sibling_imports(path.parent, home), redirect_stdout(sys.stderr):
             spec.loader.exec_module(module)
+            resolve_lazy_imports(known)
     except BaseException as problem:
         del sys.modules[name]
         if isinstance(problem, Exception | SystemExit):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
 from functools import cache
 from importlib.machinery import (
@@ -20,6 +20,7 @@ from importlib.util import cache_from_source
 from pathlib import Path
 from types import CodeType, ModuleType
 
+from conclave.base.lazy_imports import global_value
 from conclave.base.sent_files import PACKAGE
 from conclave.language.source_positions import LIBRARY_DIRS
 
@@ -119,6 +120,21 @@ def sibling_imports(folder: Path, home: Path) -> Iterator[None]:
         new = set(sys.modules) - before
         siblings = {name: sys.modules[name] for name in new if _folder(name.partition(".")[0]) in places}
         _siblings.setdefault(folder, {}).update(siblings)
+
+
+def resolve_lazy_imports(known: Collection[str]) -> None:
+    """Perform the lazy imports of the user's modules, except of those named in ``known``.
+
+    Siblings are importable only within ``sibling_imports``, and a result depends on their text.
+    """
+    done = set(known)
+    while names := sorted(sys.modules.keys() - done):
+        done.update(names)
+        for name in names:
+            module = sys.modules.get(name)
+            if type(module) is ModuleType and is_user_module(module):
+                for member in list(vars(module)):
+                    global_value(vars(module), member)
 
 
 def is_user_module(module: ModuleType) -> bool:

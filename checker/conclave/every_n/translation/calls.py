@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
 from collections import namedtuple
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -12,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 import z3
 
+from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation import objects, symbolic_values, variables
 from conclave.every_n.translation.evidence import TermWitness
@@ -108,7 +108,7 @@ def apply_callee(ctx: RuleTranslator, callee: Any, arguments: Sequence[Any], nam
 def _call_checked(function: Callable[..., Any], *arguments: Any, **named: Any) -> Any:
     """Call a translation function with the model's arguments, and refuse arguments that it does not accept."""
     try:
-        inspect.signature(function).bind(*arguments, **named)
+        signature_of(function).bind(*arguments, **named)
     except TypeError:
         raise Untranslatable("with these arguments") from None
     return function(*arguments, **named)

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, get_args
 
 import z3
 
+from conclave.base.annotations import signature_of
 from conclave.every_n.translation.formulas import is_unsat
 from conclave.every_n.translation.operators import is_concrete, is_sequence, select, special_method
 from conclave.every_n.translation.records import Alternative, Object, SetLiteral, alternatives, is_object
@@ -41,7 +42,7 @@ def construct(cls: type, arguments: Sequence[Any], named: Mapping[str, Any]) -> 
     if feature := custom_behavior(cls) or special_method(cls):
         raise Untranslatable(f"whose class has {feature}", f"remove {feature}")
     try:
-        given = inspect.signature(cls).bind(*arguments, **named).arguments
+        given = signature_of(cls).bind(*arguments, **named).arguments
     except TypeError:
         raise Untranslatable("with these arguments", f"give the fields {', '.join(field_names(cls))}") from None
     fields = {name: from_python(value) for name, value in field_defaults(cls).items()} | given

@@ -9,6 +9,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.base.annotations import own_annotations
 from conclave.base.waiting import await_result, start_in_thread
 from conclave.native.kernels.kernel_language import arrays
 from conclave.native.kernels.load_kernels import load_kernels
@@ -44,5 +45,5 @@ def call(kernel: Callable[..., int], *arguments: NDArray[Any] | int) -> int:
 @cache
 def _widths(kernel: Callable[..., int]) -> tuple[int, ...]:
     """Return the element size in bytes of each parameter, or 0 for an integer."""
-    kinds = [kind for name, kind in kernel.__annotations__.items() if name != "return"]
+    kinds = [kind for name, kind in own_annotations(kernel).items() if name != "return"]
     return tuple(arrays[kind].bits // 8 if kind in arrays else 0 for kind in kinds)

@@ -10,6 +10,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Self, TypeVar
 
+from conclave.base.annotations import own_annotations
+
 if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
@@ -70,7 +72,7 @@ class Struct:
     def __init_subclass__(cls, lines: bool = False) -> None:
         """Lay out the fields. If ``lines`` is set, pad the struct to whole cache lines."""
         cls.fields, offset = dict(cls.fields), cls.size
-        for name, type_name in cls.__annotations__.items():
+        for name, type_name in own_annotations(cls).items():
             options = cls.__dict__.get(name, _FieldOptions())
             offset = _align_to_cache_line(offset) if options.is_padded else offset
             cls.fields[name] = StructField(offset, type_name, options.count)

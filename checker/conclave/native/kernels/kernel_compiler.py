@@ -13,6 +13,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+from conclave.base.annotations import own_annotations
 from conclave.native.assembly import const_i64
 from conclave.native.kernels import kernel_machine
 from conclave.native.kernels.fields import structs
@@ -82,7 +83,7 @@ class KernelSignature:
 
 
 def _signature(function: Callable[..., Any]) -> KernelSignature:
-    hints = function.__annotations__
+    hints = own_annotations(function)
     names = function.__code__.co_varnames[: function.__code__.co_argcount]
     result = hints["return"]
     results = () if result == "None" else tuple(result[6:-1].split(", ") if result.startswith("tuple[") else [result])

@@ -5,6 +5,7 @@ import inspect
 from collections.abc import Awaitable, Callable
 from typing import Any
 
+from conclave.base.annotations import signature_of
 from conclave.base.errors import UsageError
 
 CALL_TIMEOUT_SECONDS = 10.0
@@ -81,7 +82,7 @@ async def _await_with_timeout(result: Awaitable[Any]) -> Any:
 
 def _check_signature(function: Callable[..., Any], usage: str, arguments: tuple[Any, ...]) -> None:
     try:
-        signature = inspect.signature(function)
+        signature = signature_of(function)
     except (TypeError, ValueError):  # no signature is available
         return
     try:
