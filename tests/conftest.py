@@ -1,5 +1,6 @@
 """What all tests rely on."""
 
+import gc
 import os
 import signal
 import sys
@@ -17,6 +18,9 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 # Without cached bytecode, each process that a test starts compiles Conclave's source, which costs a second.
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
 sys.dont_write_bytecode = False
+
+# The threshold of the command. With the default one, the collector keeps scanning all tests that were collected.
+gc.set_threshold(250_000, 20, 20)
 
 settings.register_profile("conclave", deadline=None)  # how long an example takes depends on what else the machine does
 settings.load_profile("conclave")
@@ -49,3 +53,10 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     for item in items if not random_cases.is_full else ():
         if item.get_closest_marker("full"):
             item.add_marker(pytest.mark.skip(reason="takes long: pytest --full runs it"))
+
+
+@pytest.fixture
+def short_audit(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Shorten the search for hidden state in actors, which takes a second per check, in tests of something else."""
+    if not random_cases.is_full:
+        monkeypatch.setattr("conclave.actors.audit._BASE_BUDGET", 2_000)

@@ -8,6 +8,8 @@ from collections.abc import Iterator
 from graphlib import TopologicalSorter
 from pathlib import Path
 
+import pytest
+
 import conclave
 
 PACKAGE = Path(conclave.__file__).parent
@@ -44,6 +46,7 @@ def test_every_layer_is_in_the_order() -> None:
     assert {name for name in names if layer_of(name) is None and name.partition(".")[0] not in CONTENT} == set()
 
 
+@pytest.mark.quick
 def test_imports_point_one_way() -> None:
     upward = []
     for path in sorted(PACKAGE.glob("**/*.py")):

@@ -1,16 +1,20 @@
-"""The workflow and the hooks of docs/suites.md: their commands do in a repository what the page says."""
+"""Continuous integration: the commands of docs/suites.md do what the page says, and Conclave's own scripts work."""
 
 from __future__ import annotations
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
-PAGE = (Path(__file__).parent.parent / "docs" / "suites.md").read_text()
+from tests.test_architecture import CONTENT, LAYERS
+
+TOP = Path(__file__).parent.parent
+PAGE = (TOP / "docs" / "suites.md").read_text()
 COMMANDS = re.findall(r"^ *(?:run: |entry: |exec )(conclave .*)$", PAGE, re.M)
 
 
@@ -52,3 +56,24 @@ def test_the_commands_notice_a_change_that_breaks_something(repository: Path) ->
     compared = shell(repository, diff)
     assert compared.returncode == 0, compared.stderr
     assert "my_election.py" in (repository / "summary.md").read_text()
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize("package", [*LAYERS, *CONTENT])
+def test_every_package_has_quick_tests(package: str) -> None:
+    files = (TOP / "tests" / package).rglob("test_*.py")
+    assert any("pytest.mark.quick" in file.read_text() for file in files)
+
+
+def test_a_missing_python_is_reported(tmp_path: Path) -> None:
+    for tool in ("bash", "cat", "dirname", "mktemp", "rm"):
+        (tmp_path / tool).symlink_to(str(shutil.which(tool)))
+    command = [TOP / ".ci" / "quick", "3.15"]
+    done = subprocess.run(command, env={"PATH": str(tmp_path)}, capture_output=True, text=True, timeout=120)
+    assert done.returncode == 77
+    assert "NOT TESTED on Python 3.15" in done.stdout
+
+
+def test_the_script_and_the_workflow_agree_on_the_newest_python() -> None:
+    (newest,) = re.findall(r"^newest_python=(.*)$", (TOP / ".ci" / "run").read_text(), re.M)
+    assert f', "{newest}"]' in (TOP / ".github" / "workflows" / "tests.yml").read_text()

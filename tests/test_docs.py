@@ -160,7 +160,8 @@ def test_everything_works_as_it_is_written(
                 del sys.modules[name]
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(TOP)))
+@pytest.mark.quick
+@pytest.mark.parametrize("page", [*PAGES, TOP / "CONTRIBUTING.md"], ids=lambda page: str(page.relative_to(TOP)))
 def test_links_lead_somewhere(page: Path) -> None:
     links = re.findall(r"(?:\]\(|src=\")([^)\"]+)", page.read_text())
     assert links

@@ -225,6 +225,7 @@ def test_what_is_not_virtual_is_refused_with_its_line(tmp_path, main, problem):
         check(write_program(tmp_path, main), n=1)
 
 
+@pytest.mark.quick
 def test_files_are_virtual(tmp_path):
     (tmp_path / "real").write_text("")
     main = f"import os\nopen({str(tmp_path / 'new')!r}, 'w').write('x')\nself.result = os.listdir({str(tmp_path)!r})"

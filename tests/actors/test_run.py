@@ -75,6 +75,7 @@ def test_a_loop_has_the_states_of_a_counter(kind):
     assert sizes(kind, n=2) == (4 * 4, 2 * 3 * 4, {"uniqueness": 6})
 
 
+@pytest.mark.quick
 def test_a_call_may_block_inside_of_blocks_and_expressions():
     class Hidden(Blocks):
         def loop(self):

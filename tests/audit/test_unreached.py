@@ -12,6 +12,8 @@ from conclave.command.as_json import run_as_dict
 from conclave.reports.run_page import run_report
 from conclave.runs.interpreter import Interpreter
 
+pytestmark = pytest.mark.quick
+
 HEAD = """
 from enum import Enum
 from conclave import *

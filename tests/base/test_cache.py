@@ -10,6 +10,8 @@ import pytest
 
 from conclave.base.cache import cache_directory, read_cached, write_cached
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.fixture
 def folders(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> tuple[Path, Path]:

@@ -10,6 +10,8 @@ import pytest
 
 from conclave.base.replace_file import replace_file
 
+pytestmark = pytest.mark.quick
+
 
 def test_a_file_gets_new_contents_and_keeps_its_mode(tmp_path: Path) -> None:
     path = tmp_path / "file"

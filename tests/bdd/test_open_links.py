@@ -150,6 +150,7 @@ def test_no_message_is_missed_on_a_link_that_a_step_empties_and_refills():
     assert Outcome.HOLDS not in [answer.outcome for answer in answers if answer.property == "short"]
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     "body",
     [

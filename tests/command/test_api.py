@@ -14,6 +14,8 @@ from conclave.base.errors import UsageError
 from conclave.checking import run_engine
 from conclave.models.chang_roberts import ChangRoberts
 
+pytestmark = pytest.mark.quick
+
 MODEL = """
 from conclave import Model, Range, Var, invariant, rule, when
 from limit import LIMIT

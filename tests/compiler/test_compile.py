@@ -31,6 +31,8 @@ from conclave.compiler.system import TransitionSystem
 from conclave.language.properties import Property, Scope
 from tests.compiler.comparing import predicate_values
 
+pytestmark = pytest.mark.quick
+
 
 class Relay(Model):
     n = Param(3)

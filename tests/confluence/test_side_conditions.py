@@ -310,6 +310,7 @@ MODELS = [
 ]
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("model", MODELS, ids=lambda model: model.__name__)
 def test_the_verdicts_are_those_of_the_explorer(model) -> None:
     faults = {"n": 1, "crashes": 1, "restarts": 1} if issubclass(model, Crashes) else {}

@@ -158,6 +158,7 @@ def test_state_loss_is_not_attributed_to_the_sender() -> None:
     assert "from node 1, because node 0 forgets status in step 2, when it goes down, and has not heard" in found.why
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("name", "asked", "parameters", "words"),
     [

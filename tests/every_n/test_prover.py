@@ -52,6 +52,7 @@ def test_nobody_passes_a_larger_identity() -> None:
     ]
 
 
+@pytest.mark.quick
 def test_two_majorities_have_a_node_in_common() -> None:
     assert proved(small.OneVote())
 

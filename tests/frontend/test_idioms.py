@@ -403,6 +403,7 @@ STALE = [
 ]
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("body", STALE)
 def test_a_copy_that_python_would_see_change_gives_a_warning(body: str) -> None:
     assert {one.kind for one in compare(body, states=10).warnings} == {"alias"}

@@ -9,6 +9,8 @@ from conclave.frontend import core
 from conclave.frontend.binding import bind, default_of
 from conclave.frontend.lowering import lower
 
+pytestmark = pytest.mark.quick
+
 j = 7
 
 

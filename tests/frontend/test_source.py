@@ -18,6 +18,8 @@ from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
 from conclave.frontend.source import body_of, is_foreign, source_of
 
+pytestmark = pytest.mark.quick
+
 PAIR = (lambda x: x + 1, lambda x: x + 2)
 ALIKE = [lambda x: x, lambda x: x]
 

@@ -37,6 +37,8 @@ from tests.compiler.comparing import system_differs
 from tests.language.snippets import body, expect
 from tests.search.symmetry.test_quotient_search import both, told
 
+pytestmark = pytest.mark.quick
+
 
 class Asking(Model):
     """Each node asks another one, and gets its log."""

@@ -13,6 +13,8 @@ from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
 from conclave.runs.interpreter import Interpreter
 
+pytestmark = pytest.mark.quick
+
 
 class Base(Model):
     x = Var(Range(9))

@@ -9,6 +9,8 @@ import pytest
 from conclave.base.errors import ModelMistake, UsageError
 from tests.language.snippets import HEADER, body, expect, load
 
+pytestmark = pytest.mark.quick
+
 IN_BODIES = [
     # Names of types and variables.
     "kind = Range(3)  #! kind is in lower case, so it should be a variable, but Range(0, 3) is only | kind = Var(...)",

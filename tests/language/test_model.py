@@ -38,6 +38,8 @@ from conclave.base.errors import ModelFault, UsageError
 from conclave.language.rules import Fairness, RuleKind
 from conclave.language.types import EnumType, IntType, OptionalType
 
+pytestmark = pytest.mark.quick
+
 
 class Status(Enum):
     IDLE = 0

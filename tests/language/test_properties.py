@@ -23,6 +23,8 @@ from conclave.language.properties import (
     when_stuck,
 )
 
+pytestmark = pytest.mark.quick
+
 
 class Lamp(Model):
     lit = Var(Bool)

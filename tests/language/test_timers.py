@@ -30,6 +30,8 @@ from conclave.runs.interpreter import Interpreter
 from tests import breadth_first
 from tests.compiler.comparing import difference
 
+pytestmark = pytest.mark.quick
+
 
 class Everywhere(Model):
     """Timers in every place that they may have, one of which runs from the start."""

@@ -23,6 +23,8 @@ from conclave.language.types import (
 from tests.generation.chooser import Seeded
 from tests.generation.shapes import Shapes, packable, variable
 
+pytestmark = pytest.mark.quick
+
 
 class Color(Enum):
     RED = 3

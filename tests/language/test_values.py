@@ -22,6 +22,8 @@ from conclave.language.types import (
 )
 from conclave.language.values import RecordLiteral, RecordMaker, Slot, TypeView, show, to_plain, to_view
 
+pytestmark = pytest.mark.quick
+
 SMALL = IntType(0, 3)
 PAIR = RecordType((("a", SMALL), ("b", OptionalType(SMALL))))
 

@@ -17,6 +17,8 @@ from tests.random_cases import cases
 from . import oracle
 from .generate import arrays, branching_formula, graph_of, random_case
 
+pytestmark = pytest.mark.quick
+
 EXAMPLES = cases(2000)
 """Random cases."""
 

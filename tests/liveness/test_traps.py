@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import numpy as np
+import pytest
 
 from conclave.language.formula import (
     Formula,
@@ -20,6 +21,8 @@ from conclave.language.rules import Fairness
 from conclave.liveness.decide import TemporalResult, check
 from conclave.liveness.graph.csr import STUTTER, Graph
 from conclave.liveness.graph.fairness import FairnessGroups
+
+pytestmark = pytest.mark.quick
 
 
 def decide(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import numpy as np
+import pytest
 
 from conclave.language.formula import (
     AG,
@@ -18,6 +19,8 @@ from conclave.language.rules import Fairness
 from conclave.liveness.decide import check
 from conclave.liveness.graph.csr import Graph
 from conclave.liveness.graph.fairness import FairnessGroups
+
+pytestmark = pytest.mark.quick
 
 # 0 -> 1, 1 -> 1, and 2, which is not reached
 GRAPH = Graph.from_arrays([0, 1, 2, 3], [1, 1, 1], [0, 1, 2], [0])

@@ -16,6 +16,8 @@ from tests.models.messages import fewest_and_most
 from tests.models.verdicts import length_of_refutation, refuted
 from tests.random_cases import large
 
+pytestmark = pytest.mark.quick
+
 
 def steps_of(model: Bully) -> Iterator[tuple[State, StepOutcome]]:
     """Every step from every reachable state, by the interpreter."""

@@ -32,6 +32,8 @@ from conclave.native.initial_states import permutation_table
 from tests.native.sample_models import Choices, Color, Faulty
 from tests.smt.sample_models import Handing
 
+pytestmark = pytest.mark.quick
+
 
 class Nested(Model):
     """Everything at once, one level deeper."""

@@ -19,6 +19,8 @@ from tests.checking.fair_models import MODELS, with_random_fairness
 from tests.liveness.ltl.test_growing_counters import InOrder
 from tests.random_cases import cases
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.mark.parametrize("name", MODELS)
 def test_a_goal_of_all_fair_runs_has_probability_one(name: str) -> None:

@@ -6,9 +6,13 @@ from dataclasses import replace
 from enum import Enum
 from pathlib import Path
 
+import pytest
+
 from conclave import Bool, Map, Model, Range, Var, rule, when
 from conclave.reports.text import trace_text
 from tests.reports.examples import Hasty, Hostile, Hostility, run, two_leaders
+
+pytestmark = pytest.mark.quick
 
 
 def test_every_step_with_what_it_sent_and_changed() -> None:

@@ -32,6 +32,8 @@ from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.runs.interpreter import Interpreter, Message, StepOutcome, as_model_error
 
+pytestmark = pytest.mark.quick
+
 
 class Mail(Crashes):
     order = Param(FIFO)

@@ -32,6 +32,7 @@ def states_of(model: Model) -> Run:
     return run_engine(Request(model, "model", [], MEMORY))
 
 
+@pytest.mark.quick
 def test_rule_statistics_add_up() -> None:
     run = states_of(ChangRoberts(n=4))
     assert run.figures is not None
@@ -40,6 +41,7 @@ def test_rule_statistics_add_up() -> None:
     assert [rule.name for rule in run.rules] == ["stand", "on_identity"]
 
 
+@pytest.mark.quick
 def test_a_violation_is_a_shortest_run_that_the_interpreter_confirms() -> None:
     model = Greedy(n=3)
     verdict = states_of(model).verdict("uniqueness")

@@ -21,6 +21,7 @@ TOKEN = SymbolicEngines(compile_model(Token()))
 LONG = compile_model(ChangRoberts(n=3, crashes=1), [PROPERTIES["one leader"]])
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("name", METHODS)
 def test_every_engine_proves_and_refutes(name: str) -> None:
     found = TOKEN.check(TOKEN.system.predicates[0], Scope.ALWAYS, name)

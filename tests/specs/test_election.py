@@ -12,6 +12,8 @@ from conclave.models.raft import Raft
 from conclave.runs.verdict import Run
 from conclave.specs.election import termination
 
+pytestmark = pytest.mark.quick
+
 OWED = {"agreement", "no stuck state", "termination", "recovery", "no dead end"}
 """What is owed only where somebody can be elected."""
 

@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+import pytest
+
 from conclave import Bool, Map, Model, Range, Var, check, invariant, rule, when
+
+pytestmark = pytest.mark.quick
 
 
 class Door(Model):

@@ -11,6 +11,8 @@ from conclave.every_n.translation.formulas import open_quantifier
 from conclave.every_n.translation.majorities import axioms, finite_majorities, finite_majority_facts
 from conclave.every_n.translation.signature import N
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.mark.parametrize("n", range(1, 6))
 def test_facts_are_true_of_all_majorities(n: int) -> None:

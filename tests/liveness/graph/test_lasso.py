@@ -29,6 +29,8 @@ from tests.liveness import oracle
 from tests.liveness.generate import arrays, fairness_of, graph_of, random_case, random_formula
 from tests.random_cases import cases
 
+pytestmark = pytest.mark.quick
+
 EXAMPLES = cases(400)
 """Random cases."""
 

@@ -14,6 +14,8 @@ from conclave.liveness.ltl.emptiness import Arena, find_fair_sccs, trim_acyclic
 from tests.liveness.generate import fairness_of, graph_of, random_case
 from tests.random_cases import cases
 
+pytestmark = pytest.mark.quick
+
 EXAMPLES = cases(1500)
 
 

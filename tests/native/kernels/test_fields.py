@@ -14,6 +14,8 @@ from conclave.native.kernels.kernel_language import Halves, Kernel, Longs, Word,
 from conclave.native.kernels.kernel_machine import fetch_add
 from conclave.native.kernels.load_kernels import Kernels, compile_object
 
+pytestmark = pytest.mark.quick
+
 
 class Wheel(Struct):
     """Part of a cart."""

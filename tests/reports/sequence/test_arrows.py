@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from itertools import pairwise
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from conclave.reports.sequence.frame import route_around
 from conclave.reports.sequence.labels import Point, Rect
+
+pytestmark = pytest.mark.quick
 
 BOXES = [Rect(100 * k, 44 * row, 100 * k + 70, 44 * row + 26) for k in range(4) for row in range(12)]
 

@@ -9,6 +9,8 @@ import pytest
 
 from conclave.search.symmetry.group import Permutation, SymmetryGroup, find_group, plain_changes, transposition
 
+pytestmark = pytest.mark.quick
+
 
 def places(walk: list[Permutation], nodes: int) -> list[Permutation]:
     """Where a walk leads, the start included."""

@@ -12,6 +12,8 @@ from conclave.base.errors import UsageError
 from conclave.systems.conformance import driver
 from tests.systems.conformance.bully_system import Send, System
 
+pytestmark = pytest.mark.quick
+
 
 class NoView:
     """It tells nothing."""

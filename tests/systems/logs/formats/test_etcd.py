@@ -11,6 +11,8 @@ from conclave.checking.loading.find_model import find_model
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
 from conclave.systems.logs.files import LogFiles
 
+pytestmark = pytest.mark.quick
+
 LOGS = Path(__file__).parent.parent / "etcd"
 
 
