@@ -199,8 +199,8 @@ def test_other_jobs_have_taken_processors(
     capsys.readouterr()
     assert main([*asked, "--seconds", "6"]) == EXIT_FAILED
     out, error = capsys.readouterr()
-    assert "waiting for a worker on the Ray cluster (0 of 2 processors are free); Ctrl-C ends it" in error
-    assert "out of time after" in out and "(0 of 2 processors are free)" in " ".join(out.split())
+    assert "waiting for a worker on the Ray cluster (0 of 2 processors free); Ctrl-C ends it" in error
+    assert "out of time after" in out and "(0 of 2 processors free)" in " ".join(out.split())
     for job in jobs:
         ray.kill(job)
 

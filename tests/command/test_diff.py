@@ -74,7 +74,7 @@ def test_changes_since_a_commit(repository: Path, capsys: pytest.CaptureFixture[
     assert "small: holds → violated in 4 steps" in out
     assert "Possible only in the new version: the run below, at whose end small becomes violated" in out
     summary = (tmp_path / "summary.md").read_text()
-    assert "**1 of 1 configurations have changed**" in summary
+    assert "**1 of 1 configuration has changed**" in summary
     assert "small: holds → violated in 4 steps" in summary
 
 

@@ -144,7 +144,7 @@ def test_queues() -> None:
     view.clear()
     with pytest.raises(ModelFault, match="an empty queue has no head"):
         view.popleft()
-    with pytest.raises(ModelFault, match="a queue of 1 elements has no element -2"):
+    with pytest.raises(ModelFault, match="a queue of 1 element has no element -2"):
         view[-2]
 
 

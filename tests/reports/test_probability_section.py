@@ -20,7 +20,7 @@ def test_a_number_a_row_and_a_bar_for_each_round() -> None:
     assert [row.findtext("th") for row in tree.iter("tr")] == ["a leader < all", "rounds"]
     assert "2.667 (8/3) expected at least" in str(found._repr_html_())
     titles = [title.text for title in tree.iter("title")]
-    assert titles[:2] == ["at most 1 rounds: 50.00%", "at most 2 rounds: 75.00%"] and len(titles) == 7
+    assert titles[:2] == ["at most 1 round: 50.00%", "at most 2 rounds: 75.00%"] and len(titles) == 7
 
 
 def test_many_rounds_share_their_bars() -> None:

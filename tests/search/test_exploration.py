@@ -98,7 +98,7 @@ def test_too_little_memory_to_start_is_reported_with_a_remedy() -> None:
     run = run_engine(Request(ChangRoberts(n=8), "model", [], 2 << 20))
     for verdict in run.verdicts:
         assert verdict.outcome is Outcome.UNKNOWN
-        assert "40320 states to begin with do not fit into 2 MB; give more with --memory" in verdict.reason
+        assert "2 MB are too little for 40 320 initial states; give more with --memory" in verdict.reason
 
 
 def test_more_states_than_numbers(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -11,6 +11,7 @@ from conclave.actors.host import Address, Host
 from conclave.actors.programs.program import Program
 from conclave.actors.programs.server import Server
 from conclave.base.errors import UsageError
+from conclave.base.numerals import agreeing
 from conclave.language.model import did_you_mean
 from conclave.language.params import Param, Parameter
 
@@ -55,7 +56,8 @@ async def serve(
         raise UsageError("a tick takes more than 0 seconds, and the patience at least 0")
     endpoints = [_address(text) for text in addresses or [f"{LOOPBACK}:{port + k}" for k in range(config.size)]]
     if len(set(endpoints)) != config.size or len(endpoints) != config.size:
-        raise UsageError(f"give {config.size} different addresses, one for each of {', '.join(config.names)}")
+        wanted = agreeing(config.size, "1 address, for", f"{config.size} different addresses, one for each of")
+        raise UsageError(f"give {wanted} {', '.join(config.names)}")
     await Host(config, numbers[str(me)], endpoints, Path(disk), tick, patience).run()
 
 

@@ -21,6 +21,7 @@ from typing import Any
 
 from conclave.base.deadline import Deadline, NoProcessor
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.base.sent_files import PACKAGE, SentFiles
 
 _MEMORY_FRACTION = 0.8
@@ -80,7 +81,7 @@ class RayCluster:
     def _awaited(self) -> str:
         if not self.processors:
             return "a worker on the Ray cluster (no machine has a processor yet)"
-        return f"a worker on the Ray cluster ({self.free} of {self.processors} processors are free)"
+        return f"a worker on the Ray cluster ({self.free} of {plural(self.processors, 'processor')} free)"
 
     def memory(self, per_machine: int | None = None) -> int:
         """Return the smallest memory per processor, using ``per_machine`` bytes or else most of each machine."""

@@ -4,6 +4,7 @@ import json
 from typing import Any, NamedTuple
 
 from conclave.base.cores import usable_cores
+from conclave.base.numerals import plural
 from conclave.bdd.discharge import Confirmation, discharge
 from conclave.bdd.encoding import Encoding
 from conclave.bdd.obligations import Obligations
@@ -105,7 +106,7 @@ def verify(text: str, subject: ProofSubject, proof: Proof, limits: Limits) -> st
     except Undecided as error:  # cvc5 takes several times as long on diagrams, and a limit may suit Z3 alone
         if limits.is_interrupted:
             raise
-        return f"{len(script.obligations)} obligations proved by Z3{sets}; {error}"
+        return f"{plural(len(script.obligations), 'obligation')} proved by Z3{sets}; {error}"
 
 
 def _require_proved(confirmation: Confirmation) -> None:

@@ -12,6 +12,7 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
+from conclave.base.numerals import plural
 from conclave.bdd.encoding import EncodedStep, Encoding
 from conclave.bdd.proof import Argument, Diagram, Proof, Rank, RankKind
 from conclave.bdd.properties import BadRuns, FairnessConstraint, NegatedProperty, fairness_constraints
@@ -65,7 +66,7 @@ class Obligations:
             obligations.append(self._excluded(f"{prop.name}: no bad state", prop.bad_states(encoding)))
             arguments = proof.arguments[prop.name]
             if len(arguments) != len(prop.runs):
-                raise LookupError(f"{len(prop.runs)} arguments about the runs that violate {prop.name}")
+                raise LookupError(f"{plural(len(prop.runs), 'argument')} about the runs that violate {prop.name}")
             for shape, argument in zip(prop.runs, arguments, strict=True):
                 obligations += self._run_obligations(prop.name, shape, argument)
         self.obligations = list({obligation.parts: obligation for obligation in reversed(obligations)}.values())[::-1]

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.errors import ConclaveError, UsageError
+from conclave.base.numerals import plural
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 
 if TYPE_CHECKING:
@@ -72,7 +73,8 @@ def run(args: argparse.Namespace) -> int:
     unknown = sum(c.is_unknown for c in changes)
     if len(changes) > 1:
         suffix = f", {unknown} unknown" if unknown else ""
-        print(f"\n{len(changes)} configurations: {same} the same, {len(changes) - same - unknown} changed{suffix}")
+        changed = len(changes) - same - unknown
+        print(f"\n{plural(len(changes), 'configuration')}: {same} the same, {changed} changed{suffix}")
     reasons = {item.reason for item in skipped}
     if SkipReason.MISTAKE in reasons:
         return EXIT_USAGE

@@ -4,6 +4,7 @@ import sys
 import time
 from collections.abc import Callable
 
+from conclave.base.numerals import agreeing, plural
 from conclave.systems.logs.coverage_gaps import describe_early_end
 from conclave.systems.logs.event import Logs
 from conclave.systems.logs.explain import Explanation
@@ -63,7 +64,8 @@ def follow(files: LogFiles, explain: Callable[[Logs], Explanation]) -> Explanati
 
 def _print_progress(explanation: Explanation, printed: set[str]) -> None:
     """Print the number of explained steps, and each leader whose log position is not yet in ``printed``."""
-    print(f"{explanation.steps} steps are explained", file=sys.stderr, flush=True)
+    verb = agreeing(explanation.steps, "is", "are")
+    print(f"{plural(explanation.steps, 'step')} {verb} explained", file=sys.stderr, flush=True)
     for lead in explanation.leads:
         if lead.line.location not in printed:
             printed.add(lead.line.location)

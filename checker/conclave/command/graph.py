@@ -4,6 +4,7 @@ import argparse
 from pathlib import Path
 from typing import Any
 
+from conclave.base.numerals import plural
 from conclave.command.common import EXIT_OK, add_configuration
 
 
@@ -47,5 +48,5 @@ def run(args: argparse.Namespace) -> int:
     if args.fold:
         graph = fold_graph(graph)
     (write_picture if suffix in pictures else write_file)(args.output, writers[suffix](graph))
-    print(f"{title}: {len(graph.vertices)} nodes and {len(graph.edges)} edges in {args.output}")
+    print(f"{title}: {plural(len(graph.vertices), 'node')} and {plural(len(graph.edges), 'edge')} in {args.output}")
     return EXIT_OK

@@ -6,6 +6,7 @@ from contextlib import suppress
 from typing import Any
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.command.common import EXIT_FAILED, EXIT_OK, add_cluster
 
 
@@ -51,7 +52,7 @@ def run(args: argparse.Namespace) -> int:
         raise UsageError(f"{args.model} has no rule of its own to change")
     names = dict.fromkeys(config.suite.name for config in configurations)
     basis = ", ".join(names) or " ".join(args.parameters) or "its defaults, because it has no suite"
-    print(f"{args.model}: {len(mutants)} mutants, one at a time, checked with {basis}\n", flush=True)
+    print(f"{args.model}: {plural(len(mutants), 'mutant')}, one at a time, checked with {basis}\n", flush=True)
     load_kernels(quiet=False)
     results: list[MutantResult] = []
     with suppress(KeyboardInterrupt):

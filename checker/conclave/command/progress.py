@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from types import TracebackType
 
-from conclave.base.numerals import format_count
+from conclave.base.numerals import format_count, plural
 from conclave.runs.progress import Progress, ProgressCallback
 from conclave.runs.verdict import Run, Verdict
 
@@ -25,11 +25,11 @@ def progress_line(progress: Progress) -> str:
     pace = "making room" if progress.is_reclaiming else f"{progress.rate / 1e6:.1f} million/s"
     return ", ".join(
         [
-            f"{progress.title}: {format_count(progress.states)} states",
+            f"{progress.title}: {plural(progress.states, 'state')}",
             f"depth {progress.depth}",
             f"{progress.seconds:.0f} s",
             *([f"violated so far: {' + '.join(progress.violated)}"] if progress.violated else []),
-            f"{format_count(progress.transitions)} transitions ({pace})",
+            f"{plural(progress.transitions, 'transition')} ({pace})",
             f"frontier {format_count(progress.frontier)}",
             f"{progress.memory >> 20} of {progress.limit >> 20} MB",
         ]

@@ -164,7 +164,7 @@ def _search_summary(result: Run, everything: bool) -> str:
     stats = result.figures
     reduced = [v for v in result.verdicts if v.engine == POR and stats and v.extent.states == stats.states]
     lines = [wrap_text(verdict.scope) for verdict in (reduced or result.verdicts)[:1]]  # that of the figures
-    starts = f"{format_count(stats.initial)} initial states, " if stats is not None and stats.initial > 1 else ""
+    starts = f"{plural(stats.initial, 'initial state')}, " if stats is not None and stats.initial > 1 else ""
     if stats is not None and everything:
         lines += [wrap_text(starts + format_statistics(stats)), *filter(None, [_rule_table(result)])]
     elif stats is not None and not stats.complete and result.verdicts[0].outcome is Outcome.HOLDS:
@@ -178,10 +178,10 @@ def _search_summary(result: Run, everything: bool) -> str:
 def format_statistics(stats: Statistics) -> str:
     rate = stats.transitions / max(stats.seconds, 1e-9) / 1e6
     speed = f", {rate:.1f} million transitions/s" if stats.seconds > 0.05 else ""
-    reduced = f"; {format_count(stats.representatives)} representatives" if stats.representatives is not None else ""
+    reduced = f"; {plural(stats.representatives, 'representative')}" if stats.representatives is not None else ""
     return (
-        f"{format_count(stats.states)} states ({stats.bits} bits each{reduced}), "
-        f"{format_count(stats.transitions)} transitions, depth {stats.depth}, {format_count(stats.terminal)} terminal; "
+        f"{plural(stats.states, 'state')} ({plural(stats.bits, 'bit')} each{reduced}), "
+        f"{plural(stats.transitions, 'transition')}, depth {stats.depth}, {format_count(stats.terminal)} terminal; "
         f"{stats.total:.2f} s in all, search {stats.seconds:.2f} s{speed}, {max(stats.memory >> 20, 1)} MB"
     )
 

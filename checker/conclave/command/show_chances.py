@@ -1,5 +1,6 @@
 """Prints probabilities and expected costs."""
 
+from conclave.base.numerals import in_units
 from conclave.command.terminal import terminal_width
 from conclave.reports.text import format_count, probability_rows, trace_text
 from conclave.runs.probabilistic_results import DEFAULT_GOAL, Chances, Distribution, format_percent
@@ -39,4 +40,4 @@ def _show_distribution(distribution: Distribution, noun: str) -> None:
     for k, low, high, fraction in rows:
         print(f"  {k:>{width}}   {low}{f'  {high}' if differ else ''}  {'█' * int(fraction * BAR_WIDTH)}".rstrip())
     if distribution.quantile is not None:
-        print(f"  99 of 100 {noun} take at most {format_count(distribution.quantile)} {unit}")
+        print(f"  99 of 100 {noun} take at most {in_units(distribution.quantile, unit)}")

@@ -4,6 +4,7 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
+from conclave.base.numerals import plural
 from conclave.command.show import mark
 from conclave.command.terminal import terminal_width, wrap_text
 from conclave.language.parameter_text import shown_parameters
@@ -37,7 +38,7 @@ def explanation_result(report: Explanation, name: str) -> Run:
     outcome = Outcome.UNKNOWN if is_open else Outcome.VIOLATED
     if report.is_explained and not report.doubts:
         outcome = Outcome.HOLDS
-    scope = f"{report.steps} steps, {report.hidden_steps} of which left no line"
+    scope = f"{plural(report.steps, 'step')}, {report.hidden_steps} of which left no line"
     reason = "; ".join(report.doubts)
     if report.breaches:
         reason = f"{report.breaches[0].lines[-1].location}: {report.breaches[0].rule}: {report.breaches[0].text}"
@@ -78,7 +79,7 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
         print(f"    (the longest that was found: {verdict.scope})")
     if report.logs.total:
         verb = "is" if report.logs.relevant == 1 else "are"
-        print(f"    {report.logs.relevant} of {report.logs.total} lines {verb} about elections")
+        print(f"    {report.logs.relevant} of {plural(report.logs.total, 'line')} {verb} about elections")
     if report.logs.already_running and not report.breaches:
         print(wrap_text(_late_start_text(report.logs), "    ", 4))
     for note in _notes(report.logs):

@@ -71,7 +71,8 @@ class SuiteTable:
         suffix = f" ({cached} as before)" if cached else ""
         print(
             f"\n{plural(len(results), 'configuration')}{suffix}, "
-            f"{len(verdicts)} verdicts ({refuted} refutations), {format_count(states)} states, {seconds:.1f} s"
+            f"{plural(len(verdicts), 'verdict')} ({plural(refuted, 'refutation')}), "
+            f"{plural(states, 'state')}, {seconds:.1f} s"
         )
         if skipped:
             print(f"large configurations skipped: {skipped}; add --large to check them")

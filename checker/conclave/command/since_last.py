@@ -4,7 +4,7 @@ import json
 from collections.abc import Iterator
 from pathlib import Path
 
-from conclave.base.numerals import format_count
+from conclave.base.numerals import format_count, plural
 from conclave.runs.verdict import Run
 
 LAST_OPTION = "--last"
@@ -20,7 +20,7 @@ Summaries = dict[str, dict[str, str]]
 
 def summarize(result: Run) -> dict[str, str]:
     summary = {
-        verdict.property: verdict.outcome.value + (f" in {len(verdict.trace)} steps" if verdict.trace else "")
+        verdict.property: verdict.outcome.value + (f" in {plural(len(verdict.trace), 'step')}" if verdict.trace else "")
         for verdict in result.verdicts
     }
     return summary if result.figures is None else {**summary, STATES_KEY: format_count(result.figures.states)}

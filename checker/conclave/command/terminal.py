@@ -13,8 +13,8 @@ _ANSI_COLORS = {Outcome.HOLDS: "32", Outcome.VIOLATED: "31", Outcome.UNKNOWN: "3
 _REWORDINGS = {
     r"^not checked \((.*)\): (.*)": r"not checked: \2 (\1)",
     r"^this can be asked for every n:": "to prove it for every n:",
-    r"every step keeps the set of all (.+?) reachable states, in a diagram of [\d\s]+ nodes": (
-        r"inductive invariant: the \1 reachable states"
+    r"every step keeps the set of (?:all|the) (.+? reachable states?), in a diagram of [\d\s]+ nodes?": (
+        r"inductive invariant: the \1"
     ),
     r"half of a node hangs in a run while its other half goes on": "one thread of a node hangs in a run",
 }

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
+from conclave.base.numerals import plural
 from conclave.compiler import consumers, dicts, lists, operators, sequences, subscripts
 from conclave.compiler.attributes import assign_attribute, attribute
 from conclave.compiler.evaluator import Evaluator
@@ -118,7 +119,7 @@ def _unpack(evaluator: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
     length = elements.length(terms)
     fits = terms.eq(length, terms.int(count)) if star is None else terms.le(terms.int(count - 1), length)
     if fits is terms.false and type(value) is Aggregate and value.presence is None:
-        problem = f"{describe(value)} of {len(value.items)} cannot be taken apart into {count} names"
+        problem = f"{describe(value)} of {len(value.items)} cannot be taken apart into {plural(count, 'name')}"
         raise target.refuse(problem, "write a name for each element")
     evaluator.check(fits, f"not as many elements as {target.text} has names", target)
     if count == 1 and star is None:

@@ -7,6 +7,7 @@ from functools import reduce
 from itertools import product, zip_longest
 from typing import Any
 
+from conclave.base.numerals import plural
 from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.kinds import cases_of, describe, has_type, is_none, is_set, is_set_literal, without_optional
 from conclave.compiler.known_bits import known_bits
@@ -390,7 +391,10 @@ def _convert_aggregate(terms: Terms, value: Aggregate, to_type: Type, check: Che
         for k, (element, present) in enumerate(elements(to_type.element_type)):
             grown, has_space = bag_add(terms, bag, element)
             if k >= to_type.most:
-                check(terms.or_(terms.not_(present), has_space), f"a bag of at most {to_type.most} elements is full")
+                check(
+                    terms.or_(terms.not_(present), has_space),
+                    f"a bag of at most {plural(to_type.most, 'element')} is full",
+                )
             bag = choose(terms, present, grown, bag)
         return bag
     if is_listed and not value.is_ordered:

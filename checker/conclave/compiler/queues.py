@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from typing import Any
 
+from conclave.base.numerals import plural
 from conclave.compiler import lists
 from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
@@ -105,7 +106,7 @@ def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> An
 
 def _add(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     bag_type = evaluator.peek(receiver).type
-    problem = f"a bag of at most {bag_type.most} elements is full"
+    problem = f"a bag of at most {plural(bag_type.most, 'element')} is full"
     target = evaluator.lvalue(receiver, node)
     put(evaluator, target, evaluator.convert(item, bag_type.element_type, node), problem, node)
     evaluator.record_stored(item, target)

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Generic, Literal, TypeVar, Uni
 
 from conclave.base.annotations import alias_value, is_alias, signature_of
 from conclave.base.errors import ModelFault, ModelMistake, Position
+from conclave.base.numerals import plural
 from conclave.language import data_types, types
 from conclave.language.data_types import annotations_of
 from conclave.language.expressions import Expression, evaluate
@@ -527,7 +528,7 @@ class Bag(Domain["Bag[T]"], Generic[T]):
         given = None if self.most is None else _evaluate_bound(self.most, known, model, "the size of a Bag")
         size, capacity = capacity_of(model, self, "most", given)
         if capacity < 1:
-            raise ModelMistake(f"a Bag of at most {capacity} elements", "give it room for one at least")
+            raise ModelMistake(f"a Bag of at most {plural(capacity, 'element')}", "give it room for one at least")
         return types.BagType(require_packable(self.of.resolve(known, model), in_bag=True), capacity, size)
 
     if TYPE_CHECKING:

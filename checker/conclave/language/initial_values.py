@@ -10,6 +10,7 @@ from itertools import permutations, product
 from typing import Any
 
 from conclave.base.errors import ModelMistake
+from conclave.base.numerals import plural
 from conclave.language import domains, types
 from conclave.language.data_types import ClassType, UnionType, has_union
 from conclave.language.domains import Domain
@@ -75,7 +76,7 @@ def initial_values(typ: Type, initial: Any, model: Any) -> InitialValues:
             raise ModelMistake("Permutations are for a Map", "use Anything or Among([...])")
         if typ.element_type.size < len(typ.keys):
             raise ModelMistake(
-                f"Permutations give each of {len(typ.keys)} keys a value of its own; "
+                f"Permutations give each of {plural(len(typ.keys), 'key')} a value of its own; "
                 f"{typ.element_type} has only {typ.element_type.size}",
                 "enlarge the type of the values",
             )
@@ -148,7 +149,10 @@ def _to_initial_value(typ: Type, value: Any, model: Any) -> Plain:
         return tuple(_to_initial_value(typ.element_type, value[key], model) for key in typ.keys)
     if isinstance(value, list | tuple) and _is_per_key(typ, value):
         if len(value) != len(typ.keys):
-            raise ModelMistake(f"{len(value)} values for the {len(typ.keys)} keys of {typ}", "give one for each key")
+            raise ModelMistake(
+                f"{plural(len(value), 'value')} for the {plural(len(typ.keys), 'key')} of {typ}",
+                "give one for each key",
+            )
         return tuple(_to_initial_value(typ.element_type, part, model) for part in value)
     return (_to_initial_value(typ.element_type, value, model),) * len(typ.keys)
 

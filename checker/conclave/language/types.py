@@ -16,6 +16,7 @@ from itertools import accumulate, islice, product
 from typing import Any
 
 from conclave.base.errors import ModelFault, Position
+from conclave.base.numerals import plural
 from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Overflow, Size
 
 Plain = Any
@@ -584,7 +585,7 @@ class BagType(Type):
     """The size of the model that ``most`` stands for."""
 
     def overflow(self, number: int) -> ModelFault:
-        return _full_error(f"a bag of at most {self.most} elements is full", self.bound, number)
+        return _full_error(f"a bag of at most {plural(self.most, 'element')} is full", self.bound, number)
 
     @cached_property
     def size(self) -> int:

@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, ClassVar
 
 from conclave.base.errors import ModelFault
+from conclave.base.numerals import plural
 from conclave.language import types
 from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType
 from conclave.language.ever_sent import SentSetType
@@ -759,7 +760,7 @@ Sequence.register(FifoView)  # so that sequence patterns match it
 
 def _checked_index(elements: Sequence[Plain], index: int) -> int:
     if not -len(elements) <= index < len(elements):
-        raise ModelFault(f"a queue of {len(elements)} elements has no element {index}")
+        raise ModelFault(f"a queue of {plural(len(elements), 'element')} has no element {index}")
     return index
 
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 import numpy as np
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.language.formula import And, CtlFormula, Formula
 from conclave.liveness.graph.csr import BoolArray, Graph
 from conclave.liveness.graph.kernel_calls import call
@@ -59,7 +60,7 @@ class CtlChecker:
                 return exists_until(graph, q, through=p)
             case "AU", [p, q]:  # fails if q never holds, or if p fails before q holds
                 return ~(exists_globally(graph, ~q) | exists_until(graph, ~p & ~q, through=~q))
-        raise UsageError(f"{formula.path}{formula.operator} does not take {len(formula.parts)} formulas")
+        raise UsageError(f"{formula.path}{formula.operator} does not take {plural(len(formula.parts), 'formula')}")
 
     def counterexample(self, formula: Formula) -> Path | None:
         """Return a run to a state that refutes ``formula``, or None if it holds in all initial states.

@@ -13,6 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import OutOfTime
+from conclave.base.numerals import plural
 from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.system import Predicate
 from conclave.language.counters import counter_types
@@ -269,7 +270,9 @@ def memory_after_graph(states: int, transitions: int, used: int, memory: int) ->
     free = memory - used - BYTES_PER_STATE * states - BYTES_PER_TRANSITION * transitions
     if free < 0:
         needed = f"about {(memory - free) >> 20} MB, states included, of {memory >> 20} MB"
-        raise MemoryError(f"the graph of {states} states and {transitions} transitions takes {needed}")
+        raise MemoryError(
+            f"the graph of {plural(states, 'state')} and {plural(transitions, 'transition')} takes {needed}"
+        )
     return free
 
 

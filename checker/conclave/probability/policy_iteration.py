@@ -16,6 +16,7 @@ import numpy as np
 from flint import fmpq, fmpq_mat
 
 from conclave.base.deadline import check_deadlines
+from conclave.base.numerals import plural
 from conclave.liveness.graph.csr import UInt32Array
 from conclave.liveness.graph.scc import find_sccs
 from conclave.probability.mdp import Mdp
@@ -73,7 +74,7 @@ def exact_values(
 
         def poll(solved: int = solved, size: int = len(component)) -> None:
             check_deadlines()
-            report(f"exact values of {solved} of {mdp.states} states, next a component of {size}")
+            report(f"exact values of {solved} of {plural(mdp.states, 'state')}, next a component of {size}")
 
         rows = {}
         for state in component:

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from textwrap import indent
 
-from conclave.base.numerals import plural
+from conclave.base.numerals import agreeing, plural
 from conclave.checking.comparing.changed_models import NotCompared
 from conclave.checking.comparing.difference import EnterTree, VersionChange
 from conclave.reports.outputs.summary import code_block
@@ -35,7 +35,8 @@ def change_markdown(changes: Sequence[VersionChange], skipped: Sequence[NotCompa
     changed = [change for change in changes if not change.is_none]
     unchanged, unknown = len(changes) - len(changed), sum(change.is_unknown for change in changes)
     if changed:
-        title = f"{len(changed) - unknown} of {len(changes)} configurations have changed"
+        verb = agreeing(len(changes), "has", "have")
+        title = f"{len(changed) - unknown} of {plural(len(changes), 'configuration')} {verb} changed"
     else:
         title = "No configuration that was compared has changed" if skipped else "Nothing has changed"
     parts = [f"**{title}{f', {unknown} are unknown' if unknown else ''}**"]

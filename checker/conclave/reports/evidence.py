@@ -2,13 +2,14 @@
 
 from functools import partial
 
+from conclave.base.numerals import in_units
 from conclave.reports.flow import MessageFlow, idle_steps, message_flow, routine_steps
 from conclave.reports.markup import EMPTY, Markup, element, embedded_json, join
 from conclave.reports.page import paragraph
 from conclave.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH
 from conclave.reports.sequence.svg import draw_sequence
 from conclave.reports.standalone.standalone_page import EmbeddedExplorer
-from conclave.reports.text import format_count, probability_rows, trace_text
+from conclave.reports.text import probability_rows, trace_text
 from conclave.reports.trace_data import trace_data
 from conclave.runs.probabilistic_results import Chances, Distribution, format_percent, format_rounded
 from conclave.runs.trace import Trace
@@ -159,7 +160,7 @@ def distribution_svg(distribution: Distribution) -> Markup:
         left = MARGIN + i * width
         low, high = f"{format_percent(lower)}%", f"{format_percent(upper)}%"
         text = low if low == high else f"{low} to {high}"
-        title = element("title", f"at most {format_count(k)} {distribution.what}: {text}")
+        title = element("title", f"at most {in_units(k, distribution.what)}: {text}")
         pale = _bar(left, width, float(upper), "var(--accent-soft)")
         bars.append(element("g", title, pale, _bar(left, width, float(lower))))
         if i % max(len(samples) // (10 if samples[-1][0] < 10**4 else 4), 1) == 0:

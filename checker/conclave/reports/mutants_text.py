@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from conclave.base.numerals import agreeing, plural
 from conclave.checking.comparing.mutation_testing import MutantResult, MutantStatus
 
 
@@ -36,7 +37,8 @@ def _score_lines(mutants: Sequence[MutantResult], tally: Counter[MutantStatus]) 
     counted = caught + tally[MutantStatus.SURVIVED]
     if counted:
         # Round down, so that 100 % means that every mutant is caught.
-        yield f"{100 * caught // counted} %: {caught} of {counted} mutants are caught"
+        verb = agreeing(counted, "is", "are")
+        yield f"{100 * caught // counted} %: {caught} of {plural(counted, 'mutant')} {verb} caught"
     else:
         yield "no mutant changes the behavior"
     by_property = Counter(m.evidence.partition(": ")[0] for m in mutants if m.status is MutantStatus.CAUGHT)

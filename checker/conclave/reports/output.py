@@ -13,7 +13,7 @@ from pkgutil import iter_modules
 from typing import NamedTuple
 
 from conclave.base.errors import Position
-from conclave.base.numerals import format_count
+from conclave.base.numerals import plural
 from conclave.language.source_positions import class_position
 from conclave.language.warnings import ModelWarning, sorted_warnings
 from conclave.runs.verdict import Outcome, Run, Verdict
@@ -89,7 +89,7 @@ def group_by_model(rows: Sequence[SuiteRow]) -> Iterator[tuple[str, list[SuiteRo
 def suite_summary(rows: Sequence[SuiteRow]) -> str:
     verdicts = sum(len(row.verdicts) for row in rows)
     failed = [row for row in rows if not row.as_expected]
-    count = f"{len(rows)} configurations, {format_count(verdicts)} verdicts"
+    count = f"{plural(len(rows), 'configuration')}, {plural(verdicts, 'verdict')}"
     if not failed:
         return f"{count}: all as expected"
     return f"{count}: {len(failed)} {'differs' if len(failed) == 1 else 'differ'} from what is expected"

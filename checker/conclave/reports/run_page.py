@@ -130,7 +130,7 @@ def statistics_section(run: Run, is_open: bool = False) -> Markup:
     title, stats = "What the rules did", run.figures
     if stats is not None:
         complete = "explored completely" if stats.complete else "explored in part"
-        title = f"{format_count(stats.states)} states, {format_count(stats.transitions)} steps, {complete}"
+        title = f"{plural(stats.states, 'state')}, {plural(stats.transitions, 'step')}, {complete}"
     table = _rules_table(run.rules) if run.rules else ""
     totals = EMPTY if stats is None else _statistics_paragraph(stats)
     return element("details", element("summary", title), totals, table, class_="for-print", open=is_open)
@@ -138,11 +138,11 @@ def statistics_section(run: Run, is_open: bool = False) -> Markup:
 
 def _statistics_paragraph(stats: Statistics) -> Markup:
     parts = [
-        f"{format_count(stats.initial)} initial states" if stats.initial > 1 else "",
+        f"{plural(stats.initial, 'initial state')}" if stats.initial > 1 else "",
         f"depth {format_count(stats.depth)}",
         f"{plural(stats.terminal, 'state')} without any step",
         f"{format_count(stats.quiescent)} quiescent",
-        f"{stats.bits} bits a state" if stats.bits else "",
+        f"{plural(stats.bits, 'bit')} a state" if stats.bits else "",
         f"{stats.memory / 2**20:.1f} MiB",
         f"{stats.seconds:.2f} s searching, {stats.total:.2f} s in all",
     ]
@@ -155,7 +155,7 @@ def _rules_table(rules: tuple[RuleStatistics, ...]) -> Markup:
         element(
             "tr",
             element("td", element("code", rule.name), " (fault)" if rule.is_fault else ""),
-            element("td", f"{format_count(rule.enabled)} states", class_="number"),
+            element("td", f"{plural(rule.enabled, 'state')}", class_="number"),
             element("td", format_count(rule.taken), class_="number"),
             element("td", format_count(rule.fresh), class_="number"),
             element("td", element("code", format_position(rule.position)) if rule.position else "", class_="muted"),

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from enum import Enum
 
-from conclave.base.numerals import format_count, plural
+from conclave.base.numerals import plural
 from conclave.language.additions import is_leftover_parameter, is_shadowed
 from conclave.language.fault_bounds import budget_parameter
 from conclave.language.model import Model, Rule
@@ -142,5 +142,5 @@ def describe_scope(model: Model, extent: Extent | None = None) -> str:
         parts.append(faults)
     if extent.method in (Method.EXHAUSTIVE, Method.PARTIAL):
         coverage = "exhaustive" if extent.method is Method.EXHAUSTIVE else "not exhaustive"
-        parts += [f"{format_count(extent.states or 0)} states", coverage]
+        parts += [f"{plural(extent.states or 0, 'state')}", coverage]
     return ", ".join([*parts, *extent.details])

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Any, overload
 
 from conclave.base.errors import ModelFault, Position
+from conclave.base.numerals import plural
 from conclave.language.data_types import UnionType
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
@@ -129,7 +130,7 @@ class Trace:
 
     def __repr__(self) -> str:
         loop = "" if self.loop_start is None else f", which repeats from step {self.loop_start + 1} on"
-        return f"<run of {len(self)} steps{loop}: {', '.join(self.names)}>"
+        return f"<run of {plural(len(self), 'step')}{loop}: {', '.join(self.names)}>"
 
     def __str__(self) -> str:
         return render_text(self)

@@ -114,7 +114,7 @@ class Verdict:
         raise UsageError(f"{self!r} is neither true nor false: compare its outcome, or ask for the run's .violated")
 
     def __repr__(self) -> str:
-        length = "" if self.trace is None else f" in {len(self.trace)} steps"
+        length = "" if self.trace is None else f" in {plural(len(self.trace), 'step')}"
         return f"<{self.property}: {self.outcome.value}{length}>"
 
     def _repr_html_(self) -> str | None:

@@ -11,7 +11,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, GaveUp
-from conclave.base.numerals import format_count
+from conclave.base.numerals import agreeing, plural
 from conclave.runs.verdict import Outcome
 from conclave.smt import sat
 from conclave.smt.effort import Effort
@@ -61,7 +61,7 @@ class BoundedSearch:
         try:
             return self._search(depth)
         except GaveUp as error:
-            progress = "" if self._safe_depth < 0 else f", no violation within {self._safe_depth} steps"
+            progress = "" if self._safe_depth < 0 else f", no violation within {plural(self._safe_depth, 'step')}"
             return self._unknown(f"{error}{progress}", error.cause)
 
     def _search(self, depth: int) -> SymbolicResult:
@@ -72,7 +72,9 @@ class BoundedSearch:
                 if result := self._check_last_round() or self._conclude(depth):
                     return result
                 if not rounds.extend():
-                    return self._proved(f"no run has more than {len(rounds)} rounds, and all have been searched")
+                    return self._proved(
+                        f"no run has more than {plural(len(rounds), 'round')}, and all have been searched"
+                    )
             except ConflictLimitReached:
                 if not self._can_enumerate:
                     raise
@@ -100,13 +102,15 @@ class BoundedSearch:
     def _conclude(self, depth: int) -> SymbolicResult | None:
         """Return the final result if the search is complete or has reached ``depth``."""
         if self._rounds.is_complete and self._safe_rounds >= len(self._rounds):
-            return self._proved(f"no run has more than {len(self._rounds)} rounds, and all have been searched")
+            return self._proved(
+                f"no run has more than {plural(len(self._rounds), 'round')}, and all have been searched"
+            )
         if self._known_depth is not None and self._safe_depth >= self._known_depth:
-            return self._proved(f"no state is more than {self._known_depth} steps away")
+            return self._proved(f"no state is more than {plural(self._known_depth, 'step')} away")
         if self._safe_depth < depth:
             return None
         result = None if self._enumerated or not self._can_enumerate else self._enumerate(MAX_FINAL_ENUMERATED)
-        return result or self._unknown(f"no violation within {depth} steps")
+        return result or self._unknown(f"no violation within {plural(depth, 'step')}")
 
     def _enumerate(self, max_states: int) -> SymbolicResult | None:
         """Enumerate the nearest states, and return a result if they decide the property."""
@@ -119,7 +123,8 @@ class BoundedSearch:
                 result = failure_result(goal.encoding, failure, self._safe_depth, is_shortest=True)
                 return replace(result, listed=self._enumerated)
             if levels.is_complete:
-                result = self._proved(f"all {format_count(len(levels))} reachable states are listed")
+                listed = f"all {plural(len(levels), 'reachable state')} are listed"
+                result = self._proved(agreeing(len(levels), "the only reachable state is listed", listed))
                 return replace(result, listed=self._enumerated)
             self._safe_depth = max(self._safe_depth, levels.safe_depth)
         return None

@@ -16,6 +16,7 @@ from dataclasses import dataclass, replace
 import z3
 
 from conclave.base.deadline import interruptible
+from conclave.base.numerals import plural
 from conclave.compiler.system import TransitionSystem
 from conclave.runs.horizon import HORIZON, HORIZONS
 from conclave.smt.certificate import application, first_unmet, instance_name, invariant_script, script_obligations
@@ -186,7 +187,7 @@ def read_certificate(text: str) -> StoredCertificate:
     queries = commands(ProofScript((), script_obligations(steps, names[:size], names[size:])).text())
     expected = ["(set-logic QF_BV)", *declared, *defined.values(), *(part for _, part in queries)]
     if len(script) != len(expected):
-        raise NotSmtLib(f"it has {len(script)} commands; its definitions demand {len(expected)}")
+        raise NotSmtLib(f"it has {plural(len(script), 'command')}; its definitions demand {len(expected)}")
     for (_, part), expected_part in zip(script, expected, strict=True):
         if part != expected_part and _normalized_tokens(part) != _normalized_tokens(expected_part):
             raise NotSmtLib(f"it has {' '.join(part.split())[:80]} where its definitions demand something else")

@@ -15,7 +15,7 @@ import z3
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.numerals import format_count
+from conclave.base.numerals import agreeing, plural
 from conclave.runs.verdict import Outcome
 from conclave.smt.batch import BatchEvaluator, Rows
 from conclave.smt.certificate import verify_inductive
@@ -52,8 +52,9 @@ def prove_by_enumeration(
             return result.with_method("a list of the nearest states")
     parts, size = encode_state_set(goal.encoding, levels.batches, levels.rows)
     verify_inductive(goal, parts, limits)
-    reason = f"every step keeps the set of all {format_count(len(levels))} reachable states"
-    reason += f", in a diagram of {format_count(size)} nodes"
+    states = agreeing(len(levels), "the only reachable state", f"all {plural(len(levels), 'reachable state')}")
+    reason = f"every step keeps the set of {states}"
+    reason += f", in a diagram of {plural(size, 'node')}"
     return SymbolicResult(Outcome.HOLDS, reason, levels.safe_depth, invariant=tuple(parts), listed=len(levels))
 
 

@@ -17,6 +17,7 @@ from itertools import combinations, count, product
 import z3
 
 from conclave.base.deadline import Cause, GaveUp, check_deadlines
+from conclave.base.numerals import plural
 from conclave.compiler.system import Instance, Predicate
 from conclave.language.formula import Atom, Formula, atoms_of
 from conclave.language.negation_normal_form import (
@@ -198,13 +199,15 @@ class LassoSearch:
                 unrolling.solver.add(z3.Not(lasso.flag))
                 self._safe_depth = unrolling.length
                 if unrolling.length >= depth:
-                    return self._unknown(f"no fair run of up to {depth} steps, its loop included, violates it")
+                    return self._unknown(
+                        f"no fair run of up to {plural(depth, 'step')}, its loop included, violates it"
+                    )
                 unrolling.extend()
                 if not self._limits.is_sat(unrolling.solver):
                     return self._conclude_exhausted()
         except GaveUp as error:
             safe = self._safe_depth
-            progress = "" if safe is None else f", no violation by a lasso of up to {safe} steps"
+            progress = "" if safe is None else f", no violation by a lasso of up to {plural(safe, 'step')}"
             return self._unknown(f"{error}{progress}", error.cause)
 
     def _assume_no_error(self) -> list[Term]:
@@ -222,8 +225,8 @@ class LassoSearch:
             if k:
                 unrolling.extend()
             if self._limits.is_sat(unrolling.solver, unrolling.assumption(self._error, "error", k)):
-                return self._unknown(f"after {k} steps a run comes to a fault of the model")
-        reason = f"no run has more than {longest} steps, and all have been searched"
+                return self._unknown(f"after {plural(k, 'step')} a run comes to a fault of the model")
+        reason = f"no run has more than {plural(longest, 'step')}, and all have been searched"
         return SymbolicResult(Outcome.HOLDS, reason, longest)
 
     def _counterexample(self, lasso: _LassoConstraints) -> SymbolicResult:

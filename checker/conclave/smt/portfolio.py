@@ -11,6 +11,7 @@ from functools import cached_property
 from itertools import count
 
 from conclave.base.deadline import Cause, GaveUp
+from conclave.base.numerals import plural
 from conclave.compiler.system import Predicate
 from conclave.runs.verdict import Outcome
 from conclave.smt import sat
@@ -78,7 +79,7 @@ class Portfolio:
                 if proved is not None and number >= INVARIANT_ATTEMPTS:
                     break
         except GaveUp as error:
-            progress = "" if self._safe_depth is None else f", no violation within {self._safe_depth} steps"
+            progress = "" if self._safe_depth is None else f", no violation within {plural(self._safe_depth, 'step')}"
             return proved or SymbolicResult(Outcome.UNKNOWN, f"{error}{progress}", self._safe_depth, cause=error.cause)
         return proved or SymbolicResult(Outcome.UNKNOWN, "no short proof found")
 

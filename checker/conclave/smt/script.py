@@ -11,6 +11,7 @@ from typing import ParamSpec
 import z3
 
 from conclave.base.deadline import Deadline, GaveUp, deadline_scope
+from conclave.base.numerals import plural
 from conclave.base.subprocess_worker import SubprocessWorker
 from conclave.smt.external_solvers import Cvc5
 from conclave.smt.smtlib import NotSmtLib, commands
@@ -79,7 +80,7 @@ class ProofScript:
 
         Raise ``Refused`` if cvc5 answers anything but ``unsat``, and ``Undecided`` if it does not finish.
         """
-        proved = f"{len(self.obligations)} obligations proved by Z3"
+        proved = f"{plural(len(self.obligations), 'obligation')} proved by Z3"
         if find_spec("cvc5") is None:
             return f"{proved}; cvc5 is not installed"
         cvc5 = SubprocessWorker(Cvc5)

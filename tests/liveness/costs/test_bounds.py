@@ -249,7 +249,7 @@ def test_wrong_weights_are_refused() -> None:
         bounds_of(graph, [False, True], edge_weights=[1 << 32])
     with pytest.raises(UsageError, match="whole numbers"):
         bounds_of(graph, [False, True], edge_weights=[0.5])
-    with pytest.raises(UsageError, match="are needed"):
+    with pytest.raises(UsageError, match="0 weights for 1 transition"):
         bounds_of(graph, [False, True], edge_weights=np.zeros(0, np.int32))
-    with pytest.raises(UsageError, match="1 values for 2 states"):
+    with pytest.raises(UsageError, match="1 value for 2 states"):
         bounds_of(graph, [False])

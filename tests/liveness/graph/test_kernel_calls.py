@@ -28,7 +28,7 @@ def test_other_arrays_are_refused() -> None:
     goal, found = np.array([False, True]), np.zeros(2, np.bool_)
     with pytest.raises(TypeError, match="mark_predecessors takes arrays of 4 bytes an element, not int64"):
         call(mark_predecessors, OFFSETS, TARGETS.astype(np.int64), 2, goal, found)
-    with pytest.raises(TypeError, match="of 1 bytes"):
+    with pytest.raises(TypeError, match="of 1 byte "):
         call(mark_predecessors, OFFSETS, TARGETS, 2, np.zeros(4, np.bool_)[::2], found)
     with pytest.raises(ValueError, match="shorter"):
         call(mark_predecessors, OFFSETS, TARGETS, 2, goal)

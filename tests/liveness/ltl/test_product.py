@@ -82,7 +82,7 @@ def test_a_product_respects_its_memory_limit(monkeypatch: pytest.MonkeyPatch, ro
     assert (arena.vertices, arena.targets.size) == (10, 18)
     with pytest.raises(MemoryError, match="10 nodes and more, has no room"):
         build_product(*given, enough - 1)
-    with pytest.raises(MemoryError, match="1 nodes and more, has no room"):
+    with pytest.raises(MemoryError, match="1 node and more, has no room"):
         build_product(*given, 4 * 10 * 3 + BYTES_PER_VERTEX - 1)
     with pytest.raises(MemoryError, match="10 states with an automaton of 1 has no room"):
         build_product(*given, 4 * 10 * 3 - 1)

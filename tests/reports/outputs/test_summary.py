@@ -15,7 +15,7 @@ from tests.reports.suites import as_expected, differing, erring, mistaken
 
 def test_all_as_expected() -> None:
     text = summary_markdown([as_expected()])
-    assert text.startswith("## ✅ 1 configurations, 3 verdicts: all as expected\n")
+    assert text.startswith("## ✅ 1 configuration, 3 verdicts: all as expected\n")
     assert "| no faults (n=3) | ✓ holds | ✗ violated in 4 | ? unknown |" in text
     assert "<details>" not in text
 

@@ -155,9 +155,7 @@ class SimulateEngine(Engine):
 
         model, chosen, steps = request.model, request.selection, request.option(STEPS)
         if _BYTES_PER_STEP * steps > request.memory:
-            raise UsageError(
-                f"runs of {format_count(steps)} steps take more memory than there is: choose fewer --steps"
-            )
+            raise UsageError(f"runs of {plural(steps, 'step')} take more memory than there is: choose fewer --steps")
         try:
             with interruptible(request.deadline):
                 system = compile_model(model, list(chosen.states))

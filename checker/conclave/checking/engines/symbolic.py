@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 
 from conclave.base.deadline import Cause, GaveUp, OutOfTime, interruptible
 from conclave.base.errors import UsageError
-from conclave.base.numerals import format_count
+from conclave.base.numerals import plural
 from conclave.checking.engine import EXPLORER, Engine, PortfolioRole, timed_run
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
@@ -147,7 +147,7 @@ class SymbolicEngine(Engine):
                 audit.confirm([name], request.deadline.elapsed)
             if verdict.cause is Cause.TIME or (result.interrupted and request.deadline.remaining == 0):
                 searched = "within" if isinstance(prop, Property) else "by a lasso of up to"
-                so_far = "" if result.depth is None else f", no violation {searched} {result.depth} steps"
+                so_far = "" if result.depth is None else f", no violation {searched} {plural(result.depth, 'step')}"
                 verdict = replace(verdict, cause=Cause.TIME, reason=f"{OutOfTime.after(request.deadline)}{so_far}")
             if certificate is not None and isinstance(prop, Property):
                 verdict, note = _attach_certificate(certificate, request, engines, prop, verdict, result)
@@ -231,7 +231,7 @@ def state_verdict(query: SymbolicQuery, k: int, effort: Effort) -> tuple[Verdict
     """Decide state property ``k``. The interpreter confirms a counterexample."""
     started, model, prop, method = time.perf_counter(), query.model, query.states[k], query.method
     result, horizon = _check_state_property(query, k, effort)
-    by_method = f"by Z3 and a list of {format_count(result.listed)} states" if result.listed else "by Z3"
+    by_method = f"by Z3 and a list of {plural(result.listed, 'state')}" if result.listed else "by Z3"
     if result.method and not result.listed and result.outcome is not Outcome.UNKNOWN:
         by_method = f"by {result.method}"
     builder = VerdictBuilder(method, model, Extent(Method.SYMBOLIC, details=(by_method,)), result.is_shortest, horizon)

@@ -15,6 +15,7 @@ from random import Random
 from typing import TYPE_CHECKING
 
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.numerals import plural
 from conclave.checking.verdicts.unknown import SMALLER
 from conclave.frontend.source import source_of
 from conclave.language.model import Model, Rule, RuleAction, State
@@ -168,7 +169,7 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
     counts = {name: len({state[k] for state in states}) for k, name in enumerate(model.variables)}
     largest = [f"{name} ({counts[name]})" for name in sorted(counts, key=lambda name: -counts[name])[:3]]
     remedy = more + _suggest_smaller(model, [*accumulate(exploration.search.level_sizes)])
-    return f"the most different values in {len(states)} sampled states are in {', '.join(largest)}; {remedy}"
+    return f"the most different values in {plural(len(states), 'sampled state')} are in {', '.join(largest)}; {remedy}"
 
 
 def _describe_growth(model: Model, samples: dict[int, list[State]]) -> str:

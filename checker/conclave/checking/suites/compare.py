@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from conclave.base.errors import Position, UsageError
+from conclave.base.numerals import plural
 from conclave.checking.loading.corrections import Correction, corrections_of
 from conclave.checking.suites.cross_check import contradictions
 from conclave.checking.suites.suite import SIZES, UNTIL, Configuration, suite_files
@@ -94,7 +95,11 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
             differences.append(Mismatch(name, A_REASON, remedy))
         length = configuration.counterexamples.get(name)
         if length is not None and verdict.trace is not None and len(verdict.trace) != length:
-            differences.append(Mismatch(f"counterexample to {name}", f"{length} steps", f"{len(verdict.trace)} steps"))
+            differences.append(
+                Mismatch(
+                    f"counterexample to {name}", f"{plural(length, 'step')}", f"{plural(len(verdict.trace), 'step')}"
+                )
+            )
         is_vacuity_expected = name in configuration.vacuous or _predates_vacuity_check(configuration, result, verdict)
         if verdict.vacuous and not is_vacuity_expected:
             remedy = f'if that is fine, write vacuous = ["{name}"]'
@@ -151,7 +156,7 @@ def add_cross_checks(checked: SuiteResult, verdicts: Sequence[Verdict], interrup
 
 
 def _summarize(verdict: Verdict) -> str:
-    length = "" if verdict.trace is None else f" in {len(verdict.trace)} steps"
+    length = "" if verdict.trace is None else f" in {plural(len(verdict.trace), 'step')}"
     return f"{verdict.engine}: {verdict.outcome.value}{length}"
 
 

@@ -8,6 +8,7 @@ from pathlib import Path
 from conclave.audit.random_runs import RandomRunAudit
 from conclave.base.deadline import Cause, GaveUp, Interrupted, deadline_scope, interruptible
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.numerals import plural
 from conclave.bdd.confirm import ConfirmationScript, read_proof, verify
 from conclave.bdd.diagrams import BYTES_PER_NODE
 from conclave.bdd.discharge import Confirmation
@@ -167,7 +168,7 @@ class BddCheck:
         self._notes.append(f"{', '.join(names)}: {method}")
         if check.stopped is not None:
             total = check.count or "the"  # the time may end before the obligations are built
-            self._notes.append(f"Z3 has confirmed {check.proved} of {total} obligations: {check.stopped}")
+            self._notes.append(f"Z3 has confirmed {check.proved} of {plural(total, 'obligation')}: {check.stopped}")
         if self._certificate is not None and script is not None:
             settings = tuple(f"{name}={value}" for name, value in shown_parameters(self._request.model).items())
             origin = CertificateSubject(self._request.name, settings, names[0])

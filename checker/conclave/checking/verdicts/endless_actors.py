@@ -12,6 +12,7 @@ from conclave.actors.model import ActorSystem
 from conclave.actors.sandbox import Retuned
 from conclave.actors.tables import TABLES
 from conclave.base.deadline import Cause, Deadline
+from conclave.base.numerals import plural
 from conclave.checking.engine import EXPLORER
 from conclave.checking.engines.simulate import RUNS, STEPS, SimulateEngine
 from conclave.language.network import ANY
@@ -86,7 +87,7 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
         found = {v.property: v for v in random.verdicts if v.trace is not None and v.property in unknown}
         verdicts = tuple(found.get(v.property, v) for v in result.verdicts)
         model, result = cast(Any, random.model), replace(result, verdicts=verdicts, interrupted=random.interrupted)
-        tried += [f"{note.partition(',')[0]} of up to {steps} steps" for note in random.notes[:1]]
+        tried += [f"{note.partition(',')[0]} of up to {plural(steps, 'step')}" for note in random.notes[:1]]
         if not _is_open(result):
             break
     note = f"the states do not end, so Conclave went on with {' and '.join(tried)} (for more: --engine simulate)"

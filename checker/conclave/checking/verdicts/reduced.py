@@ -9,7 +9,7 @@ from functools import partial
 
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import ModelMistake
-from conclave.base.numerals import format_count
+from conclave.base.numerals import plural
 from conclave.base.waiting import await_result, start_in_thread
 from conclave.bdd.encoding import links_of
 from conclave.bdd.queues import INDEXING_UNSUPPORTED
@@ -116,7 +116,7 @@ class ReducedCheck:
 
     def _on_progress(self, progress: Progress) -> None:
         if self._request.on_progress is not None:
-            activity = f"partial-order reduction, {format_count(progress.transitions)} transitions"
+            activity = f"partial-order reduction, {plural(progress.transitions, 'transition')}"
             self._request.on_progress(replace(progress, activity=progress.activity or activity * self._is_alone))
 
     def _report(self, verdict: Verdict) -> Verdict:

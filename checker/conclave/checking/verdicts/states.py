@@ -3,7 +3,7 @@
 from collections.abc import Container, Sequence
 
 from conclave.base.deadline import Cause
-from conclave.base.numerals import format_count, plural
+from conclave.base.numerals import plural
 from conclave.checking.engine import EXPLORER
 from conclave.checking.hints.lints import lint_model, reading_notes
 from conclave.checking.sizes.growth_text import advice_on
@@ -76,7 +76,7 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
     """Return the verdict builder whose scope describes this exploration."""
     details, persistent = ["from disk"] if exploration.search.on_disk else [], exploration.persistent
     if persistent is not None and persistent.resumed is not None:
-        details.append(f"resumed at {format_count(persistent.resumed)} states")
+        details.append(f"resumed at {plural(persistent.resumed, 'state')}")
     method = Method.EXHAUSTIVE if exploration.is_complete else Method.PARTIAL
     extent = Extent(method, exploration.search.states, details=tuple(details))
     return VerdictBuilder(EXPLORER, exploration.model, extent, horizon=_horizon(exploration))
@@ -85,7 +85,7 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
 def _horizon(exploration: Exploration) -> str:
     """Describe the bounds that cut off steps and in how many states they do so. Return "" if none does."""
     bounds, reached = exploration.system.horizon, int(exploration.search.enabled[-2:].sum())
-    return f"{' and '.join(bounds)}, reached in {format_count(reached)} states" if bounds and reached else ""
+    return f"{' and '.join(bounds)}, reached in {plural(reached, 'state')}" if bounds and reached else ""
 
 
 def violation_verdict(exploration: Exploration, k: int) -> Verdict:
@@ -105,8 +105,8 @@ def stop_reason(exploration: Exploration) -> Stop | None:
     if search.status is SearchStatus.DECIDED:
         return Stop(Cause.NOT_NEEDED, f"no violation within {plural(search.depth, 'step')}; {SEARCH_ON}")
     extent = (
-        f"after {format_count(search.states)} states, complete up to depth {max(search.depth - 1, 0)}, "
-        f"with {format_count(search.frontier)} states in the frontier"
+        f"after {plural(search.states, 'state')}, complete up to depth {max(search.depth - 1, 0)}, "
+        f"with {plural(search.frontier, 'state')} in the frontier"
     )
     long = exploration.persistent
     cause = Cause.TIME if exploration.is_out_of_time else Cause.INTERRUPT

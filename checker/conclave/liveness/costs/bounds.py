@@ -10,6 +10,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.language.formula import TRUE
 from conclave.liveness.costs.kernels_bounds import compute_scc_costs, find_heavy_edge, find_scc_exit, run_dijkstra
 from conclave.liveness.graph.csr import BoolArray, Graph, Int64Array, UInt32Array, region_of
@@ -68,7 +69,7 @@ def cost_bounds(graph: Graph, goal: ArrayLike, *, edge_weights: ArrayLike, fairn
     """
     weights, goals = _validate_weights(graph, edge_weights), np.ascontiguousarray(goal, np.bool_)
     if goals.size != graph.states:
-        raise UsageError(f"the goal has {goals.size} values for {graph.states} states")
+        raise UsageError(f"the goal has {plural(goals.size, 'value')} for {plural(graph.states, 'state')}")
     fairness.validate(graph)
     return _CostAnalysis(graph, goals, weights, fairness).bounds()
 
@@ -87,7 +88,7 @@ def _validate_weights(graph: Graph, edges: ArrayLike) -> UInt32Array:
     if weights.dtype.kind not in "biu":
         raise UsageError("weights are whole numbers")
     if weights.size < graph.transitions:
-        raise UsageError(f"{weights.size} weights are given where {graph.transitions} are needed")
+        raise UsageError(f"{plural(weights.size, 'weight')} for {plural(graph.transitions, 'transition')}")
     if weights.size and int(weights.min()) < 0:
         raise UsageError("weights are not negative")
     if int(weights.max(initial=0)) > MAX_WEIGHT:

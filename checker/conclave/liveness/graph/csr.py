@@ -10,6 +10,7 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.liveness.graph.kernel_calls import call
 from conclave.liveness.graph.kernels_csr import reverse_edges
 
@@ -48,9 +49,11 @@ class Graph:
         if self.offsets[0] != 0 or self.offsets[-1] != transitions or (self.offsets[1:] < self.offsets[:-1]).any():
             raise UsageError("the offsets of a state graph grow from 0 to the number of transitions")
         if transitions and int(self.targets.max()) >= states:
-            raise UsageError(f"a transition leads to state {int(self.targets.max())}; there are {states} states")
+            raise UsageError(
+                f"a transition leads to state {int(self.targets.max())}; there are {plural(states, 'state')}"
+            )
         if self.initial.size and not 0 <= int(self.initial.min()) <= int(self.initial.max()) < states:
-            raise UsageError(f"an initial state is outside of the {states} states")
+            raise UsageError(f"an initial state is outside of the {plural(states, 'state')}")
 
     @staticmethod
     def from_arrays(offsets: ArrayLike, targets: ArrayLike, labels: ArrayLike, initial: ArrayLike) -> Graph:

@@ -9,6 +9,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.language.rules import Fairness
 from conclave.liveness.graph.csr import NO_STEP, STUTTER, BoolArray, Graph, Int32Array
 
@@ -29,7 +30,9 @@ class FairnessGroups:
 
     def __post_init__(self) -> None:
         if (last := int(self.group_of_label.max(initial=-1))) >= self.groups:
-            raise UsageError(f"a label belongs to fairness group {last}; kinds are given for {self.groups} groups")
+            raise UsageError(
+                f"a label belongs to fairness group {last}; kinds are given for {plural(self.groups, 'group')}"
+            )
 
     @staticmethod
     def from_array(group_of_label: ArrayLike, kinds: Sequence[Fairness]) -> FairnessGroups:
@@ -58,4 +61,6 @@ class FairnessGroups:
     def validate(self, graph: Graph) -> None:
         """Raise ``UsageError`` unless every label of the graph has an entry."""
         if graph.label_count > (given := self.group_of_label.size):
-            raise UsageError(f"fairness is given for {given} labels; the graph has a label {graph.label_count - 1}")
+            raise UsageError(
+                f"fairness is given for {plural(given, 'label')}; the graph has a label {graph.label_count - 1}"
+            )

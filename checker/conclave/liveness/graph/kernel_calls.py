@@ -10,6 +10,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.annotations import own_annotations
+from conclave.base.numerals import plural
 from conclave.base.waiting import await_result, start_in_thread
 from conclave.native.kernels.kernel_language import arrays
 from conclave.native.kernels.load_kernels import load_kernels
@@ -31,7 +32,9 @@ def call(kernel: Callable[..., int], *arguments: NDArray[Any] | int) -> int:
             continue
         assert isinstance(argument, np.ndarray)
         if argument.itemsize != width or not argument.flags.c_contiguous:
-            raise TypeError(f"{kernel.__name__} takes arrays of {width} bytes an element, not {argument.dtype}")
+            raise TypeError(
+                f"{kernel.__name__} takes arrays of {plural(width, 'byte')} an element, not {argument.dtype}"
+            )
         raw_arguments.append(argument.ctypes.data)
         size += argument.nbytes
     native: Callable[..., int] = getattr(load_kernels(), kernel.__name__)

@@ -9,6 +9,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.language.formula import (
     And,
     Atom,
@@ -44,11 +45,14 @@ class Valuation:
         for name in atoms_of(formula):
             _require_name("predicate", name, self.atoms)
             if self.atoms[name].size != graph.states:
-                raise UsageError(f"the predicate '{name}' has {self.atoms[name].size} values for {graph.states} states")
+                values = plural(self.atoms[name].size, "value")
+                raise UsageError(f"the predicate '{name}' has {values} for {plural(graph.states, 'state')}")
         for name in steps_of(formula):
             _require_name("step", name, self.steps)
             if self.steps[name].size < labels:
-                raise UsageError(f"the step '{name}' has {self.steps[name].size} values for {labels} labels")
+                raise UsageError(
+                    f"the step '{name}' has {plural(self.steps[name].size, 'value')} for {plural(labels, 'label')}"
+                )
 
     def states(self, formula: Formula, count: int) -> BoolArray:
         """Evaluate a propositional state formula in each of ``count`` states."""

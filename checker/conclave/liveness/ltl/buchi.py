@@ -19,6 +19,7 @@ from typing import NamedTuple
 import numpy as np
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.language.formula import Atom, Formula, StepAtom
 from conclave.language.negation_normal_form import (
     NNF_TRUE,
@@ -96,7 +97,9 @@ def to_buchi(formula: Formula) -> BuchiAutomaton:
     untils = sorted({until for row in table for branch in row for until in branch.delayed}, key=repr)
     atoms = sorted({literal.atom for row in table for branch in row for literal in branch.literals}, key=repr)
     if len(atoms) > 60 or len(untils) > 30:
-        raise UsageError(f"{formula} has {len(atoms)} atoms and {len(untils)} obligations: split it into parts")
+        raise UsageError(
+            f"{formula} has {plural(len(atoms), 'atom')} and {plural(len(untils), 'obligation')}: split it into parts"
+        )
     bit = {atom: 1 << k for k, atom in enumerate(atoms)}
     rows = [
         {

@@ -15,6 +15,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.language.formula import Atom
 from conclave.liveness.graph.csr import NO_STEP, BoolArray, Graph, Int32Array, Int64Array, UInt32Array
 from conclave.liveness.graph.fairness import FairnessGroups
@@ -177,10 +178,14 @@ def build_product(
     ``free_memory`` bytes.
     """
     if graph.states * automaton.states > MAX_STATE_PAIRS:
-        raise UsageError(f"{graph.states} states times an automaton of {automaton.states} states are too many")
+        raise UsageError(
+            f"{plural(graph.states, 'state')} times an automaton of {plural(automaton.states, 'state')} are too many"
+        )
     budget = NO_LIMIT if free_memory is None else free_memory - 4 * graph.states * (automaton.states + 2)
     if budget < 0:
-        raise MemoryError(f"the product of {graph.states} states with an automaton of {automaton.states} has no room")
+        raise MemoryError(
+            f"the product of {plural(graph.states, 'state')} with an automaton of {automaton.states} has no room"
+        )
     state_atoms = np.zeros(graph.states, np.int64)
     label_atoms = np.zeros(graph.label_count, np.int64)
     step_mask = 0
@@ -216,7 +221,7 @@ def build_product(
             capacity *= 2
     vertices, edges = int(progress[VERTICES]), int(progress[EDGES])
     if outcome == OUT_OF_MEMORY:
-        raise MemoryError(f"the product with the automaton, {vertices} nodes and more, has no room")
+        raise MemoryError(f"the product with the automaton, {plural(vertices, 'node')} and more, has no room")
 
     state_of = state_of[:vertices].copy()
     offsets, targets, labels, acceptance = outputs = _edge_arrays(vertices, edges)

@@ -13,6 +13,7 @@ from functools import reduce
 
 import numpy as np
 
+from conclave.base.numerals import plural
 from conclave.language.formula import (
     FALSE,
     TRUE,
@@ -130,7 +131,7 @@ def find_streett_lasso(
     """Return a fair accepting lasso that satisfies all ``pairs``. Raise ``MemoryError`` if memory is short."""
     fair = find_fair_sccs(product, np.zeros(product.vertices, np.int32), roots)
     if fair.count and free_memory is not None and _BYTES_PER_EDGE * product.targets.size > free_memory:
-        raise MemoryError(f"there is no room to look at {product.targets.size} transitions under assumptions")
+        raise MemoryError(f"there is no room to look at {plural(product.targets.size, 'transition')} under assumptions")
     arena = product
     while fair.count:
         inside = _SccEdges(arena, fair, valuation)

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from conclave.base.annotations import own_annotations
+from conclave.base.numerals import plural
 from conclave.native.assembly import const_i64
 from conclave.native.kernels import kernel_machine
 from conclave.native.kernels.fields import structs
@@ -485,7 +486,7 @@ class _KernelTranslator:
         if signature is None:
             raise self.error(node, f"{name} is neither a kernel nor an operation")
         if len(args) != len(signature.arguments):
-            raise self.error(node, f"{name} takes {len(signature.arguments)} arguments")
+            raise self.error(node, f"{name} takes {plural(len(signature.arguments), 'argument')}")
         values = [self.coerce(arg, kind, node) for arg, kind in zip(args, signature.arguments, strict=True)]
         if name in self.operations:
             result = self.new_register()

@@ -91,7 +91,7 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
                 continue
             if outcome.state not in numbers:
                 if len(numbers) >= max_states:
-                    raise UsageError(f"there are more than {max_states} states; choose smaller parameters")
+                    raise UsageError(f"there are more than {plural(max_states, 'state')}; choose smaller parameters")
                 numbers[outcome.state] = len(numbers)
                 states.append(outcome.state)
             edges.append(_edge(model, rules[outcome.step.rule], outcome.step, source, numbers[outcome.state]))

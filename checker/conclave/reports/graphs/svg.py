@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from conclave.base.numerals import plural
 from conclave.reports.graphs.layout import BoxSizes, EdgeRoute, layout_graph
 from conclave.reports.graphs.small_graph import MAX_DRAWN_STATES, GraphEdge, GraphVertex, SmallGraph, fold_graph
 from conclave.reports.markup import Markup, element, svg_image
@@ -66,7 +67,7 @@ def _draw_edge(edge: GraphEdge, route: EdgeRoute) -> Markup:
     start, *rest = (f"{x:g},{y:g}" for x, y in route.points)
     (x1, y1), (x2, y2) = route.points[-1], route.tip
     across, along = (y2 - y1) / 2, (x2 - x1) / 2
-    title = element("title", f"{edge.text}\n{edge.count} steps" if edge.count > 1 else edge.text)
+    title = element("title", f"{edge.text}\n{plural(edge.count, 'step')}" if edge.count > 1 else edge.text)
     shaft = element("path", class_="shaft", d=f"M{start} C{' '.join(rest)}")
     tip = f"M{x2:g},{y2:g} L{x1 + across:g},{y1 - along:g} {x1 - across:g},{y1 + along:g} Z"
     style = "edge fault" if edge.is_fault else "edge"

@@ -125,15 +125,19 @@ function electionTold(found) {
   const title = make("h3", "", "The next election");
   const words = make("p", "election");
   if (found.steps) {
-    words.append(`${found.steps.length} ${found.steps.length === 1 ? "step" : "steps"} away `);
+    words.append(`${countOf(found.steps.length, "step")} away `);
     words.append(tool("Go there", () => goTo(live.initial, [...live.steps.slice(0, live.at), ...found.steps], live.at + found.steps.length)));
   } else if (found.whole) {
     words.append("never comes: no other node is elected in any reachable state");
   } else {
-    words.append(`more than ${found.depth} steps away `);
+    words.append(`more than ${countOf(found.depth, "step")} away `);
     words.append(tool("Search further", () => search({ what: "election" }, "another election")));
   }
   return [title, words];
+}
+
+function countOf(number, noun) {
+  return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }
 
 function tool(words, act) {
@@ -150,8 +154,8 @@ async function search(wanted, words) {
   if (found.problem) complain(found.problem);
   else if (found.steps) {
     await goTo(from.initial, [...from.steps, ...found.steps], from.steps.length + found.steps.length);
-  } else if (found.whole) say(`No reachable state has ${words}; all ${found.looked} were explored.`);
-  else say(`Among the ${found.looked} nearest states, up to ${found.depth} steps from here, none has ${words}.`);
+  } else if (found.whole) say(`No reachable state has ${words}; ${found.looked === 1 ? "the only one was" : `all ${found.looked} were`} explored.`);
+  else say(`Among the ${countOf(found.looked, "nearest state")}, up to ${countOf(found.depth, "step")} from here, none has ${words}.`);
 }
 
 function select(options, title) {

@@ -6,6 +6,7 @@ from itertools import zip_longest
 from pathlib import Path
 
 from conclave.base.errors import Position
+from conclave.base.numerals import plural
 from conclave.language.source_positions import class_position
 from conclave.reports.output import OutputFormat, SuiteRow, blame_position, suite_warnings
 from conclave.runs.trace_text import printable
@@ -24,7 +25,9 @@ def annotation_lines(rows: Sequence[SuiteRow]) -> list[str]:
     errors = [error for batch in by_row for error in batch]
     if len(errors) > _MAX_ERRORS:
         errors = [error for batch in zip_longest(*by_row) for error in batch if error is not None]
-        errors[_MAX_ERRORS - 1 :] = [_annotation(None, "more", f"{len(errors) - _MAX_ERRORS + 1} further differences")]
+        errors[_MAX_ERRORS - 1 :] = [
+            _annotation(None, "more", f"{plural(len(errors) - _MAX_ERRORS + 1, 'further difference')}")
+        ]
     return [*errors, *(_annotation(w.position, w.kind, w.words, "warning") for w in suite_warnings(rows))]
 
 

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Sequence
 
+from conclave.base.numerals import plural
 from conclave.reports.output import (
     OutputFormat,
     SuiteRow,
@@ -57,7 +58,7 @@ def _collapsed_trace(trace: Trace) -> str:
     if len(lines) > _MAX_TRACE_LINES:
         lines[_MAX_TRACE_LINES:] = ["…"]
     fence = code_block("\n".join(lines))
-    return f"<details><summary>The run, {len(trace)} steps</summary>\n\n{fence}\n\n</details>"
+    return f"<details><summary>The run, {plural(len(trace), 'step')}</summary>\n\n{fence}\n\n</details>"
 
 
 def _verdict_tables(rows: Sequence[SuiteRow]) -> list[str]:

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import pairwise
 
+from conclave.base.numerals import plural
 from conclave.reports.flow import MessageFlow, final_statuses, message_flow
 from conclave.reports.markup import EMPTY, Markup, element, join, svg_image
 from conclave.reports.sequence.frame import (
@@ -76,7 +77,7 @@ def draw_sequence(
         _draw_footer(layout, caption_lines, is_violation),
         _gutter(layout, bracket),
         role="img",
-        aria_label=f"Sequence diagram of {len(flow.trace)} steps",
+        aria_label=f"Sequence diagram of {plural(len(flow.trace), 'step')}",
         **_svg_attributes(layout.width, height, "lanes"),
     )
     return Drawing(head, body, layout.width, height)

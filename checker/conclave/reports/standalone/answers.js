@@ -126,7 +126,8 @@ const work = {
       return (isStuck ? stuck : quiet)(state, number);
     });
     const vacuous = (scope) => seen[scope] ? "" : `vacuously: no ${scope === "stuck" ? "terminal" : scope} state is reachable. `;
-    const isAll = found < 0 && search.next === search.count, size = [`${isAll ? "All" : "The nearest"} ${grouped(search.count)} states were explored`,
+    const isAll = found < 0 && search.next === search.count, extent = isAll ? "All" : "The nearest";
+    const size = [search.count === 1 ? "1 state was explored" : `${extent} ${grouped(search.count)} states were explored`,
       ...(search.cut ? [`up to the horizon: ${about.horizon.join(", ")}`] : []), ...(about.more ? [`from the first ${about.initial.length} initial states`] : [])].join(", ");
     const verdicts = open.map(([property, scope, doc, k]) => first[k] >= 0 ? { property, outcome: "violated", reason: `A shortest counterexample to: ${doc}`, ...search.way(first[k]) }
       : { property, outcome: isAll && !about.more ? "holds" : "unknown", reason: `${isAll ? vacuous(scope) : ""}${size}.` });

@@ -14,6 +14,7 @@ from numpy.typing import NDArray
 
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import check_deadlines
+from conclave.base.numerals import plural
 from conclave.native.kernels import structs
 from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space, free_address_space
 from conclave.search.memory.allocation import release, reserve
@@ -417,7 +418,7 @@ class MemorySearch(Search):
 
     def _require_capacity(self, count: int) -> None:
         if not run_to_end(ensure_capacity(self)):
-            raise MemoryError(f"{count} states to begin with do not fit into {self.limit >> 20} MB")
+            raise MemoryError(f"{self.limit >> 20} MB are too little for {plural(count, 'initial state')}")
         rehash(self, float("inf"))
 
     @property

@@ -9,6 +9,7 @@ from importlib.util import find_spec
 from typing import Any
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.language.model import did_you_mean
 from conclave.language.parameter_text import title_of
 from conclave.language.steps import Step
@@ -36,10 +37,10 @@ class Conformance:
     never: tuple[str, ...]
 
     def __repr__(self) -> str:
-        extent = f"{self.states} states, {self.steps} steps"
+        extent = f"{plural(self.states, 'state')}, {plural(self.steps, 'step')}"
         extent = f"all {extent}" if self.is_complete else f"{extent} (not all)"
         never = f"; never {', '.join(self.never)}" if self.never else ""
-        return f"<{self.title}: {extent}, {self.runs} random runs{never}>"
+        return f"<{self.title}: {extent}, {plural(self.runs, 'random run')}{never}>"
 
 
 def conform(setup: ConformanceSetup, name: str, steps: int, runs: int) -> Conformance | Difference:

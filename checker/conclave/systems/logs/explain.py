@@ -151,8 +151,8 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
     """Search for a run that matches the logs, with as few missing steps as possible and at most ``missing``."""
     id_type = node_type(model)
     if id_type is None or id_type.size != len(logs.nodes):
-        actual = "no nodes" if id_type is None else f"{id_type.size} nodes"
-        raise UsageError(f"there are logs of {len(logs.nodes)} nodes, and the model has {actual}")
+        actual = "no nodes" if id_type is None else f"{plural(id_type.size, 'node')}"
+        raise UsageError(f"there are logs of {plural(len(logs.nodes), 'node')}, and the model has {actual}")
     matcher = StepMatcher(_with_wide_counters(model, logs), NodeNames(id_type, _map_names(logs, list(id_type))))
     events = list(logs.nodes.values())
     for log in events:

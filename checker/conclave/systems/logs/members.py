@@ -8,6 +8,7 @@ from itertools import permutations
 from pathlib import Path
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.event import FactKind, Logs
 from conclave.systems.logs.format import UNNAMED, ByFile, LogEntry, LogFormat, MemberLogs
@@ -151,10 +152,10 @@ def read_all_members(log_format: LogFormat, members: MemberLogs, chosen: int | N
     named = len({*logs.nodes, *logs.missing})
     sizes = [act for _, act in logs.evidence.all_acts if act.kind is ActKind.SIZE]
     largest = max(sizes, key=_min_size, default=None)
-    size, notes, reason = named, logs.notes, f"the logs name {named} members"
+    size, notes, reason = named, logs.notes, f"the logs name {plural(named, 'member')}"
     if largest is not None and _min_size(largest) > named:
         size = min(_min_size(largest), MAX_IMPLIED_SIZE)
-        reason = f"{largest.line.location} implies at least {_min_size(largest)} members"
+        reason = f"{largest.line.location} implies at least {plural(_min_size(largest), 'member')}"
         notes = (*notes, reason)
     if chosen is not None and chosen < size:
         raise UsageError(f"n={chosen} is too small: {reason}. Leave out n, or give n={size} or more")

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import NamedTuple
 
+from conclave.base.numerals import agreeing, plural
 from conclave.runs.trace_text import join_with_and
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.event import Line
@@ -180,7 +181,8 @@ class _RuleChecker:
                     needed = self.quorum or max(act.needed, act.voters // 2 + 1)
                     if votes is not None and votes < needed:
                         verb = f"elects {act.other}" if act.other else "wins a pre-vote" if act.is_pre_vote else "wins"
-                        text = f"{node} {verb} with {votes} of the {needed} votes that are needed"
+                        quorum = f"{plural(needed, 'vote')} that {agreeing(needed, 'is', 'are')} needed"
+                        text = f"{node} {verb} with {votes} of the {quorum}"
                         yield Breach(WITHOUT_QUORUM, text, (*([candidacy.line] if candidacy else []), act.line))
 
     def unelected(self) -> Iterator[Breach]:
@@ -249,7 +251,7 @@ class _RuleChecker:
             lines = against.get((node, act.term), {})
             if lines and len(self.evidence.voters) - len(lines) < act.needed:
                 text = (
-                    f"{node} begins a failover, for which {act.needed} members must see the primary down; "
+                    f"{node} begins a failover, for which {plural(act.needed, 'member')} must see the primary down; "
                     f"{join_with_and(lines)} never saw it down before it was replaced"
                 )
                 yield Breach("a failover without a quorum", text, (*lines.values(), act.line))
