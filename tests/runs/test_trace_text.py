@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from enum import Enum
+from random import Random
+
+import pytest
 
 from conclave.language.types import EnumType, IntType, OptionalType, RecordType
-from conclave.runs.trace_text import format_value
+from conclave.runs.trace_text import format_value, printable
 
 
 class Kind(Enum):
@@ -17,3 +20,24 @@ def test_a_record_shows_only_informative_fields() -> None:
     of = RecordType((("kind", EnumType(Kind)), ("who", OptionalType(IntType(0, 2))), ("start", IntType(0, 0))))
     assert format_value(of, (Kind.ASK, None, 0)) == "ASK", "none, and the only value there is"
     assert format_value(of, (Kind.TELL, 2, 0)) == "TELL, who=2"
+
+
+ORDINARY = [
+    "👩\u200d💻",
+    "🏳\ufe0f\u200d🌈",
+    "🏴\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f",
+    "\U0001fae9",
+    "می\u200cشود",
+    "選挙\u3000三",
+]
+HIDDEN = ["\x1b[2J", "\r", "\x9b", "\u202e", "\u2028", "a\u200db", "a\U000e0067", "\u200b"]
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_emoji_and_scripts_with_joiners_are_printable_but_controls_are_not(seed: int) -> None:
+    random = Random(seed)
+    name = " ".join(random.sample(ORDINARY, 3))
+    hidden = random.choice(HIDDEN)
+
+    assert printable(name) == name
+    assert printable(name + hidden) == name + hidden.encode("unicode_escape").decode()

@@ -1,5 +1,6 @@
 """Formats nodes, messages, steps and values, in the same way for all reports."""
 
+import re
 from collections.abc import Collection, Iterable, Iterator
 from enum import Enum
 from itertools import islice
@@ -28,11 +29,22 @@ def printable(text: str) -> str:
     """Escape control characters, so that names in a model cannot inject terminal commands."""
     if text.isprintable():
         return text
-    return "".join(c if c.isprintable() or c in _ALLOWED_SPACES else c.encode("unicode_escape").decode() for c in text)
+
+    harmless = {k for match in re.finditer(_HARMLESS, text) for k in range(*match.span())}
+    return "".join(
+        c if c.isprintable() or k in harmless else c.encode("unicode_escape").decode() for k, c in enumerate(text)
+    )
 
 
-_ALLOWED_SPACES = "\n\u00a0\u202f"
-"""The newline and two no-break spaces, which are harmless although ``str.isprintable`` rejects them."""
+_HARMLESS = "|".join(
+    [
+        r"[\n\u00a0\u2000-\u200a\u202f\u205f\u3000]",  # the newline, and spaces of other widths
+        r"(?<=[^\x00-\x7f])[\u200c\u200d]",  # joiners, which shape emoji and scripts such as Persian, but no ASCII
+        r"\U0001f3f4[\U000e0030-\U000e007a]{3,7}\U000e007f",  # the flag of a region
+        r"[\U0001f000-\U0001faff]",  # emoji, which may be younger than the Unicode tables of this Python
+    ]
+)
+"""Matches what ordinary text contains although ``str.isprintable`` rejects it."""
 
 
 def doc_summary(doc: str) -> str:
