@@ -98,3 +98,27 @@ def test_the_suggested_size_is_the_largest_with_as_few_states(name: str, n: int,
     exploration = explore(Request(find_model(name)(n=n), max_states=200_000))
     totals = [total for total in accumulate(exploration.search.level_sizes) if total < 200_000]
     assert growth_text._suggest_smaller(exploration.model, totals).startswith(f"try n={largest}")
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_a_number_that_the_model_limits_is_not_said_to_grow(seed: int) -> None:
+    random = Random(seed)
+    limit = random.randrange(300, 900)
+    declared = random.choice([f"Range({limit + 1})", "int"])
+    declaration, place = random.choice([("Var({})", "self.clock"), ("Var(Map(Node, {}))", "self.clock[i]")])
+    statement = [
+        f"when({place} < {limit}); {place} += 1",
+        f"{place} = min({place} + 1, {limit})",
+        f"{place} = ({place} + 1) % {limit}",
+        f"within({limit} > {place}); {place} += 1",
+    ][seed]
+    model = model_class(f"clock = {declaration.format(declared)}", statement)(n=7 if place == "self.clock" else 3)
+
+    text, _ = advice(resized(model, {"int": 1024} if declared == "int" else {}), 5000)
+
+    assert "keeps growing" not in text and "give more" in text
+
+
+def test_a_counter_replaces_the_type_that_the_model_has() -> None:
+    text, _ = advice(model_class("term = Var(Map(Node, Range(5000)))", "self.term[i] += 1")())
+    assert re.search(r"in place of Range\((0, )?5000\)$", text)

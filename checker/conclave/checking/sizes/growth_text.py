@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
+from conclave.checking.sizes.own_limits import is_limited
 from conclave.checking.verdicts.unknown import SMALLER
 from conclave.frontend.source import source_of
 from conclave.language.model import Model, Rule, RuleAction, State
@@ -32,9 +33,10 @@ if TYPE_CHECKING:
     from conclave.search.exploration import Exploration
 
 ELEMENT_PREFIX = "an element of "
-_USE_COUNTER = (
-    "Or, if the number is only compared, copied and increased, declare Term = Counter() and use it in place of int"
+_USE_COUNTER_FOR = (
+    "Or, if the number is only compared, copied and increased, declare Term = Counter() and use it in place of"
 )
+_USE_COUNTER = f"{_USE_COUNTER_FOR} int"
 _MAX_SAMPLE, _MAX_SAMPLED_CELLS = 80, 4_000
 """Limits on the sample of one level: in states, and in cells, which determine the time."""
 _MIN_GROWN = 6
@@ -119,7 +121,8 @@ def bound_for(model: Model, path: str, value_type: Type, is_falling: bool) -> st
         return f"To bound the model, write within(len({var}) < 3) before each statement that adds to it"
     if is_falling:
         return f"To bound the model, write within({var} > -3) before each statement that decreases {var}"
-    return f"To bound the model, write within({var} < 3) before each statement that increases {var}. {_USE_COUNTER}"
+    counter = _USE_COUNTER if value_type.is_open else f"{_USE_COUNTER_FOR} {value_type}"
+    return f"To bound the model, write within({var} < 3) before each statement that increases {var}. {counter}"
 
 
 def _expression_for(path: str, node: str) -> str:
@@ -189,6 +192,9 @@ def _describe_growth(model: Model, samples: dict[int, list[State]]) -> str:
     for part in sorted(deepest, key=lambda part: (part not in numbers, part.startswith(ELEMENT_PREFIX))):
         (first, middle, last), (path, part_type, extent) = peaks[part], deepest[part]
         if first < middle < last and last >= max(_MIN_GROWN, 2 * first) and _may_reach(part_type, _HEADROOM * extent):
+            if is_limited(model, part, extent < 0, [*samples.values()][-1]):
+                continue
+
             subject = part if part in numbers else f"the length of {'a link of ' * (part in model.networks)}{part}"
             extremes = [-peak if extent < 0 else peak for peak in peaks[part]]
             values = ", ".join(f"{peak} at depth {depth}" for peak, depth in zip(extremes, samples, strict=True))
