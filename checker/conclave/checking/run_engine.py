@@ -45,6 +45,10 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
 
         if (hint := out_of_range_hint(trace)) and hint not in result.notes:
             result = replace(result, notes=(*result.notes, hint))
+    if result.violated:
+        from conclave.checking.hints.majority import majority_hints
+
+        result = replace(result, notes=(*result.notes, *majority_hints(request, result, _explore)))
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
 
 
@@ -60,6 +64,10 @@ def dispatch(request: Request, name: str) -> Run:
     from conclave.checking.sizes.sizing import check_with_sizing
 
     return check_with_sizing(request, name)
+
+
+def _explore(request: Request) -> Run:
+    return call_on_large_stack(lambda: dispatch(request, EXPLORER))
 
 
 def _add_missing_verdicts(request: Request, name: str, result: Run) -> Run:

@@ -10,6 +10,7 @@ from conclave.checking.loading.find_model import shipped_models
 from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 from conclave.search.symmetry import symmetry_reduction
+from tests.random_models import RandomModel
 
 GUARD = (
     "follow can be taken forever without changing anything: write when(...) for what a step waits for, not if "
@@ -55,8 +56,9 @@ class Clairvoyant(Lowest):
 
 
 def notes(model: type[Election], **parameters: int | str) -> list[str]:
-    """Without those about rules and faults."""
-    return [note for note in check(model, n=2, **parameters).notes if "never enabled" not in note]
+    """Without those about rules, faults and majorities."""
+    all_notes = check(model, n=2, **parameters).notes
+    return [note for note in all_notes if "never enabled" not in note and "can_elect" not in note]
 
 
 def test_a_guard_that_is_an_if() -> None:
@@ -119,6 +121,34 @@ def test_steps_of_a_node_that_is_down() -> None:
     (note,) = notes(Ghost, crashes=1)
     assert note.startswith("appoint is no node's step, and changes leader[0] while that node is down: name the node")
     assert notes(Ghost) == notes(Meant, crashes=1) == []
+
+
+SHARED = """
+from conclave import *
+
+class M(Crashes):
+    lit = Map(Crashes.Node, bool)
+
+    {decorator}
+    def light(self{parameters}):
+        when(not self.lit[0])
+        for j in self.Node:
+            self.lit[j] = True
+"""
+
+
+@pytest.mark.parametrize(("others", "actor"), [([], "i"), (["i"], "node")])
+def test_the_suggested_parameter_ranges_over_all_nodes(others: list[str], actor: str) -> None:
+    def check_with(decorator: str, names: list[str]):
+        parameters = "".join(f", {name}" for name in names)
+        source = SHARED.format(decorator=decorator.replace("...", "Bool"), parameters=parameters)
+        return check(RandomModel(source, ()).model_class, n=2, crashes=1)
+
+    (note,) = check_with(f"@rule({', '.join(f'{name}=...' for name in others)})", others).notes
+    suggested = note.partition("as in ")[2].partition(", or write by=None")[0]
+
+    assert suggested.startswith(f"@rule({actor}=Crashes.Node")
+    assert not check_with(suggested, [actor, *others]).notes
 
 
 class TooLate(Lowest):

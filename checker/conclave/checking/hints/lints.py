@@ -164,8 +164,24 @@ def _steps_of_crashed_nodes(rules: Sequence[Rule], exploration: Exploration) -> 
                 reported.add(step.rule)
                 yield (
                     f"{step.rule} is no node's step, and {[*changed, *sent][0]} while that node is down: name the node "
-                    'that takes the step, as in @rule(i=Range(1), by="i"), or write by=None if this is meant'
+                    f"that takes the step, as in {_with_actor(step.rule, model)}, or write by=None if this is meant"
                 )
+
+
+def _with_actor(name: str, model: Model) -> str:
+    """Return the decorator of a rule with one more parameter, for its node, as the rule's class can spell it."""
+    rule = next(rule for rule in model.rules if rule.name == name)
+    taken = [parameter.name for parameter in rule.parameters]
+    actor = next(letter for letter in ("i", "node", "actor", "acting_node") if letter not in taken)
+
+    author = next((cls for cls in type(model).__mro__ if name in vars(cls)), type(model))
+    node = "Node"
+    if "Node" not in vars(author):
+        base = next((cls for cls in author.__bases__ if hasattr(cls, "Node")), Crashes)
+        node = f"{base.__name__}.Node"
+
+    parameters = [f"{actor}={node}", *(f"{other}=..." for other in taken)]
+    return f"@rule({', '.join(parameters)})"
 
 
 def _missing_followers(exploration: Exploration) -> Iterator[str]:
