@@ -26,6 +26,8 @@ POR = "por"
 """The explorer with partial-order reduction."""
 BDD = "bdd"
 """The engine that proves properties with binary decision diagrams."""
+EVERY_N = "every-n"
+"""The engine that proves properties for every number of nodes. Each counterexample has its own number."""
 
 
 @dataclass(frozen=True)

@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.base.numerals import format_count, plural
-from conclave.checking.engine import POR
+from conclave.checking.engine import EVERY_N, POR
 from conclave.command.terminal import colorize, fits_terminal, reworded, terminal_width, wrap_text
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -163,7 +163,8 @@ def mark(outcome: Outcome) -> str:
 def _search_summary(result: Run, everything: bool) -> str:
     stats = result.figures
     reduced = [v for v in result.verdicts if v.engine == POR and stats and v.extent.states == stats.states]
-    lines = [wrap_text(verdict.scope) for verdict in (reduced or result.verdicts)[:1]]  # that of the figures
+    proofs = [v for v in result.verdicts if v.engine == EVERY_N and v.trace is None]
+    lines = [wrap_text(verdict.scope) for verdict in (reduced or proofs or result.verdicts)[:1]]  # that of the figures
     starts = f"{plural(stats.initial, 'initial state')}, " if stats is not None and stats.initial > 1 else ""
     if stats is not None and everything:
         lines += [wrap_text(starts + format_statistics(stats)), *filter(None, [_rule_table(result)])]
@@ -196,6 +197,8 @@ def format_length(trace: Trace) -> str:
 
 def _status_text(verdict: Verdict) -> str:
     text = colorize(verdict.outcome.value, verdict.outcome)
+    if verdict.engine == EVERY_N and verdict.trace is not None:
+        text += f" for n={verdict.trace.model.parameters['n']}"
     if verdict.outcome is Outcome.VIOLATED and verdict.trace is not None and not len(verdict.trace):
         text += _empty_trace_text(verdict)
     elif verdict.outcome is Outcome.VIOLATED and verdict.trace is not None:

@@ -39,6 +39,10 @@ MIN_NODES_WITH_MAJORITIES = 4
 """With three nodes, a single vote besides a node's own would be a majority."""
 
 
+class LemmasNeeded(ModelMistake):
+    """The model states no lemmas for a property, and none can be guessed."""
+
+
 class InvariantProver:
     """Translates the rules once for all proofs. Raises ``ModelMistake`` or ``UsageError`` if that is impossible."""
 
@@ -59,16 +63,16 @@ class InvariantProver:
         self._history_lemmas = [history_lemma(vocabulary, history) for history in vocabulary.histories.values()]
 
     def prove(self, function: Callable[[Any], bool]) -> Proof | ProofGap:
-        """Return a proof, or the step at which it fails. Lemmas are inferred if the model states none."""
+        """Return a proof, or the step at which it fails. Lemmas are inferred if all stated ones are trivial."""
         goal = self._goal(function)
         if stated := self._stated_lemmas(function):
             return prove_first(self._rules, [goal, *stated])
         if any(leaf.is_length for leaf in self._rules.leaves.values()):
             problem = f"{type(self._model).__name__} has queues: no lemmas are guessed for that"
-            raise ModelMistake(problem, f"say why {function.__name__} holds, in methods marked with @lemma")
+            raise LemmasNeeded(problem, f"say why {function.__name__} holds, in methods marked with @lemma")
         if any(majority_body(term) is None for term in subterms(goal.formula, is_deep=False) if z3.is_quantifier(term)):
             problem = f"{function.__name__} demands that something exists: no lemmas are guessed for that"
-            raise ModelMistake(problem, "say why it does, in methods marked with @lemma", position_of(function))
+            raise LemmasNeeded(problem, "say why it does, in methods marked with @lemma", position_of(function))
         if any(kind.element for leaf in self._rules.leaves.values() for kind in (*leaf.keys, leaf.value)):
             return prove_first(self._rules, [goal])  # no lemmas are guessed about sets in records or messages
         if proof := prove_by_voting(self._rules, goal, MIN_NODES_WITH_MAJORITIES):
@@ -170,7 +174,13 @@ def with_all_obstacles(first: ModelMistake, model: Model, predicates: Iterable[C
         except ModelMistake as mistake:
             obstacles.append(mistake)
     distinct = {str(mistake): mistake for mistake in obstacles if mistake is first or not is_built_in(mistake.position)}
-    if len(distinct) == 1:
+    listed = {(m.position.file, m.position.line) for m in distinct.values() if m.position}
+    dependent = [at for at in vocabulary.unexamined if not is_built_in(at) and (at.file, at.line) not in listed]
+    if len(distinct) == 1 and not dependent:
         return first
     head, *rest = sorted(distinct.values(), key=lambda m: (m.position.file, m.position.line) if m.position else ("", 0))
-    return ModelMistake(head.problem, "\n".join([head.remedy, *map(str, rest)]), head.position)
+    lines = [head.remedy, *map(str, rest)]
+    if dependent:
+        places = ", ".join(f"{file}:{line}" for file, line in sorted({(at.short_file, at.line) for at in dependent}))
+        lines.append(f"not examined, for lack of a value that is refused above: {places}")
+    return ModelMistake(head.problem, "\n".join(lines), head.position)

@@ -339,6 +339,13 @@ class Run:
         return {verdict.property: verdict for verdict in self.verdicts if verdict.outcome is Outcome.VIOLATED}
 
     @property
+    def in_other_instances(self) -> dict[str, Model]:
+        """The model of each property whose counterexample has another number of nodes than ``model``."""
+        models = {verdict.property: verdict.trace.model for verdict in self.verdicts if verdict.trace is not None}
+        n = self.model.parameters.get("n")
+        return {name: model for name, model in models.items() if model.parameters.get("n") != n}
+
+    @property
     def with_traces(self) -> list[Verdict]:
         """The verdicts that have a trace, counterexamples before witnesses."""
         return sorted((v for v in self.verdicts if v.trace is not None), key=lambda v: v.has_witness)

@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
+import re
+from random import Random
+
 import pytest
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake
 from conclave.checking.run_engine import run_engine
+from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.command.show import verdicts_text
 from conclave.models.bully import Bully
 from conclave.models.raft_members import RaftMembers
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.every_n.small_models import Heir, TwoFromFiveOn
+from tests.random_cases import cases
 from tests.random_models import RandomModel
 
 
@@ -25,11 +31,10 @@ def test_a_proof_reports_its_scope_and_lemmas() -> None:
     assert "n=5 is ignored: the proof is for every n" in run.notes
 
 
-def test_a_failed_proof_is_unknown_and_never_violated() -> None:
-    run = run_engine(Request(TwoFromFiveOn(n=6), "two", ["uniqueness", "termination"]), "every-n")
+def test_a_failed_proof_is_unknown_if_no_small_instance_refutes_it() -> None:
+    run = run_engine(Request(TwoFromFiveOn(n=6), "two", ["uniqueness"]), "every-n")
     assert run.verdict("uniqueness").outcome is Outcome.UNKNOWN
     assert "step stand may violate uniqueness, and no lemma rules this out" in run.verdict("uniqueness").reason
-    assert run.verdict("termination").outcome is Outcome.UNKNOWN
 
 
 def test_time_runs_out() -> None:
@@ -128,3 +133,59 @@ def test_a_refusal_lists_every_obstacle_once() -> None:
         for problem in problems
     ]
     assert subjects == ["self.term[i] * self.term[0]", "self.votes[i].pop()", "self.term[i] ** 2"]
+
+
+SMALL = """\
+from conclave import *
+class M(Election):
+    leads = Map(Election.Node, bool)
+    {declaration}
+    @rule(i=Election.Node)
+    def go(self, i):
+        {statements}
+        self.leads[i] = True
+    def is_leader(self, i):
+        return self.leads[i]
+    def near(self, i):
+        {helper}
+        return found
+"""
+
+
+def check_small(statements: list[str], names: list[str], declaration: str = "", helper: str = "found = i"):
+    source = SMALL.format(declaration=declaration, statements="\n        ".join(statements), helper=helper)
+    return run_engine(Request(RandomModel(source, ()).model(), "small", names), "every-n")
+
+
+@pytest.mark.parametrize("seed", range(cases(8)))
+def test_a_false_claim_gets_the_counterexample_with_the_fewest_nodes(seed: int) -> None:
+    n = Random(seed).choice([2, 3, 4])
+    queue = "log = Var(Fifo(bool, capacity=4))" * (seed % 2)  # no lemmas are guessed for queues
+    statements = [f"when(not self.leads[i] and (i == 0 or i >= {n - 1}))"]
+    statements += ["self.log.append(True)"] * (seed % 2)
+
+    run = check_small(statements, ["uniqueness"], queue)
+
+    assert f"violated for n={n} in 2 steps" in verdicts_text(simplify_traces(run))
+    assert f"n={n}" in run.verdict("uniqueness").scope
+
+
+def test_false_liveness_gets_a_counterexample_instead_of_the_advice_to_write_a_measure() -> None:
+    run = check_small(["when(not self.leads[i] and self.n == 1)"], ["termination"])
+    assert "violated for n=2" in verdicts_text(simplify_traces(run))
+
+
+@pytest.mark.parametrize("seed", range(cases(16)))
+def test_a_refusal_names_the_line_of_every_obstacle(seed: int) -> None:
+    random = Random(seed)
+    change = random.choice(["found.add(i)", "found.discard(i)", "found.update({i})"])
+    start = random.choice(["{j for j in self.Node if j < 0}", "{j for j in self.Node if j != i}", "{i}"])
+    obstacles = random.sample(["(p,) = rest", "q = [*rest][0]", "r = len(rest) ** 2", "s = {i: rest}"], 2)
+    statements = ["rest = self.near(i)", "when(len(rest) == 1)", *obstacles]
+
+    with pytest.raises(ModelMistake) as refusal:
+        check_small(statements, ["uniqueness"], helper=f"found = {start}; {change}")
+
+    refused, _, unexamined = str(refusal.value).partition("not examined")
+    assert {"9", "10", "15"} <= set(re.findall(r":(\d+)(?::\d+: |,|$)", refused + unexamined))
+    assert "update" in change or not unexamined

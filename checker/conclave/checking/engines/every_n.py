@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.checking.certificates.writing import parameters_except_n, write_every_n_certificate
-from conclave.checking.engine import Engine, timed_run
+from conclave.checking.engine import EVERY_N, Engine, timed_run
 from conclave.checking.engines.symbolic import CERTIFICATE
-from conclave.checking.verdicts.small_instances import small_violations
+from conclave.checking.verdicts.small_instances import small_counterexamples, small_violations
 from conclave.checking.verdicts.termination import TerminationVerdicts
 from conclave.checking.verdicts.unknown import stopped_by
 from conclave.language.coordination import FILES
@@ -33,10 +33,10 @@ BUG_NOTICE = "This is a bug in Conclave: please report it"
 
 
 class EveryNEngine(Engine):
-    """Reports "holds" or "unknown". Violations are better found in small instances."""
+    """Proves properties. One without a proof is "violated" if a small instance violates it, and else "unknown"."""
 
-    name = "every-n"
-    summary = "proofs for every number of nodes (ignores n=); no violations"
+    name = EVERY_N
+    summary = "proofs for every number of nodes (ignores n=)"
     options = (CERTIFICATE,)
 
     def supports(self, formula: Formula | None) -> bool:
@@ -83,6 +83,8 @@ class EveryNEngine(Engine):
             verdicts += [builder.unknown(prop, stop) for prop in undecided]
         if any(verdict.cause is Cause.INCONCLUSIVE for verdict in verdicts):
             _check_predicates(request)
+        if not interrupted:
+            verdicts = _refute_unproved(request, verdicts)
         verdicts = _test_proofs(request, verdicts)
         given = request.model.parameters.get("n")
         if given != getattr(request.model.declared_parameters.get("n"), "default", given):
@@ -142,15 +144,34 @@ def _test_proofs(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
     return [refuted(v) if v.property in violated else v for v in verdicts]
 
 
+def _refute_unproved(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
+    """Replace "unknown" by the counterexample of a small instance, since no lemma or measure helps a false claim."""
+    unproved = [v.property for v in verdicts if v.outcome is Outcome.UNKNOWN]
+    refuted = _counterexamples(request, unproved)
+
+    return [refuted.get(verdict.property, verdict) for verdict in verdicts]
+
+
+def _counterexamples(request: Request, names: list[str]) -> dict[str, Verdict]:
+    found = small_counterexamples(request, names)
+    return {name: replace(verdict, engine=EVERY_N) for name, verdict in found.items()}
+
+
 def _prove_invariant(
     prover: InvariantProver, prop: Property, builder: VerdictBuilder, request: Request
 ) -> tuple[Verdict, list[str]]:
     """Return the verdict on an invariant, and notes on the lemmas that its proof uses."""
     from conclave.every_n.invariants.proof import ProofGap
+    from conclave.every_n.prover import LemmasNeeded
     from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
 
     started, path = time.perf_counter(), request.option(CERTIFICATE)
-    proof = prover.prove(prop.function)
+    try:
+        proof = prover.prove(prop.function)
+    except LemmasNeeded:
+        if refuted := _counterexamples(request, [prop.name]):
+            return refuted[prop.name], []
+        raise
     evidence: dict[str, Any] = {"seconds": time.perf_counter() - started}
     if isinstance(proof, ProofGap):
         subject = f'the lemma "{proof.lemma.description}"' if proof.lemma.description else prop.name

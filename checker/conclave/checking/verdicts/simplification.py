@@ -42,6 +42,9 @@ def simplify_traces(result: Run, explain: Collection[str] | None = None, deadlin
     """
     if all(verdict.trace is None for verdict in result.verdicts):
         return result
+    if others := result.in_other_instances:  # a formula about single nodes fits one number of nodes
+        alone = (replace(result, model=others.get(v.property, result.model), verdicts=(v,)) for v in result.verdicts)
+        return replace(result, verdicts=tuple(simplify_traces(run, explain, deadline).verdicts[0] for run in alone))
     chosen = select_properties(result.model, [verdict.property for verdict in result.verdicts])
     states = {prop.name: prop for prop in chosen.states if not prop.is_about_steps}
     temporal = {prop.name: (prop, resolve_atoms(result.model, formula)) for prop, formula in chosen.temporal}

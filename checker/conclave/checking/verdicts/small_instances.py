@@ -1,17 +1,57 @@
-"""Tests a proof for every number of nodes against explicit-state searches of the smallest instances."""
+"""Explicit-state searches of the smallest instances: they test a proof for every n, and refute what has none."""
 
 from collections.abc import Sequence
 
-from conclave.base.deadline import Deadline, GaveUp
+from conclave.base.deadline import Cause, Deadline, GaveUp
 from conclave.base.errors import ConclaveError, ModelMistake
 from conclave.checking.engine import EXPLORER
 from conclave.checking.run_engine import dispatch
 from conclave.language.model import Model
 from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Verdict
 
 MAX_NODES = 4
 
 SECONDS_PER_INSTANCE = 0.5
+
+MAX_STATES = 20_000
+"""Limit of a search for a counterexample. Once an instance exceeds it, larger ones are not tried."""
+
+
+def small_counterexamples(request: Request, names: Sequence[str]) -> dict[str, Verdict]:
+    """Map each property that a small instance violates to its verdict in the smallest such instance."""
+    from conclave.audit.discrepancy import AuditError
+
+    found: dict[str, Verdict] = {}
+    for n in range(1, MAX_NODES + 1):
+        remaining = [name for name in names if name not in found]
+        if not remaining or request.deadline.remaining == 0:
+            break
+
+        try:
+            small = type(request.model)(**{**request.model.parameters, "n": n})
+            verdicts = _search(request, small, remaining)
+        except AuditError:
+            raise
+        except GaveUp:
+            break
+        except ConclaveError:  # the model may reject this number of nodes
+            continue
+
+        found |= {v.property: v for v in verdicts if v.outcome is Outcome.VIOLATED and v.trace is not None}
+        if any(verdict.cause in (Cause.TIME, Cause.MEMORY, Cause.INTERRUPT) for verdict in verdicts):
+            break
+
+    return found
+
+
+def _search(request: Request, small: Model, names: Sequence[str]) -> list[Verdict]:
+    """Return the explorer's verdicts, skipping properties that it cannot check, such as lemmas with ``ever``."""
+    search = Request(small, request.name, names, request.memory, request.deadline, threads=1, max_states=MAX_STATES)
+    try:
+        return [verdict for verdict in dispatch(search, EXPLORER).verdicts if verdict.property in names]
+    except ModelMistake:
+        return [verdict for name in names for verdict in _search(request, small, [name])] if len(names) > 1 else []
 
 
 def small_violations(model: Model, names: Sequence[str]) -> dict[str, int]:

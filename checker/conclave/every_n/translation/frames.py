@@ -34,7 +34,7 @@ class Frame:
     names: Names
     returns: list[tuple[Term, Any]] = field(default_factory=list)
     iterations: list[Iteration] = field(default_factory=list)
-    obstacle: ModelMistake | None = None  # set if a statement was skipped, so that the result is unknown
+    obstacle: ModelMistake | None = None  # set if a ``return`` was skipped, so that the result is unknown
 
 
 def refusal(error: Untranslatable, node: core.Node) -> ModelMistake:

@@ -16,14 +16,23 @@ import z3
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation import calls, expressions, kinds, loops, reductions, statements, variables
-from conclave.every_n.translation.frames import Frame, Iteration, refusal
+from conclave.every_n.translation.frames import Frame, Iteration, Names, refusal
 from conclave.every_n.translation.objects import from_python
 from conclave.every_n.translation.operators import choose, negation, term, truth
-from conclave.every_n.translation.records import as_tuple
+from conclave.every_n.translation.records import SetLiteral, as_tuple
 from conclave.every_n.translation.sets import as_collection
 from conclave.every_n.translation.signature import KindMismatch, Term, as_bool
 from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import REMEDY, Closure, ListValue, Place, Untranslatable
+from conclave.every_n.translation.symbolic_values import (
+    REMEDY,
+    Closure,
+    ForEach,
+    Image,
+    ListValue,
+    Place,
+    SymbolicCollection,
+    Untranslatable,
+)
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.frontend import core
 from conclave.frontend.binding import bind, default_of
@@ -92,13 +101,38 @@ class RuleTranslator(TranslatorState):
         try:
             self.evaluate(statement)
         except ModelMistake as mistake:
+            if mistake in obstacles:
+                self.vocabulary.unexamined.append(statement.position)
             obstacles.append(mistake)
-            frame.obstacle, frame.iterations = mistake, [*iterations, Iteration()]
+
+            if any(isinstance(node, core.Return) for node in core.walk(statement)):
+                frame.obstacle = mistake
+
+            after = self._names_after(statement, names, mistake)
+            frame.iterations = [*iterations, Iteration()]
             for part in ("then", "body", "otherwise", ""):
                 vars(self).update(before)
-                frame.names = names | dict.fromkeys(core.assigned(statement), mistake)
+                frame.names = dict(after)
                 self.block(getattr(statement, part, ()))
             frame.iterations = iterations
+
+    def _names_after(self, skipped: core.Statement, names: Names, mistake: ModelMistake) -> Names:
+        """Return the local names after a skipped statement, without what it may have changed.
+
+        A set of nodes that it changes is still a set of nodes, which is enough to examine the statements that read it.
+        """
+        after = dict(names)
+        for name in _changed_in_place(skipped) & names.keys():
+            value = names[name]
+            if _is_set_of_numbers(value, skipped, names):
+                nodes = self.vocabulary.node_kind
+                after[name] = SymbolicCollection(nodes, lambda _: self.havoc(z3.BoolSort()), is_set=True)
+            elif isinstance(value, SymbolicCollection):
+                after[name] = SymbolicCollection(value.kind, lambda _: self.havoc(z3.BoolSort()), value.is_set)
+            elif isinstance(value, tuple | Image | ForEach):
+                after[name] = mistake
+
+        return after | dict.fromkeys(core.assigned(skipped), mistake)
 
     def evaluate(self, node: core.Node) -> Any:
         """Evaluate a node. A part of the state evaluates to a ``Place``, which is not read yet."""
@@ -164,6 +198,28 @@ class RuleTranslator(TranslatorState):
         yield
         if not variables.is_unchanged_since(self, before):
             raise Untranslatable("in which one operand changes another", "make the call in a statement of its own")
+
+
+def _changed_in_place(statement: core.Statement) -> set[str]:
+    """Return the local names of which the statement calls a method, or assigns or deletes an item."""
+    parts: list[core.Node] = []
+    for node in core.walk(statement):
+        if isinstance(node, core.Call):
+            parts.append(node.callee)
+        elif isinstance(node, core.Assign | core.Update | core.Delete):
+            parts.append(node.target)
+
+    owners = (part.base for part in parts if isinstance(part, core.Attribute | core.Index | core.Slice))
+    return {owner.name for owner in owners if isinstance(owner, core.Local)}
+
+
+def _is_set_of_numbers(value: Any, change: core.Statement, names: Names) -> bool:
+    """Return whether a set with known elements has only numbers, such as nodes, also after a change like ``add``."""
+    match change:
+        case core.Evaluate(value=core.Call(arguments=(core.Local(name=name),))) if isinstance(value, SetLiteral):
+            return all(isinstance(element, int) or z3.is_int(element) for element in (*value, names.get(name)))
+
+    return False
 
 
 def _refuse(reason: str, remedy: str = REMEDY) -> Callable[[RuleTranslator, Any], Any]:

@@ -8,7 +8,7 @@ from typing import Any
 
 import z3
 
-from conclave.base.errors import ModelMistake
+from conclave.base.errors import ModelMistake, Position
 from conclave.every_n.translation.evidence import Witness
 from conclave.every_n.translation.formulas import subterms
 from conclave.every_n.translation.records import AnyKind
@@ -50,6 +50,7 @@ class Vocabulary:
     ``has_ring``: whether a rule computes modulo n.
     ``min_int_limit``: the least ``INT_LIMIT`` of an instance, which the initial values need.
     ``obstacles``: if it is a list, untranslatable statements are added to it and skipped.
+    ``unexamined``: the statements that are skipped because they read the result of an obstacle.
     ``parties``: the type of all external processes.
     """
 
@@ -75,6 +76,7 @@ class Vocabulary:
     min_nodes: int = 1
     min_int_limit: int = 0
     obstacles: list[ModelMistake] | None = None
+    unexamined: list[Position] = field(default_factory=list)
     parties: ScalarKind | None = None
     fresh_ids: Iterator[int] = field(default_factory=count)
     _keep_alive: list[object] = field(default_factory=list)

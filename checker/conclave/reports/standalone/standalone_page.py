@@ -128,6 +128,8 @@ def embedded_explorer(run: Run, element_id: str = "explorer", embed_page: bool =
         return None
     if has_tables(run.model) and not (run.figures and run.figures.complete):
         embed_page = False  # The page cannot call Python for steps that the search never took.
+    if run.in_other_instances:
+        embed_page = False  # The page has the steps of one number of nodes.
     try:
         page = standalone_page(run.name, run.model, lambda names: run, MAX_EMBEDDED_INSTANCES) if embed_page else None
     except ConclaveError:
