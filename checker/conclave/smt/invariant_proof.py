@@ -52,8 +52,8 @@ def prove_by_enumeration(
             return result.with_method("a list of the nearest states")
     parts, size = encode_state_set(goal.encoding, levels.batches, levels.rows)
     verify_inductive(goal, parts, limits)
-    states = agreeing(len(levels), "the only reachable state", f"all {plural(len(levels), 'reachable state')}")
-    reason = f"every step keeps the set of {states}"
+    members = agreeing(len(levels), "the only reachable state", f"all {plural(len(levels), 'reachable state')}")
+    reason = f"every step keeps the set of {members}"
     reason += f", in a diagram of {plural(size, 'node')}"
     return SymbolicResult(Outcome.HOLDS, reason, levels.safe_depth, invariant=tuple(parts), listed=len(levels))
 
