@@ -10,11 +10,13 @@ import pytest
 
 from conclave import check
 from conclave.base.deadline import OutOfTime
+from conclave.checking.verdicts import endless_actors
 from conclave.errors import UsageError
+from tests.random_cases import large
 
 from .test_hidden_state import refusal, written
 
-pytestmark = pytest.mark.filterwarnings("ignore:no node leads")
+pytestmark = [pytest.mark.filterwarnings("ignore:no node leads"), pytest.mark.usefixtures("short_audit")]
 
 
 def actor_file(tmp_path, body):
@@ -34,7 +36,7 @@ def decision_tree(random, depth, is_plain):
     return (code, min(lows), max(highs)) if is_plain else (code, sum(lows) / len(lows), sum(highs) / len(highs))
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", [0, 1, 2, large(3), large(4), large(5)])
 def test_probabilities_are_those_of_the_decision_tree(tmp_path, seed):
     code, low, high = decision_tree(Random(seed), 2 + seed % 2, is_plain=seed % 2)
     start, header = [
@@ -108,7 +110,8 @@ def test_actors_that_become_quiescent_check_recovery_only_on_request(tmp_path):
         ("pass", "self.disk['k'] = self.disk.get('k', 0) + 1", "self.disk['k']"),
     ],
 )
-def test_the_suggested_bound_ends_the_search(tmp_path, start, step, name):
+def test_the_suggested_bound_ends_the_search(tmp_path, monkeypatch, start, step, name):
+    monkeypatch.setattr(endless_actors, "_BATCHES", ((2, 20),))  # the advice does not come from the random runs
     top = "@dataclasses.dataclass\nclass C:\n    seen: int = 0"
     reason = check(written(tmp_path, step, start, top=top), properties="uniqueness", n=2).verdict("uniqueness").reason
     assert reason.startswith(name)

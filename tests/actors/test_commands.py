@@ -13,6 +13,8 @@ from conclave.errors import ModelMistake, UsageError
 from tests.reports.conftest import chromium, shared_browser  # noqa: F401
 from tests.reports.standalone.test_standalone_page import asked
 
+pytestmark = pytest.mark.usefixtures("short_audit")
+
 HIGHEST = """\
 import logging
 from conclave import Actor

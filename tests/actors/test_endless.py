@@ -9,6 +9,8 @@ from conclave.checking.verdicts import actors, endless_actors
 from conclave.checking.verdicts.unknown import all_unknown, out_of_time
 from conclave.runs.progress import Progress
 
+pytestmark = pytest.mark.usefixtures("short_audit")
+
 
 class Counting(Actor):
     """Node 1 usurps at its count ``late``. A stumble changes nothing that matters, so shrinking must remove it."""

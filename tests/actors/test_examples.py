@@ -7,6 +7,8 @@ import pytest
 
 from conclave import check
 
+pytestmark = pytest.mark.usefixtures("short_audit")
+
 EXAMPLES = Path(__file__).parent.parent.parent / "examples"
 FAULTS = [
     {"crashes": 1},

@@ -8,6 +8,8 @@ import pytest
 from conclave import check
 from conclave.errors import ModelMistake
 
+pytestmark = pytest.mark.usefixtures("short_audit")
+
 ACTOR = """\
 from conclave import Actor, invariant, reachable
 

@@ -21,6 +21,8 @@ from conclave.actors.growth import probe_growth
 from conclave.checking.loading.find_model import find_model
 from conclave.errors import ModelMistake
 
+pytestmark = pytest.mark.usefixtures("short_audit")
+
 redis = pytest.importorskip("redis")
 pytest.importorskip("fakeredis")
 

@@ -10,6 +10,8 @@ from conclave import Actor, Param, Party, check, invariant
 from conclave.actors.blocking import block_on, call_blocking
 from conclave.errors import ModelMistake
 
+pytestmark = pytest.mark.usefixtures("short_audit")
+
 
 def sizes(kind, **asked):
     run = check(kind, properties=("no model error", "uniqueness"), **asked)

@@ -9,6 +9,8 @@ from conclave import check
 from conclave.actors.process import ActorEvent, EventKind, InternedMessage
 from conclave.actors.unreached import unreached_lines
 
+pytestmark = pytest.mark.usefixtures("short_audit")
+
 
 def checked(tmp_path, source, name="", **options):
     file = tmp_path / f"actor_{len(list(tmp_path.iterdir()))}.py"

@@ -13,6 +13,8 @@ from conclave.reports.evidence import trace_player
 from conclave.reports.flow import message_flow
 from conclave.reports.trace_data import trace_data
 
+pytestmark = pytest.mark.usefixtures("short_audit")
+
 
 @dataclass
 class Peer:
