@@ -145,6 +145,19 @@ def test_annotations_in_an_actor_may_name_what_is_undefined(tmp_path):
     assert list(check(write(tmp_path, text), n=2).violated) == ["deaf"]
 
 
+def test_an_actor_may_compute_with_paths(tmp_path):
+    text = """
+        import os.path, pathlib
+        class A(Actor):
+            claims = ()
+            def on_start(self):
+                self.send(self.me, pathlib.PurePath(os.path.normpath("/a/../b")).name)
+            def on_message(self, sender, message):
+                self.name = message
+    """
+    assert check(write(tmp_path, text), n=1).holds
+
+
 def test_annotations_are_no_methods():
     class Plain:
         size: int

@@ -126,6 +126,13 @@ class Client(Actor):
         self.disk["runs"] = 1
 
 
+async def connect_once_listening(address):
+    while True:
+        await asyncio.sleep(0.1)
+        with suppress(ConnectionRefusedError):
+            return (await asyncio.open_connection(*address.split(":")))[1]
+
+
 def test_requests_bad_lines_and_a_restart(tmp_path, caplog):
     addresses = free_addresses(2)
     bad = [
@@ -143,8 +150,7 @@ def test_requests_bad_lines_and_a_restart(tmp_path, caplog):
         found = []
         for _ in range(2):
             client = asyncio.create_task(serve(Client, 0, disk=tmp_path / "client", **options))
-            await asyncio.sleep(0.1)
-            _, writer = await asyncio.open_connection(*addresses[0].split(":"))
+            writer = await asyncio.wait_for(connect_once_listening(addresses[0]), 60)
             writer.write(b"".join([*bad, b'[1,"good"]\n']))
             with pytest.raises(LookupError) as caught:
                 await asyncio.wait_for(client, 60)

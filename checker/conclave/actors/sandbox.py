@@ -43,7 +43,7 @@ _FORBIDDEN_BUILTINS = {
     **dict.fromkeys(("posix.urandom", "posix.getrandom", "posix.getpid"), _RANDOMNESS),
     **dict.fromkeys(("posix", "io.open", "_io.open", "builtins.input", "_socket", "select", "_sqlite3"), _FILES),
     **dict.fromkeys(("_thread.start_new_thread", "_thread.start_joinable_thread", "_asyncio"), _THREADS),
-    **dict.fromkeys(("posix.fspath", "posix._path_normpath")),
+    **dict.fromkeys(("posix.fspath", "posix._path_normpath", "posix._path_splitroot_ex")),
 }
 """The (effect, remedy) of C functions, by name or by module. None exempts a function."""
 

@@ -63,9 +63,13 @@ _OPERATORS: dict[Any, core.Operator] = {
 }
 
 
+_MATH_MODULES = ("math", "math.integer")
+"""From Python 3.15 on, ``math`` takes ``gcd``, ``isqrt`` and the like from its submodule."""
+
+
 def is_tabulated(function: Any) -> bool:
     """Return whether a function maps numbers or strings to numbers or strings, so the compiler can tabulate it."""
-    is_math = inspect.isbuiltin(function) and function.__module__ == "math"
+    is_math = inspect.isbuiltin(function) and function.__module__ in _MATH_MODULES
     return is_math or any(function is candidate for candidate in _TABULATED)
 
 
