@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from random import Random
+from string import ascii_lowercase
 
 from tests.random_models import RandomModel
 
@@ -152,3 +154,49 @@ def protocol(seed: int, is_symmetric: bool = False, is_ring: bool = False) -> Ra
     for k, formula in enumerate(rng.sample(FORMULAS, 2)):
         lines += ["    @temporal", f"    def claim_{k}(self):", f"        return {formula}"]
     return RandomModel("\n".join(lines) + "\n", ())
+
+
+VARIABLES = ("phase", "heard", "total", "clock", "budget", "net", "flag", "log", "lamp", "stage", "hour")
+EXCUSES = ("self.q()", "self.hour < 3", "self.hour < 3")
+"""A violation that needs more than eager steps is met only after a state has been stored and permuted."""
+
+
+def observed_protocol(seed: int) -> RandomModel:
+    """A protocol, mostly a symmetric one, with a ``lamp`` that only properties read, and with random names.
+
+    A property may be about a single node, which makes its lamp live while those of other nodes are dead.
+    """
+    rng = Random(f"observed {seed}")
+    source = protocol(seed, is_symmetric=rng.random() < 0.8).source
+    is_lit = rng.choice([True, False])
+    dark_phase = rng.choice([1, 1, 2])
+    lines = [
+        f"    lamp = Map(Crashes.Node, Bool, initial={is_lit})",
+        "    stage = Map(Crashes.Node, Range(3))",
+        "    @rule(i=Crashes.Node)",
+        "    def advance(self, i):",
+        "        when(self.stage[i] < 2)",
+        "        self.stage[i] += 1",
+        f"        self.lamp[i] = (self.stage[i] != {dark_phase}) == {is_lit}",
+        "    hour = Var(Range(4))",
+        "    @rule(fair=None)",
+        "    def strike(self):",
+        "        when(self.hour < 3)",
+        "        self.hour += 1",
+        "    @invariant",
+        "    def apart(self):",
+        f"        waiting = sum(self.stage[i] == {rng.choice([1, 1, 1, 2])} for i in self.Node)",
+        f"        return waiting < {rng.choice([2, 3, 3])} or {rng.choice(EXCUSES)}",
+        "    def shines(self):",
+        f"        return self.lamp[{rng.randrange(3)}] != {is_lit}",
+    ]
+    if rng.random() < 0.2:
+        lines[-1] = f"        return {rng.choice(['any', 'all'])}(self.lamp[i] != {is_lit} for i in self.Node)"
+    formula = rng.choice(FORMULAS).replace("self.p", "self.shines")
+    lines += ["    @temporal", "    def claim_lamp(self):", f"        return {formula}"]
+    source += "\n".join(lines) + "\n"
+
+    # Names decide the order of the cells, and so which state represents an orbit.
+    for name in VARIABLES:
+        source = re.sub(rf"(?<![=\w])(?<!message\.){name}\b", f"{rng.choice(ascii_lowercase)}_{name}", source)
+    return RandomModel(source, ())

@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterable, Mapping
 
 from conclave.audit.discrepancy import horizon_discrepancy, predicate_discrepancy, step_discrepancy
 from conclave.base.errors import Beyond, ModelFault
+from conclave.base.thresholds import threshold
 from conclave.compiler.evaluate_expr import evaluate
 from conclave.compiler.system import CellState, Predicate, TransitionSystem
 from conclave.language.model import Rule, State
@@ -13,6 +14,8 @@ from conclave.runs.interpreter import Interpreter, StepOutcome
 
 _MIN_SECONDS = 0.004
 _TIME_FRACTION = 0.01
+_LONG_SEARCH_SECONDS = 5.0
+"""With low thresholds, the audit compares as many states as after a search of this length."""
 
 
 def time_budget(seconds_so_far: float, minimum: float = _MIN_SECONDS) -> Callable[[], bool]:
@@ -20,7 +23,11 @@ def time_budget(seconds_so_far: float, minimum: float = _MIN_SECONDS) -> Callabl
 
     It measures processor time, so a busy machine compares as much as an idle one.
     """
-    end = time.thread_time() + minimum + _TIME_FRACTION * seconds_so_far
+    end = (
+        time.thread_time()
+        + threshold(minimum, low=_LONG_SEARCH_SECONDS * _TIME_FRACTION)
+        + _TIME_FRACTION * seconds_so_far
+    )
     return lambda: time.thread_time() < end
 
 

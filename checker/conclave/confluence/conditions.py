@@ -33,7 +33,10 @@ Pol, *State Space Reduction by Proving Confluence*, CAV 2002.) What follows from
   that, and a condition must stay true under normalization.
 * *Dead variables* (``dead_variables.py``) are reset, and states that differ only in them count as equal in (1).
 * *Timers* need nothing: the guard of a tick says that no urgent step is enabled.
-* *Symmetry.* The images of eager steps under a symmetry satisfy (1) to (3) as well, and so does the union of all.
+* *Symmetry.* A condition is right only within the invariant, which need not be symmetric. So the search must never
+  leave the states that steps and resets reach. These are symmetric if the symmetry commutes with steps *and* resets,
+  which ``search/symmetry/proof.py`` proves. In them, the images of eager steps under a symmetry satisfy (1) to (3) as
+  well, and so does the union of all. ``docs/reductions.md`` has all pairs of reductions.
 """
 
 from oxidd.bcdd import BCDDFunction as Bdd

@@ -9,6 +9,7 @@ from functools import cached_property
 import numpy as np
 
 from conclave.base.errors import UsageError
+from conclave.base.thresholds import threshold
 from conclave.language.formula import (
     AG,
     Always,
@@ -116,7 +117,8 @@ class TemporalChecker:
 
     def is_refuted_by_sample(self, formula: Formula) -> bool:
         """Return whether one random lasso is a counterexample. This refutes most formulas that are expected to fail."""
-        lasso = random_lasso(self.graph) if self.graph.transitions >= MIN_TRANSITIONS_TO_SAMPLE else None
+        is_large = self.graph.transitions >= threshold(MIN_TRANSITIONS_TO_SAMPLE, low=1)
+        lasso = random_lasso(self.graph) if is_large else None
         if lasso is None:
             return False
         observed = observe(self.graph, lasso, formula, self.valuation, self.fairness)

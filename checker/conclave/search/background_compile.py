@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from conclave.base.thresholds import has_low_thresholds
 from conclave.runs.forecast import SLOWDOWN, Budget
 
 if TYPE_CHECKING:
@@ -33,7 +34,7 @@ class BackgroundCompile:
             return
         if self._compilation is None:
             cost = SLOWDOWN * self._native.optimization_seconds
-            if seconds >= self._delay and cost <= self._budget.credit:
+            if has_low_thresholds() or (seconds >= self._delay and cost <= self._budget.credit):
                 self._budget.spent += cost
                 self._compilation = self._native.compile_optimized()
         elif self._compilation.is_ready:

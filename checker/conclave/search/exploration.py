@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import interruptible
 from conclave.base.numerals import format_count
+from conclave.base.thresholds import threshold
 from conclave.compiler.compile import compile_model
 from conclave.compiler.size_limits import compile_limits, require_enumerable_initial
 from conclave.compiler.system import TransitionSystem
@@ -210,7 +211,7 @@ def explore(
         masks[Scope.STUCK],
         np.array(native.relevant_bits(masks[Scope.ALWAYS]), np.uint64),
     )
-    decided_after = _MIN_TRANSITIONS if stop_when_decided else None
+    decided_after = threshold(_MIN_TRANSITIONS, low=1) if stop_when_decided else None
     driver: SearchDriver
     persistent: PersistentSearch | None = None
     if persistence is not None:
@@ -231,7 +232,8 @@ def explore(
     forecast, search_seconds = Forecast(deadline.elapsed, for_graph), 0.0
     try:
         last, rate = started, RateMeter(started)
-        while driver.advance(min(_FIRST_SLICE + (last - started), _SLICE)) is SearchStatus.RUNNING:
+        first_slice = threshold(_FIRST_SLICE, low=1e-4)
+        while driver.advance(min(first_slice + (last - started), _SLICE)) is SearchStatus.RUNNING:
             now = time.perf_counter()
             search_seconds += min(now - last, 2 * _SLICE)  # a longer slice was spent on detecting symmetry
             if driver.current is not exploration.search:

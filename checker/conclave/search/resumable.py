@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
+from conclave.base.thresholds import has_low_thresholds
 from conclave.search.disk.checkpoint import Checkpoint
 from conclave.search.disk.disk_search import DiskSearch
 from conclave.search.disk.files import FileStore, RowFile
@@ -73,7 +74,8 @@ class ResumableSearch:
     def advance(self, seconds: float) -> SearchStatus:
         try:
             status = self.current.advance(seconds)
-            if status is SearchStatus.OUT_OF_MEMORY and self._in_memory is not None:
+            moves_early = status is SearchStatus.RUNNING and has_low_thresholds() and not self.current.is_resizing
+            if (status is SearchStatus.OUT_OF_MEMORY or moves_early) and self._in_memory is not None:
                 self._move_to_disk(self._in_memory)
                 status = self.current.status
         except OSError as error:

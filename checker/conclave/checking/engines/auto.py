@@ -17,6 +17,7 @@ from typing import Any
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, cancel_alarm, check_deadlines
 from conclave.base.errors import ConclaveError
+from conclave.base.thresholds import has_low_thresholds
 from conclave.checking.engine import AUTO, BDD, EXPLORER, POR, Engine, engines
 from conclave.checking.engines.explorer import ExplorerEngine
 from conclave.checking.engines.symbolic import TRY_PROOFS, BoundedSearchEngine
@@ -96,6 +97,8 @@ class Portfolio:
     def check(self, explorer: Engine) -> Run:
         request, is_over = self._request, threading.Event()
         partial_results: list[Run] = []
+        if has_low_thresholds():
+            self._give_head_start()
         ticker = threading.Thread(target=self._tick_until, args=(is_over,), daemon=True)
         ticker.start()
         try:
@@ -115,6 +118,16 @@ class Portfolio:
             for worker in self._workers.values():
                 worker.stop()
         return self._merge(result)
+
+    def _give_head_start(self) -> None:
+        """Let the other engines work first: the explorer would finish a small model before they have loaded it."""
+        started = time.perf_counter()
+        self._apply(Schedule(running=frozenset(self._statuses)))
+        for name in self._workers.keys() & _PROVERS:  # the others need not end, and work meanwhile
+            worker = self._workers[name]
+            end = started + self._statuses[name].role.trial_seconds
+            while not worker.is_finished and time.perf_counter() < end and self._deadline.remaining != 0:
+                time.sleep(_TICK_SECONDS)
 
     # During the search.
 

@@ -17,6 +17,7 @@ from typing import Any
 
 import numpy as np
 
+from conclave.base.thresholds import threshold
 from conclave.native.kernels.load_kernels import load_kernels
 from conclave.native.kernels.structs import LANES
 from conclave.search.disk.files import FileStore, RowFile, Words, rows_per_block
@@ -225,7 +226,8 @@ class DiskSearch(ExternalSearch):
 
     def _expand_level(self) -> Iterator[None]:
         level, depth = self._levels[-1], self.depth
-        if self._footprints is not None and self.transitions >= SLEEP_SETS_AFTER and not self._kinds.has_groups:
+        is_long = self.transitions >= threshold(SLEEP_SETS_AFTER, low=0)
+        if self._footprints is not None and is_long and not self._kinds.has_groups:
             self._kinds.learn(self._footprints())
         self._candidates.reset(4 * min(level.rows, rows_per_block(1)) + level.rows)
         while self._position < level.rows:

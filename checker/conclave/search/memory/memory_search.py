@@ -15,6 +15,7 @@ from numpy.typing import NDArray
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import plural
+from conclave.base.thresholds import threshold
 from conclave.native.kernels import structs
 from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space, free_address_space
 from conclave.search.memory.allocation import release, reserve
@@ -120,7 +121,7 @@ class MemorySearch(Search):
         self._numbering: Numbering | None = None
         self.tree = CompressionTree(self.kernels, default_shape(words), self.limit)
         self._max_nodes = max(MAX_TUNED_NODES, self.tree.shape.nodes)
-        self._reshape_at = RESHAPE_EARLY
+        self._reshape_at = threshold(RESHAPE_EARLY, low=10)
         self._maintenance: Maintenance | None = None  # must finish before the search continues
         self._restored = [0] * SHARDS  # by shard: the restored states, which have no record of their round
         always, quiescent, terminal = problem.always, problem.quiescent, problem.terminal
@@ -160,9 +161,10 @@ class MemorySearch(Search):
             elif any(shard.filled < shard.states for shard in self.shards):
                 rehash(self, end)
             elif self.states >= self._reshape_at:
-                is_early = self.states < RESHAPE_AT
+                reshape_at = threshold(RESHAPE_AT, low=10)
+                is_early = self.states < reshape_at
                 self._maintenance = reshape(self, WASTE_EARLY if is_early else WASTE, is_early)
-                self._reshape_at = max(PLANNED_GROWTH * self.states, RESHAPE_AT)
+                self._reshape_at = max(PLANNED_GROWTH * self.states, reshape_at)
             else:
                 self._explore(start, end)
         return self._status
@@ -423,14 +425,14 @@ class MemorySearch(Search):
 
     @property
     def useful_threads(self) -> int:
-        return self.pool.size if self.states >= PARALLEL_FROM else 1
+        return self.pool.size if self.states >= threshold(PARALLEL_FROM, low=0) else 1
 
     def _explore(self, start: float, end: float) -> None:
         """Run the kernels until the time ``end``, or until maintenance is needed."""
         before = self.transitions
-        if self._footprints is not None and before >= SLEEP_SETS_AFTER:
+        if self._footprints is not None and before >= threshold(SLEEP_SETS_AFTER, low=0):
             self._enable_sleep_sets(self._footprints())
-        budget = before + max(1000, int(self._rate * min(_SLICE, end - start)))
+        budget = before + threshold(max(1000, int(self._rate * min(_SLICE, end - start))), low=100)
         self.control.budget = budget if self._footprints is None else min(budget, SLEEP_SETS_AFTER)
         reason = self._run_kernels()
         if reason == structs.PAUSED:

@@ -2,7 +2,8 @@
 
 A permutation is a symmetry if it maps the initial states onto themselves, preserves all predicates, and commutes with
 the steps. That is, each instance has a counterpart of the same rule that, in the permuted state, has the same guard,
-error condition and message count, and produces the permuted successor.
+error condition and message count, and produces the permuted successor. If the search resets dead cells, the
+permutation must commute with that, too: ``confluence/conditions.py`` says why.
 
 Most of the expressions to compare are identical in normal form. Z3 compares the rest over all well-typed states. If it
 cannot decide, the permutation is rejected.
@@ -32,6 +33,7 @@ from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.symmetry.group import Permutation
 from conclave.search.symmetry.normal_terms import NormalTerms
 from conclave.search.symmetry.renaming import Cells, Renaming, UnsupportedType, cells_of
+from conclave.search.symmetry.resets import after_resets
 
 if TYPE_CHECKING:
     from conclave.search.symmetry.step_matching import StepMatcher, StepSummary
@@ -92,6 +94,8 @@ class SymmetryProver:
             cache: dict[Expr, Expr] = {}
             predicates = [*system.predicates, *([system.start] if system.start is not None else [])]
             if not all(self._preserves(predicate, renamed, cache) for predicate in predicates):
+                return False
+            if not self._commutes_with_resets(renaming, renamed):
                 return False
             before = [self._step_then_permute(renaming, renamed, instance) for instance in system.instances]
             after = [self._permute_then_step(renamed, cache, instance) for instance in system.instances]
@@ -155,6 +159,15 @@ class SymmetryProver:
 
     def _normalize(self, expr: Expr) -> Expr:
         return self._terms.rebuild(expr, self._cells, self._cache)
+
+    def _commutes_with_resets(self, renaming: Renaming, renamed: Cells) -> bool:
+        """Return whether resetting all dead cells and then permuting gives what the other order gives."""
+        system = self.system
+        reset = after_resets(self._terms, system, self._cells)
+        names = dict.fromkeys(system.cells[number].variable for number in reset)
+        reset_first = renaming.state(system, self._cells | reset, names)
+        permuted_first = renamed | after_resets(self._terms, system, renamed)
+        return all(self._matcher.are_equal([(expr, permuted_first[number])]) for number, expr in reset_first.items())
 
     def _step_then_permute(self, renaming: Renaming, renamed: Cells, instance: Instance) -> StepSummary:
         cells = dict(self._cells)

@@ -9,6 +9,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
+from conclave.base.thresholds import threshold
 from conclave.compiler.expr import subterms
 from conclave.language.domains import Domain
 from conclave.language.formula import is_ctl
@@ -29,6 +30,8 @@ POSTPONE_FACTOR = 10
 
 MIN_DETECTION_SECONDS = 0.2
 """An attempt has this long, or more from the budget of speculation, but not much more than the search so far."""
+_AMPLE_SECONDS = 60.0
+"""Enough for the proof of any small model."""
 PROOF_SECONDS_PER_TERM = 6e-5
 """Twice the usual time of a proof, per subexpression and node. No attempt starts with less."""
 RETRY_FACTOR = 3
@@ -65,7 +68,7 @@ class SymmetryReduction:
         self.current: Search = new_search()
 
     def advance(self, seconds: float) -> SearchStatus:
-        if self._should_detect and self.current.transitions >= self._detect_after:
+        if self._should_detect and self.current.transitions >= threshold(self._detect_after, low=0):
             self._detect_if_affordable()
         if self._reduced is not None and self._reduced.costs_more_than_it_saves:
             self.current, self._reduced = self._reduced.before or self._new_search(), None
@@ -87,9 +90,10 @@ class SymmetryReduction:
         if node is None:
             return
         nodes = node.resolve(model.parameters, model).size
-        limit = max(MIN_DETECTION_SECONDS, min(budget.credit, RETRY_FACTOR * (started - self._spent)))
+        least = threshold(MIN_DETECTION_SECONDS, low=_AMPLE_SECONDS)
+        limit = max(least, min(budget.credit, RETRY_FACTOR * (started - self._spent)))
         # The estimate is in processor time. By the clock, a busy machine would start a long proof for a short search.
-        earned = max(MIN_DETECTION_SECONDS, RETRY_FACTOR * (time.thread_time() - self._started))
+        earned = max(least, RETRY_FACTOR * (time.thread_time() - self._started))
         needed = PROOF_SECONDS_PER_TERM * self._terms * (nodes - 1)
         if needed > min(limit, earned) or limit < RETRY_FACTOR * self._last_limit:
             return

@@ -1,0 +1,22 @@
+"""The setting ``CONCLAVE_LOW_THRESHOLDS=1``, with which a short check takes the paths of a long one.
+
+Symmetry, sleep sets, threads, other engines, another tree shape, optimized code and the disk pay off only in a long
+search, so small models never reach them. The setting makes checks slower, and must change no verdict. It is a variable
+of the environment, so that workers inherit it.
+"""
+
+import os
+from typing import TypeVar
+
+LOW_THRESHOLDS = "CONCLAVE_LOW_THRESHOLDS"
+
+Amount = TypeVar("Amount", int, float)
+
+
+def has_low_thresholds() -> bool:
+    return os.environ.get(LOW_THRESHOLDS) == "1"
+
+
+def threshold(usual: Amount, *, low: Amount) -> Amount:
+    """Return the amount of states, transitions or seconds that decides when something starts."""
+    return low if has_low_thresholds() else usual

@@ -1,0 +1,31 @@
+"""The resets of dead cells as expressions, so that a symmetry can be proved to commute with them."""
+
+from conclave.compiler.expr import Expr, Terms
+from conclave.compiler.system import Condition, TransitionSystem
+from conclave.language.types import ScalarLeaf
+from conclave.search.symmetry.renaming import Cells
+
+
+def after_resets(terms: Terms, system: TransitionSystem, cells: Cells) -> Cells:
+    """Return the value of each cell that has a reset, once all that are dead in the state ``cells`` are reset."""
+    if system.reduction is None:
+        return {}
+
+    after: Cells = {}
+    for condition, values in system.reduction.resets:
+        is_dead = _holds(terms, system, condition, cells)
+        for number, value in values.items():
+            constant = terms.bool(bool(value)) if system.cells[number].is_bool else terms.int(int(value))
+            after[number] = terms.ite(is_dead, constant, cells[number])
+    return after
+
+
+def _holds(terms: Terms, system: TransitionSystem, condition: Condition, cells: Cells) -> Expr:
+    nodes = [terms.false, terms.true]
+    for decision in condition:
+        leaf = system.cells[decision.cell].leaf
+        assert isinstance(leaf, ScalarLeaf), "whether a cell is dead depends on scalars alone"
+        offset = terms.sub(terms.number(cells[decision.cell]), terms.int(leaf.low))
+        is_set = terms.truth(terms.extract(offset, decision.bit, 1))
+        nodes.append(terms.ite(is_set, nodes[decision.if_set], nodes[decision.if_clear]))
+    return nodes[-1]

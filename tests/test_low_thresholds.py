@@ -1,0 +1,75 @@
+"""What starts only in a long search changes no verdict, alone or together: random protocols with low thresholds."""
+
+from collections import Counter
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from conclave.base.thresholds import LOW_THRESHOLDS
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.portfolio.worker import has_spare_core
+from conclave.checking.run_engine import run_engine
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
+from tests.confluence.protocols import observed_protocol
+from tests.random_cases import large
+
+MEMORY = 2 << 30
+MAX_STATES = 300_000
+ASYMMETRIC_RESETS = 60
+"""In this protocol, the lamp of one node is live, and an eager condition tests that lamp in place of the stage."""
+
+
+def compare(seed: int, folder: Path, ways: list[str]) -> Counter[str]:
+    """Hold some ways to check a protocol against the plain explorer, and count what they have used."""
+    file = folder / f"protocol_{seed}.py"  # workers load the model from its file
+    file.write_text(observed_protocol(seed).source)
+    request = Request(find_model(str(file))(), memory=MEMORY, max_states=MAX_STATES)
+    truth = run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True}), "explorer")
+    if not truth.figures.complete:  # a model error ends a search wherever it is met first
+        return Counter()
+
+    calls = {
+        "default": (request, "auto"),
+        "default alone": (replace(request, has_company=True), "auto"),
+        "default on disk": (replace(request, options={"disk": folder}), "auto"),
+        "por": (replace(request, options={"reduced_only": True}), "por"),
+    }
+    used = Counter()
+    for way in ways:
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setenv(LOW_THRESHOLDS, "1")
+            run = run_engine(*calls[way])
+        for verdict in run.verdicts:
+            expected = truth.verdict(verdict.property).outcome
+            is_open = Outcome.UNKNOWN in (verdict.outcome, expected)
+            if not (is_open and way in ("por", "default on disk")):  # these decide only some temporal properties
+                assert verdict.outcome is expected, f"{way}, {verdict.property}, {file}"
+        if run.figures is None or not run.figures.complete:
+            continue
+        if way != "por":
+            assert (run.figures.states, run.figures.transitions) == (truth.figures.states, truth.figures.transitions)
+        has_symmetry = run.figures.representatives is not None
+        has_resets = any("never read" in note for note in run.notes)
+        used[way] += 1
+        used[f"{way} with symmetry"] += has_symmetry
+        used[f"{way} with symmetry and resets"] += has_symmetry and has_resets
+    return used
+
+
+@pytest.mark.parametrize("first", [1, *map(large, range(6, 200, 5))])
+def test_reductions_together(first: int, tmp_path: Path) -> None:
+    ways = ["default alone", "default on disk", "por"]
+    used = sum((compare(seed, tmp_path, ways) for seed in range(first, first + 5)), Counter())
+    assert first > 1 or (used["default alone with symmetry"] and used["default on disk"] and used["por"]), used
+
+
+def test_a_representative_does_not_leave_the_local_invariant(tmp_path: Path) -> None:
+    assert compare(ASYMMETRIC_RESETS, tmp_path, ["por"])["por"]
+
+
+@pytest.mark.skipif(not has_spare_core(), reason="the default engine starts no worker on one core")
+@pytest.mark.parametrize("seed", [ASYMMETRIC_RESETS, *map(large, range(12))])
+def test_default_engine_with_all_workers(seed: int, tmp_path: Path) -> None:
+    compare(seed, tmp_path, ["default"])
