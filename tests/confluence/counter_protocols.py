@@ -35,6 +35,9 @@ FORMATS = (
     Format("Stamped", "self.Stamped(kind=kind, term=self.term[i], mark=self.mark[i])", "m.kind", "m.term"),
 )
 
+PARITY = "sum(self.phase[i] + self.budget[i] + self.ticks[i] for i in self.Node) % 2 == 0"
+"""Reads these variables in every state, so that none is reset, and the numbers of terminal states can be compared."""
+
 TEMPLATE = """
 from dataclasses import dataclass
 from typing import Annotated
@@ -69,6 +72,7 @@ class M(Crashes):
     term = Map(Crashes.Node, Term)
     phase = Map(Crashes.Node, Range(3))
     budget = Map(Crashes.Node, Range(4), initial=lambda m: {budgets})
+    ticks = Map(Crashes.Node, Range(4), initial=lambda m: {ticks})
     {marks}
     net = Network(Crashes.Node, carries={format.carries}{faults})
 
@@ -80,6 +84,12 @@ class M(Crashes):
         when(self.budget[i] > 0)
         self.budget[i] -= 1
         {start}
+
+    @rule(i=Crashes.Node)
+    def tick(self, i):
+        when(self.ticks[i] > 0)
+        self.ticks[i] -= 1
+        self.term[i] += 1
 
     @rule(i=Crashes.Node{fairness})
     def expire(self, i):
@@ -151,13 +161,14 @@ def counter_protocol(seed: int) -> str:
 
     return TEMPLATE.format(
         format=form,
-        spread=rng.choice([1, 2, 2, 3]),
+        spread=rng.choice([1, 1, 1, 2]),
         mark="Term" if is_one_kind else "Counter(spread=1)",
         marks="mark = Map(Crashes.Node, Mark)" * has_marks,
         n=n,
         crashes=crashes,
         restarts=crashes * rng.choice([0, 0, 1]),
         budgets=[rng.choice([1, 4 - n]), *(rng.randrange(2) for _ in range(n - 1))],
+        ticks=[rng.randrange(4) for _ in range(2)] + [1] * (n - 2),
         faults=rng.choice(["", "", "", ", losses=1", ", duplicates=1"]),
         start="\n        ".join(start),
         fairness=rng.choice(["", ", fair=None"]),
@@ -166,6 +177,6 @@ def counter_protocol(seed: int) -> str:
         hear="\n        ".join(hear),
         scope=rng.choice(["invariant", "invariant", "reachable"]),
         safe=f"{observation()} or {observation()}",
-        settled=observation(),
+        settled=rng.choice([observation(), PARITY, PARITY]),
         formula=rng.choice(["eventually", "eventually_always", "recoverable"]),
     )

@@ -190,6 +190,38 @@ def test_a_stale_counter_far_behind_the_head_is_seen() -> None:
     assert (verdict.outcome, verdict.engine, len(verdict.trace)) == (Outcome.VIOLATED, "por", SLOTS + 3)
 
 
+class Overtaken(Model):
+    """Node 1 has room to overtake the term in the message only after a normalization, which lowers that term too."""
+
+    Node = Range(2)
+    Epoch = Counter(spread=1)
+    epoch = Map(Node, Epoch)
+    ticks = Map(Node, Range(3))
+    is_stale = Map(Node, Bool)
+    net = Network(Node, carries=Epoch)
+
+    @rule(i=Node, fair=None)
+    def tick(self, i):
+        when(self.ticks[i] <= i)
+        self.ticks[i] += 1
+        self.epoch[i] += 1
+        if i == 0:
+            self.net.send(0, 1, self.epoch[0])
+
+    @receive(net)
+    def hear(self, i, sender, epoch):
+        if epoch < self.epoch[i]:
+            self.is_stale[i] = True
+
+    @invariant
+    def safe(self):
+        return not self.is_stale[1]
+
+
+def test_a_message_that_becomes_stale_after_a_normalization_is_not_received_early() -> None:
+    assert check(Overtaken, engine="por").verdict("safe").outcome is Outcome.VIOLATED
+
+
 class Tells(Crashes):
     term = Map(Crashes.Node, Term)
     has_sent = Map(Crashes.Node, Bool)
