@@ -96,8 +96,14 @@ def test_an_installation_has_types_and_leaves_others_alone(how: str, has_links: 
     assert {path.name for path in packages.iterdir()} == {*OWN}
 
 
-def test_a_source_without_links_gives_a_whole_wheel(tmp_path: Path) -> None:
-    with zipfile.ZipFile(built("build_wheel", tmp_path, has_links=False)) as wheel:
+@pytest.fixture(scope="module")
+def wheel_file(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A wheel from a source without symbolic links. The test of the form with a URL builds from one with links."""
+    return built("build_wheel", tmp_path_factory.mktemp("wheel"), has_links=False)
+
+
+def test_a_source_without_links_gives_a_whole_wheel(wheel_file: Path) -> None:
+    with zipfile.ZipFile(wheel_file) as wheel:
         names = {*wheel.namelist()}
     files = [
         *TOP.glob("models/**/*.py"),
@@ -109,8 +115,8 @@ def test_a_source_without_links_gives_a_whole_wheel(tmp_path: Path) -> None:
     assert {f"conclave/{path.relative_to(TOP)}" for path in files} - names == set()
 
 
-def test_the_examples_of_the_manual_work_from_a_wheel(tmp_path: Path) -> None:
-    with zipfile.ZipFile(built("build_wheel", tmp_path)) as wheel:
+def test_the_examples_of_the_manual_work_from_a_wheel(wheel_file: Path, tmp_path: Path) -> None:
+    with zipfile.ZipFile(wheel_file) as wheel:
         wheel.extractall(tmp_path / "installed")
     assert (tmp_path / "installed" / f"conclave-{VERSION}.dist-info").exists()
     (work := tmp_path / "work").mkdir()
