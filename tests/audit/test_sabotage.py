@@ -10,6 +10,7 @@ from conclave.native import expressions
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.audit.sabotaged_models import DEEP, OF_PREDICATES, OF_STEPS, model_with
+from tests.random_cases import cases, some
 from tests.random_models import model_of
 
 
@@ -50,7 +51,7 @@ def test_a_wrong_predicate_is_caught_in_such_a_branch(sabotage, name, monkeypatc
     assert f"\n    return {sabotage.line}\n" in message
 
 
-@pytest.mark.parametrize("sabotage", OF_STEPS, ids=str)
+@pytest.mark.parametrize("sabotage", some(OF_STEPS, 6), ids=str)
 def test_the_same_models_pass_without_sabotage(sabotage):
     outcome = run_engine(Request(model_with(3, sabotage.line), properties=["no model error"])).verdicts[0].outcome
     assert outcome is (Outcome.MODEL_ERROR if sabotage.line.startswith("assert") else Outcome.HOLDS)
@@ -85,7 +86,7 @@ def test_a_proved_property_is_evaluated_in_python(engine, monkeypatch, long_runs
     assert "Python:       False" in error_of(model_with(2, predicate=OF_PREDICATES[0].line), ["fine"], engine)
 
 
-@pytest.mark.parametrize("seed", range(40))
+@pytest.mark.parametrize("seed", range(cases(40)))
 def test_random_runs_of_a_random_model_raise_no_false_alarm(seed, long_runs):
     from conclave.compiler.compile import compile_model
 

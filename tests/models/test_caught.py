@@ -25,7 +25,7 @@ from tests.models.verdicts import refuted
 from tests.random_cases import is_full, large, some
 
 ALL = [catch for family in CAUGHT.values() for catch in family]
-IN_EVERY_WAY = ALL if is_full else [random.Random(1).choice(family) for family in some([*CAUGHT.values()], 8)]
+IN_EVERY_WAY = ALL if is_full else [random.Random(1).choice(family) for family in some([*CAUGHT.values()], 3)]
 MEMORY = 2 << 30
 
 
@@ -94,7 +94,12 @@ def demand_caught(run: Run, catch: Catch) -> None:
     assert verdict.trace is not None and len(verdict.trace) > 0
 
 
-@pytest.mark.parametrize("catch", [catch for catch in ALL if catch not in IN_EVERY_WAY], ids=title)
+def sampled_mutants() -> list[Catch]:
+    """Two mutants of each family. A full test checks all mutants in every way instead."""
+    return [catch for family in CAUGHT.values() for catch in some(family, 2) if catch not in IN_EVERY_WAY]
+
+
+@pytest.mark.parametrize("catch", sampled_mutants(), ids=title)
 def test_caught(catch: Catch) -> None:
     asked = [] if catch.violates == NO_MODEL_ERROR.name else [catch.violates]
     demand_caught(run_engine(Request(catch.model(), catch.name, asked, MEMORY, threads=1)), catch)

@@ -14,6 +14,7 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.interpreter import Interpreter
 from tests import random_cases
 from tests.models.verdicts import length_of_refutation, refuted, run_of
+from tests.random_cases import large
 
 EVERY_ORDER = {3: (150, 300, 6, 6), 4: (1892, 4912, 10, 24), 5: (29410, 93880, 15, 120), 6: (541992, 2057160, 21, 720)}
 """By n: states, transitions, depth and terminal states, counted by an independent program."""
@@ -99,8 +100,8 @@ def test_faults_at_zero_cost_nothing() -> None:
     assert len(system.instances) == 2 * n
 
 
-@pytest.mark.parametrize("announcement", [False, True])
-@pytest.mark.parametrize("order", [Order.FIFO, ANY])
+@pytest.mark.parametrize("announcement", [large(False), True])
+@pytest.mark.parametrize("order", [large(Order.FIFO), ANY])
 @pytest.mark.parametrize(
     "faults",
     [{"crashes": 1}, {"crashes": 2, "restarts": 2}, {"losses": UNLIMITED}, {"duplicates": 2}, {"wrong_suspicions": 1}],

@@ -26,7 +26,7 @@ def test_messages_without_faults(n: int) -> None:
         {"crashes": 1, "restarts": 1},
         {"partitions": 1},
         large({"losses": 2, "order": ANY}),
-        {"wrong_suspicions": 2},
+        large({"wrong_suspicions": 2}),
     ],
 )
 def test_eventually_one_group_remains(faults: dict[str, Any]) -> None:

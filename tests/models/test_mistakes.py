@@ -39,7 +39,8 @@ def test_a_mistake_shows(name: str) -> None:
 
 def right_models() -> Iterator[Any]:
     """Mistakes that ask their right model something new. By default, each model is asked once, but for the largest."""
-    asked, models = set(), {one for one in shipped_models().values() if one.__module__.endswith("raft_members")}
+    asked = set()
+    models = {one for one in shipped_models().values() if one.__module__.endswith(("raft_members", "zookeeper"))}
     for name, mistake in shipped_mistakes().items():
         model, question = right(mistake), (right(mistake), str(mistake.where), mistake.shows)
         if question not in asked:

@@ -18,7 +18,7 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
 from tests.examples.coin import Counter
-from tests.random_cases import is_full
+from tests.random_cases import is_full, some
 
 TINY = 100_000
 """Bytes: less than a search in memory needs to begin."""
@@ -42,7 +42,7 @@ def from_disk(model: Model, directory: Path, *properties: str) -> Run:
     return run
 
 
-@pytest.mark.parametrize("one", small(), ids=lambda one: re.sub(r"\W+", "_", f"{one.suite.stem} {one.name}"))
+@pytest.mark.parametrize("one", some(small(), 8), ids=lambda one: re.sub(r"\W+", "_", f"{one.suite.stem} {one.name}"))
 def test_suites(one: Configuration, tmp_path: Path) -> None:
     kind = find_model(one.model)
     run = from_disk(kind(**parameters_from_table(kind, one.parameters)), tmp_path)

@@ -31,6 +31,7 @@ from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run
 from tests.examples.coin import Counter, Greedy
 from tests.models.caught import CAUGHT, Catch
+from tests.random_cases import cases, some
 from tests.random_models import model_of
 from tests.smt.sample_models import Handing
 
@@ -82,13 +83,13 @@ def test_reported_violations_are_real(title: str) -> None:
 EASY = [catch for name in ("chang-roberts", "itai-rodeh", "randomized") for catch in CAUGHT[name]]
 
 
-@pytest.mark.parametrize("catch", EASY, ids=lambda catch: catch.name)
+@pytest.mark.parametrize("catch", some(EASY, 7), ids=lambda catch: catch.name)
 def test_mutants_are_caught(catch: Catch) -> None:
     run = simulated(catch.model(), catch.violates)
     assert run.verdict(catch.violates).outcome is Outcome.VIOLATED
 
 
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", range(cases(12)))
 def test_random_models(seed: int) -> None:
     model = model_of(seed).model()
     names = [NO_MODEL_ERROR.name, *(one.name for one in invariants_of(model))]

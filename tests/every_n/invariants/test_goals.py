@@ -13,9 +13,10 @@ from conclave.runs.interpreter import Interpreter
 from tests.every_n.against_interpreter import Instance
 from tests.every_n.small_models import Guests
 from tests.every_n.translation.test_transitions import walked
+from tests.random_cases import large
 
 
-@pytest.mark.parametrize("n", [2, 3])
+@pytest.mark.parametrize("n", [large(2), 3])
 @pytest.mark.parametrize(
     "function",
     [

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from itertools import product
 from pathlib import Path
 from random import Random
 
@@ -36,8 +37,7 @@ def test_a_healthy_cluster_is_explained(tmp_path: Path, sample: str) -> None:
     assert status == 0, (found.breaches, found.doubts)
 
 
-@pytest.mark.parametrize("system", SYSTEMS)
-@pytest.mark.parametrize("variant", VARIANTS)
+@pytest.mark.parametrize(("variant", "system"), some(list(product(VARIANTS, SYSTEMS)), 20))
 def test_no_variant_is_reported_as_a_violation(tmp_path: Path, system: str, variant: str) -> None:
     names = [name for name in (HEALTHY if cases(4) > 1 else SHORT) if system_of(name) == system]
     for seed in range(cases(4) ** 2):
