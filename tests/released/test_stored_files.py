@@ -19,15 +19,17 @@ import pytest
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.search import checkpoint_upgrade
+from tests.random_cases import large
 
 HERE = Path(__file__).parent
+RELEASES = sorted(path.parent.name for path in HERE.glob("*/greeting.toml"))
 CERTIFICATES = sorted(str(path.relative_to(HERE)) for path in HERE.glob("*/*.smt2"))
 
 
-@pytest.fixture(params=sorted(path.parent for path in HERE.glob("*/greeting.toml")), ids=lambda folder: folder.name)
+@pytest.fixture(params=RELEASES)
 def kept(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """A copy of what a version wrote, as the working directory."""
-    shutil.copytree(request.param, tmp_path / "kept")
+    shutil.copytree(HERE / request.param, tmp_path / "kept")
     monkeypatch.chdir(tmp_path / "kept")
     return tmp_path / "kept"
 
@@ -46,7 +48,9 @@ def test_a_suite_is_as_expected_and_recording_only_adds_the_properties(
     assert (after if "\nproperties = " in before else re.sub(r"(?m)^properties = .*\n", "", after)) == before
 
 
+@pytest.mark.parametrize("kept", [RELEASES[0], *map(large, RELEASES[1:])], indirect=True)
 def test_the_tests_of_a_new_project_pass(kept: Path) -> None:
+    """The releases wrote the same tests under different names, so one stands for all by default."""
     command = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "test_greeting.py"]
     done = subprocess.run(command, capture_output=True, text=True, timeout=200)
     assert done.returncode == 0, done.stdout + done.stderr
