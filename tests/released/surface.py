@@ -9,6 +9,7 @@ as a user would, from imports, help, output and messages, so that modules may mo
 from __future__ import annotations
 
 import contextlib
+import enum
 import importlib
 import inspect
 import io
@@ -45,6 +46,8 @@ def conclave(*arguments: str) -> str:
 
 
 def signature(thing: Any) -> str:
+    if isinstance(thing, enum.EnumType):  # Python defines this signature, and words it differently from 3.12 on
+        return "(value, names=None, *, module=None, qualname=None, type=None, start=1, boundary=None)"
     try:
         return re.sub(r" at 0x\w+|'", "", str(inspect.signature(thing)))
     except (TypeError, ValueError):
