@@ -221,6 +221,23 @@ def test_a_program_may_list_lazy_modules(tmp_path):
     assert check(write(tmp_path, text), n=1).holds
 
 
+@pytest.mark.parametrize("iterator", ["cycle([0, 0, 0, 1])", "chain([0, 0], [0, 1])"])
+def test_the_position_of_an_iterator_is_state_of_a_program(tmp_path, iterator):
+    text = f"""
+        import itertools, time
+        class Node(Program):
+            claims = ()
+            value = 0
+            def main(self):
+                for self.value in itertools.{iterator}:
+                    time.sleep(1)
+            @invariant
+            def zero(self):
+                return self.value == 0
+    """
+    assert list(check(write(tmp_path, text), n=1).violated) == ["zero"]
+
+
 @pytest.mark.filterwarnings("ignore:.*deprecated")
 def test_a_warning_is_no_state_of_a_program(tmp_path):
     text = """

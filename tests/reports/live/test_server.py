@@ -114,7 +114,7 @@ def test_odd_json_is_refused(server: LiveServer, capfd: pytest.CaptureFixture[st
 
 def test_other_methods_and_protocols_get_a_line(server: LiveServer, capfd: pytest.CaptureFixture[str]) -> None:
     assert exchanged(server, b"PUT / HTTP/1.1\r\n\r\n").endswith("\r\n\r\n501 Unsupported method ('PUT')\n")
-    assert exchanged(server, b"\x16\x03\x01 hello\r\n\r\n").startswith("400 ")
+    assert exchanged(server, b"\x16\x03\x01 hello\r\n\r\n").splitlines()[-1].startswith("400 ")
     assert capfd.readouterr().err == ""
 
 

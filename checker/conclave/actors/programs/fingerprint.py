@@ -16,7 +16,7 @@ import weakref
 from collections import OrderedDict, defaultdict, deque
 from collections.abc import Callable, Collection, Container, Iterable, Sequence
 from contextvars import Context, ContextVar
-from itertools import chain
+from itertools import chain, compress, filterfalse, starmap
 from types import CodeType, FrameType, FunctionType, MethodType, ModuleType
 from typing import Any
 
@@ -36,6 +36,8 @@ _CLASS_METADATA = {*ANNOTATION_ATTRIBUTES, "__dataclass_fields__", "__doc__", "_
 _IRRELEVANT = {*_CLASS_METADATA, "__dict__", "__weakref__"}
 _WARNING_REGISTRY = "__warningregistry__"
 """A warning from C adds this global to a module. It counts the changes of the checker's own warning filters."""
+_TRANSPARENT_ITERATORS = (chain, compress, filterfalse, starmap)
+"""Their state is exactly the objects that they refer to. From Python 3.14 on, they cannot be pickled."""
 _DEVICE_NAMES = ("clock", "entropy", "files", "network", "rewriting", "sockets", "threads", "library")
 _DEVICES = tuple(f"{__package__}.{name}" for name in _DEVICE_NAMES)
 _OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
@@ -128,7 +130,7 @@ def _contents(base: Any, value: Any) -> Iterable[Any]:
         return [CONTENTS[base](value)]
     if issubclass(base, BaseException):
         return value.args, value.__cause__, value.__context__, getattr(value, "errno", None)
-    if base.__name__ in (*WRAPPERS, "async_generator_athrow"):
+    if base.__name__ in (*WRAPPERS, "async_generator_athrow") or base in _TRANSPARENT_ITERATORS:
         return gc.get_referents(value)
     return pickled_state(base, value)
 

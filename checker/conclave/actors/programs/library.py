@@ -97,6 +97,29 @@ class _Count:
         return value
 
 
+class _Cycle:
+    """``itertools.cycle``, whose position Python hides from 3.14 on."""
+
+    def __init__(self, items: Any, /) -> None:
+        self.source: Any = iter(items)
+        self.seen: list[Any] = []
+
+    def __iter__(self) -> _Cycle:
+        return self
+
+    def __next__(self) -> Any:
+        if self.source is not None:
+            for item in self.source:
+                self.seen.append(item)
+                return item
+            self.source = None
+
+        if not self.seen:
+            raise StopIteration
+        self.seen.append(self.seen.pop(0))
+        return self.seen[-1]
+
+
 def _cached(function: Any, limit: int | None, is_typed: bool, info: Any) -> Any:
     """``lru_cache`` without its counts of hits, which would make the states endless."""
     results: dict[Any, Any] = {}
@@ -179,7 +202,7 @@ REPLACED: dict[str, dict[str, Any]] = {
     "codecs": {"open": _OPEN},
     "gc": {"collect": lambda *_: 0, "enable": _nothing, "disable": _nothing},
     "importlib.util": {"spec_from_file_location": _OPEN},
-    "itertools": {"count": _Count},
+    "itertools": {"count": _Count, "cycle": _Cycle},
     "ssl": {
         **dict.fromkeys(("SSLContext", "create_default_context", "_create_default_https_context"), _TlsContext),
         **dict.fromkeys(("get_server_certificate", "wrap_socket", "create_connection"), _TlsContext.wrap_socket),
