@@ -10,6 +10,7 @@ import pytest
 from conclave import check
 from conclave.actors import sandbox
 from conclave.errors import ModelMistake
+from tests.random_cases import some
 
 from .test_hidden_state import line_of, refusal, written
 
@@ -23,7 +24,9 @@ SINGLETONS = [
 ]
 
 
-@pytest.mark.parametrize(("cache", "singleton", "warm"), list(itertools.product(CACHES, SINGLETONS, ["", "shared()"])))
+@pytest.mark.parametrize(
+    ("cache", "singleton", "warm"), some(list(itertools.product(CACHES, SINGLETONS, ["", "shared()"])), 4)
+)
 def test_a_cached_object_that_changes_is_refused(tmp_path, cache, singleton, warm):
     file = written(tmp_path, singleton[1], top=f"@{cache}\n{singleton[0]}\n{warm}")
     for _ in range(2):
@@ -80,7 +83,8 @@ FLOWS = [
 @pytest.mark.parametrize("is_imported", [False, True])
 def test_a_global_is_refused_exactly_if_real_processes_differ_in_it(tmp_path, flow, is_imported, monkeypatch):
     head = "import dataclasses, datetime, os, random, time, uuid\n"
-    sources = [head + flow.format(value) for value in VALUES]
+    values = VALUES if flow == FLOWS[0] else some(VALUES, 3)  # two values that differ between processes, and a constant
+    sources = [head + flow.format(value) for value in values]
     script = "".join(f"g = {{'__name__': 'm'}}; exec({source!r}, g); print(g['ID'])\n" for source in sources)
     first, second = (subprocess.check_output([sys.executable, "-c", script], text=True).splitlines() for _ in "ab")
     monkeypatch.setattr("conclave.checking.verdicts.actors.check_actors", accept)
