@@ -14,7 +14,7 @@ from operator import or_
 
 from conclave.base.errors import ModelMistake
 from conclave.language.election import Election
-from conclave.language.formula import AG, EF, Formula, atom, eventually, eventually_always, implies, step
+from conclave.language.formulas.formula import AG, EF, Formula, atom, eventually, eventually_always, implies, step
 from conclave.language.model import position_of
 from conclave.language.properties import (
     LeftOut,

@@ -11,13 +11,13 @@ from typing import Any
 
 import z3
 
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.system import CellState, Instance, TransitionSystem
 from conclave.language.model import State
 from conclave.native.compiled import compile_native
 from conclave.reports.standalone import javascript
 from conclave.runs.interpreter import Interpreter
 from conclave.smt.encoding import Encoding, Substitution
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.system import CellState, Instance, TransitionSystem
 from tests.native.calling import native_steps
 from tests.smt.states import assignment
 

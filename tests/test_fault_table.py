@@ -15,12 +15,12 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.checking.loading.find_model import find_model, name_of, shipped_models
-from conclave.checking.suites.suite import Configuration, read_suite, suite_files
 from conclave.language.election import Election
 from conclave.language.parameter_text import instantiate, parameters_from_keywords
 from conclave.runs.election_properties import election_property_names, unclaimed_properties
 from conclave.runs.property_selection import select_properties
 from conclave.runs.verdict import Outcome
+from conclave.suites.suite import Configuration, read_suite, suite_files
 
 PAGE = Path(__file__).parent.parent / "docs" / "algorithms.md"
 BEGIN, END = "<!-- tests/test_fault_table.py writes this part -->\n", "<!-- end of that part -->\n"

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from conclave.base.thresholds import LOW_THRESHOLDS
+from conclave.checking.engines.auto.worker import has_spare_core
 from conclave.checking.loading.find_model import find_model
-from conclave.checking.portfolio.worker import has_spare_core
 from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome

@@ -15,7 +15,7 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
 from conclave.every_n.translation.operators import special_method
 from conclave.every_n.validation.sizes import _lines
-from conclave.language.bytecode import uses_in
+from conclave.language.classes.bytecode import uses_in
 from conclave.runs.widened_model import _arguments_of_within
 
 pytestmark = pytest.mark.quick

@@ -21,8 +21,8 @@ from conclave.every_n.validation.compiled_instance import CompiledInstance, Inst
 from conclave.every_n.validation.errors import Inconclusive, TranslationMismatch
 from conclave.every_n.validation.formula_graph import FormulaGraph
 from conclave.every_n.validation.refinement import RefinementChecker
+from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import InitialKind, InitialValues
-from conclave.language.warnings import warnings_of
 from conclave.runs.interpreter import Interpreter
 from tests.frontend import beside_python
 from tests.frontend.programs import program as everyday_program

@@ -19,7 +19,6 @@ from hypothesis import HealthCheck, given, settings
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.compiler.compile import compile_model
-from conclave.compiler.system import TransitionSystem
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope
 from conclave.runs.interpreter import StepOutcome
@@ -29,6 +28,7 @@ from conclave.search.exploration import Exploration, explore
 from conclave.search.memory import memory_search as module_of_searches
 from conclave.search.persistence import Persistence
 from conclave.search.search import SearchStatus
+from conclave.transitions.system import TransitionSystem
 from tests.breadth_first import Found, TooMany, search
 from tests.compiler.comparing import system_differs
 from tests.horizon import UpToHorizon

@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 
 from conclave import Actor, Param, check
-from conclave.checking.verdicts import actors, endless_actors
+from conclave.actors import checking as actors
+from conclave.actors import endless as endless_actors
 from conclave.checking.verdicts.unknown import all_unknown, out_of_time
 from conclave.runs.progress import Progress
 

@@ -176,7 +176,7 @@ def test_a_script_has_no_clock_files_or_chance(script):
 
 
 def test_a_missing_package_is_named(monkeypatch):
-    monkeypatch.delitem(sys.modules, "conclave.actors.stores.redis_commands", raising=False)
+    monkeypatch.delitem(sys.modules, "conclave.programs.servers.redis_commands", raising=False)
     monkeypatch.setitem(sys.modules, "lupa", None)
     with pytest.raises(ModelMistake, match=r"pip install 'fakeredis\[lua\]"):
         Driven()

@@ -5,10 +5,10 @@ import pytest
 from conclave.audit import by_coverage, random_runs
 from conclave.audit.discrepancy import AuditError
 from conclave.checking.run_engine import run_engine
-from conclave.compiler.expr import Op
 from conclave.native import expressions
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
+from conclave.transitions.expr import Op
 from tests.audit.sabotaged_models import DEEP, OF_PREDICATES, OF_STEPS, model_with
 from tests.random_cases import cases, some
 from tests.random_models import model_of

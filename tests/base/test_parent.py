@@ -12,7 +12,7 @@ import pytest
 
 PARENT = """
 import os, time
-from conclave.checking.suites.check_suites import process_pool as processes_for
+from conclave.suites.check_suites import process_pool as processes_for
 with processes_for(2) as pool:
     tasks = [pool.submit(time.sleep, 100) for _ in range(2)]
     print(*pool._processes, flush=True)

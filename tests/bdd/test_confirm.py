@@ -14,8 +14,8 @@ from conclave.bdd.confirm import ConfirmationScript
 from conclave.bdd.proof import Diagram
 from conclave.bdd.prover import BddProver, Proved
 from conclave.bdd.subject import subject_of
-from conclave.checking.certificates.verification import check_certificate
 from conclave.checking.run_engine import run_engine
+from conclave.checking.verify_certificate import check_certificate
 from conclave.liveness.resolve import resolve_atoms
 from conclave.models.bully import Bully
 from conclave.runs.property_selection import select_properties

@@ -16,9 +16,9 @@ from conclave.bdd.diagrams import TransitionRelation
 from conclave.bdd.discharge import Confirmation
 from conclave.bdd.encoding import Encoding
 from conclave.bdd.prover import Attempt
+from conclave.checking.engines.bdd import verdicts as bdd
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts import bdd
 from conclave.compiler.compile import compile_model
 from conclave.models.bully import Bully
 from conclave.runs.request import Request

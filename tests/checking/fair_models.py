@@ -8,7 +8,7 @@ from random import Random
 from typing import Any
 
 from conclave import ANY, FIFO
-from conclave.language.formula import Atom, Formula, StepAtom
+from conclave.language.formulas.formula import Atom, Formula, StepAtom
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Fairness, RuleKind

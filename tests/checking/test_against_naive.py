@@ -10,7 +10,7 @@ import pytest
 
 from conclave.checking.verdicts.temporal import decide
 from conclave.counterexamples.confirm import confirm_lasso
-from conclave.language.formula import Atom, StepAtom, is_ctl
+from conclave.language.formulas.formula import Atom, StepAtom, is_ctl
 from conclave.language.model import Model
 from conclave.language.rules import Fairness
 from conclave.language.steps import Step

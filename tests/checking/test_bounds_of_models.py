@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from conclave.checking.run_engine import run_engine
-from conclave.checking.suites.compare import bounds_entry
 from conclave.models.bully import Beginning, Bully
 from conclave.models.ring import Beginning as RingBeginning
 from conclave.models.ring import Ring
 from conclave.runs.request import Request
+from conclave.suites.compare import bounds_entry
 
 
 def all_messages(model: Bully | Ring) -> list[int | str]:

@@ -8,10 +8,10 @@ from conclave import Model, Range, Var, atom, check, implies, next_, rule, tempo
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.run_engine import run_engine
-from conclave.checking.suites.toml_values import read_toml
 from conclave.checking.verdicts import simplification
 from conclave.models.bully import Bully
 from conclave.runs.request import Request
+from conclave.suites.toml_values import read_toml
 
 
 def nested(operator, depth):

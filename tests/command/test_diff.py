@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.comparing.difference import BehaviorDifference
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
+from conclave.comparing.difference import BehaviorDifference
 from conclave.runs.request import Request
 
 MODEL = """
@@ -151,7 +151,7 @@ def test_an_interrupt_ends_it(capsys: pytest.CaptureFixture[str], monkeypatch: p
         old.deadline.is_interrupted = True
         return BehaviorDifference(unknown="interrupted after 2 s")
 
-    monkeypatch.setattr("conclave.checking.comparing.difference.behavior_difference", interrupted)
+    monkeypatch.setattr("conclave.comparing.difference.behavior_difference", interrupted)
     assert main(["diff", "chang-roberts", "chang-roberts"]) == EXIT_FAILED
     out, error = capsys.readouterr()
     assert out.count("chang-roberts → chang-roberts") == 1

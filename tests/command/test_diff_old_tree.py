@@ -9,9 +9,9 @@ import pytest
 
 from conclave.base.sent_files import PACKAGE
 from conclave.base.subprocess_worker import command_for, serve
-from conclave.checking.comparing import old_tree
 from conclave.command.common import EXIT_FAILED
 from conclave.command.main import main
+from conclave.comparing import old_tree
 from tests.command.test_diff import git
 
 HEADER = """

@@ -8,11 +8,11 @@ from typing import Any
 
 from conclave.base.errors import ModelFault
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import StepEvaluator, evaluate
-from conclave.compiler.system import CellState, TransitionSystem
 from conclave.language.model import Model, State
 from conclave.language.properties import Property
 from conclave.runs.interpreter import Interpreter
+from conclave.transitions.evaluate_expr import StepEvaluator, evaluate
+from conclave.transitions.system import CellState, TransitionSystem
 from tests.horizon import UpToHorizon
 
 FAULT = "a fault of the model"

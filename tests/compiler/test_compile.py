@@ -25,10 +25,10 @@ from conclave import (
 )
 from conclave.base.errors import ModelMistake, Position, UsageError
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import StepEvaluator, evaluate, successors
-from conclave.compiler.expr import Sort
-from conclave.compiler.system import TransitionSystem
 from conclave.language.properties import Property, Scope
+from conclave.transitions.evaluate_expr import StepEvaluator, evaluate, successors
+from conclave.transitions.expr import Sort
+from conclave.transitions.system import TransitionSystem
 from tests.compiler.comparing import predicate_values
 
 pytestmark = pytest.mark.quick

@@ -1,4 +1,4 @@
-"""Every back end computes every ``Op`` as ``compiler/evaluate_expr.py`` does: a new operator needs a sample here."""
+"""Every back end computes every ``Op`` as ``transitions/evaluate_expr.py`` does: a new operator needs a sample here."""
 
 from __future__ import annotations
 
@@ -13,18 +13,18 @@ import pytest
 import z3
 
 import conclave
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.expr import Op, Sort, Terms, postorder
-from conclave.compiler.substitution import substitute
-from conclave.compiler.system import Cell, Instance
+from conclave.language.data.types import FifoLeaf, ScalarLeaf
 from conclave.language.tables import Table
-from conclave.language.types import FifoLeaf, ScalarLeaf
 from conclave.native.compiled import compile_native
 from conclave.reports.standalone.javascript import JavaScriptPrinter, as_script, cell_encodings
 from conclave.search.symmetry.normal_terms import NormalTerms
 from conclave.smt import numbers, queue_slots
-from conclave.smt.batch import BatchEvaluator
 from conclave.smt.translate import Translator
+from conclave.transitions.batch import BatchEvaluator
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.expr import Op, Sort, Terms, postorder
+from conclave.transitions.substitution import substitute
+from conclave.transitions.system import Cell, Instance
 from tests.native.calling import native_words
 from tests.native.expressions import bare_system, undefined
 

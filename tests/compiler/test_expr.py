@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.expr import Expr, Op, Sort, Terms, TooLarge, postorder, show
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.expr import Expr, Op, Sort, Terms, TooLarge, postorder, show
 from tests.generation.chooser import Chooser, Seeded
 
 Cells = list[Any]

@@ -9,8 +9,6 @@ import pytest
 from conclave import ANY
 from conclave.compiler import iteration
 from conclave.compiler.compile import compile_model
-from conclave.compiler.expr import Expr, Op, postorder
-from conclave.compiler.system import TransitionSystem
 from conclave.language.model import Model
 from conclave.models.bully import Bully
 from conclave.models.garcia_molina import GarciaMolina
@@ -19,6 +17,8 @@ from conclave.models.raft import Raft
 from conclave.models.ring import Ring
 from conclave.models.zookeeper import Zookeeper
 from conclave.runs.property_selection import select_properties
+from conclave.transitions.expr import Expr, Op, postorder
+from conclave.transitions.system import TransitionSystem
 from tests.random_cases import cases, large
 from tests.random_models import model_of
 

@@ -9,9 +9,9 @@ import pytest
 
 from conclave import Actor, check, invariant
 from conclave.base.deadline import Cause
+from conclave.checking.engines.por import verdicts as reduced_check
 from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts import reduced as reduced_check
 from conclave.language.parameter_text import parameters_from_keywords
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.request import Request

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from conclave.counterexamples.why_temporal import describe_failure, describe_false, describe_true
-from conclave.language.formula import (
+from conclave.language.formulas.formula import (
     Formula,
     always,
     always_eventually,

@@ -17,11 +17,11 @@ from conclave.every_n.translation.records import RecordValue
 from conclave.every_n.translation.signature import NIL, Leaf, N, Term, as_term, finite_kind
 from conclave.every_n.translation.transitions import GuardedTransition
 from conclave.every_n.translation.vocabulary import Vocabulary
-from conclave.language import types
-from conclave.language.ever_sent import SentSetType
+from conclave.language.data import types
+from conclave.language.data.ever_sent import SentSetType
+from conclave.language.data.values import to_view
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.steps import Step as Taken
-from conclave.language.values import to_view
 from conclave.runs.interpreter import Interpreter, StepOutcome
 
 FAR = -1000

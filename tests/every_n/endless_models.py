@@ -19,7 +19,7 @@ from conclave import (
     temporal,
     when,
 )
-from conclave.language.formula import Formula
+from conclave.language.formulas.formula import Formula
 from conclave.models.bully import Bully, Kind, Phase
 from conclave.models.chang_roberts import ChangRoberts, Status
 

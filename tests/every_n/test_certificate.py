@@ -10,7 +10,7 @@ from random import Random
 import pytest
 import z3
 
-from conclave.checking.certificates.verification import check_certificate
+from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
 from conclave.every_n.certificate import certificate_text
 from conclave.every_n.invariants.goals import translate_goal

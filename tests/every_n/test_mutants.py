@@ -13,9 +13,9 @@ import z3
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError
-from conclave.checking.comparing.mutants import mutants_of
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
+from conclave.comparing.mutants import mutants_of
 from conclave.every_n.invariants.goals import translate_goal
 from conclave.every_n.invariants.proof import ProofGap
 from conclave.every_n.prover import InvariantProver

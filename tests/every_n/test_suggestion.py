@@ -2,10 +2,10 @@
 
 import pytest
 
-from conclave.checking.engines.every_n import translation_error
+from conclave.checking.engines.every_n.engine import translation_error
 from conclave.checking.loading.find_model import shipped_models
 from conclave.command.main import main
-from conclave.language.marks import LEMMA, MEASURE, marked_names
+from conclave.language.classes.marks import LEMMA, MEASURE, marked_names
 
 WITH_LEMMAS = [name for name, cls in shipped_models().items() if marked_names(cls, LEMMA) or marked_names(cls, MEASURE)]
 

@@ -14,10 +14,10 @@ from typing import Any
 
 from conclave.base.errors import Disabled
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import StepEvaluator
+from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.steps import Step
-from conclave.language.warnings import warnings_of
 from conclave.runs.interpreter import Interpreter
+from conclave.transitions.evaluate_expr import StepEvaluator
 
 HEADER = """\
 import copy

@@ -9,7 +9,7 @@ import pytest
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
 from conclave.frontend.lowering import REFUSED
-from conclave.language.warnings import warnings_of
+from conclave.language.diagnostics.warnings import warnings_of
 from tests.frontend.beside_python import compare, load
 
 MADE = "{j for j in self.Node if self.a[j]}"

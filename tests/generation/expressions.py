@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 
-from conclave.language import types
-from conclave.language.types import Plain, Type
+from conclave.language.data import types
+from conclave.language.data.types import Plain, Type
 from tests.generation.chooser import Chooser
 from tests.generation.shapes import BOOL, COLOR, MOOD, Path, Shapes, paths
 

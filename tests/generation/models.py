@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from itertools import islice
 
-from conclave.language import types
-from conclave.language.types import Type
+from conclave.language.data import types
+from conclave.language.data.types import Type
 from tests.generation.chooser import Chooser
 from tests.generation.expressions import INT, Helper, World, Writer, plain_text
 from tests.generation.shapes import BOOL, COLOR, MOOD, Shapes, packable, scalar, variable

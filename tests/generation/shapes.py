@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from enum import Enum
 
-from conclave.language import types
-from conclave.language.types import Type
+from conclave.language.data import types
+from conclave.language.data.types import Type
 from tests.generation.chooser import Chooser
 
 

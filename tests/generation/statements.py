@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from conclave.language import types
-from conclave.language.types import Type
+from conclave.language.data import types
+from conclave.language.data.types import Type
 from tests.generation.chooser import Chooser
 from tests.generation.expressions import INT, World, Writer, is_int
 from tests.generation.shapes import BOOL, COLOR, MOOD

@@ -26,8 +26,8 @@ from conclave import (
     when,
 )
 from conclave.compiler.compile import compile_model
+from conclave.language.data.types import FifoType
 from conclave.language.properties import invariants_of
-from conclave.language.types import FifoType
 from conclave.runs.interpreter import Interpreter
 from conclave.search.symmetry.quotient_search import QuotientSearch
 from conclave.smt.queue_slots import SlotQueue

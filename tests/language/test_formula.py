@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.language.formula import (
+from conclave.language.formulas.formula import (
     AG,
     EF,
     EU,
@@ -27,7 +27,7 @@ from conclave.language.formula import (
     until,
     weak_until,
 )
-from conclave.language.negation_normal_form import to_nnf
+from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.rules import Fairness
 from conclave.liveness.decide import check
 from conclave.liveness.graph.csr import Graph

@@ -8,7 +8,7 @@ import pytest
 
 from conclave import Anything, Map, Model, Optional, Permutations, Range, Record, Timer, Var, initial
 from conclave.base.errors import ModelMistake
-from conclave.language.initial_values import InitialKind
+from conclave.language.data.initial_values import InitialKind
 
 
 class Starting(Model):

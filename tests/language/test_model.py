@@ -35,8 +35,8 @@ from conclave import (
     rule,
 )
 from conclave.base.errors import ModelFault, UsageError
+from conclave.language.data.types import EnumType, IntType, OptionalType
 from conclave.language.rules import Fairness, RuleKind
-from conclave.language.types import EnumType, IntType, OptionalType
 
 pytestmark = pytest.mark.quick
 

@@ -14,9 +14,9 @@ import conclave.models
 from conclave import Coordination, Election, Model
 from conclave.errors import ModelMistake
 from conclave.language.additions import is_shadowed
-from conclave.language.bytecode import returns_nothing
-from conclave.language.overriding import is_explicit_override, overriding_warnings, suppressed_steps
-from conclave.language.warnings import warnings_of
+from conclave.language.classes.bytecode import returns_nothing
+from conclave.language.classes.overriding import is_explicit_override, overriding_warnings, suppressed_steps
+from conclave.language.diagnostics.warnings import warnings_of
 from conclave.models.bully import Bully
 from conclave.models.patroni import Patroni
 from conclave.runs.scope_text import describe_scope

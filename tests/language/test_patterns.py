@@ -8,9 +8,9 @@ from random import Random
 
 import pytest
 
-from conclave.language import formula as f
-from conclave.language.negation_normal_form import to_nnf
-from conclave.language.patterns import Pattern, patterns_of
+from conclave.language.formulas import formula as f
+from conclave.language.formulas.negation_normal_form import to_nnf
+from conclave.language.formulas.patterns import Pattern, patterns_of
 from conclave.liveness.graph.lasso import Lasso
 from conclave.liveness.ltl.shapes import FormulaShape, _conjunction, shape_of
 from tests.liveness.generate import ATOMS, STEPS, common_formula, random_formula

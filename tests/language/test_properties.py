@@ -11,7 +11,7 @@ import pytest
 import conclave
 from conclave import Bool, Formula, LeftOut, Model, Var, always, atom, eventually, implies, left_out, rule, temporal
 from conclave.base.errors import ModelMistake
-from conclave.language.formula import atoms_of
+from conclave.language.formulas.formula import atoms_of
 from conclave.language.properties import (
     Scope,
     TemporalProperty,

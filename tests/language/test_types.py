@@ -7,7 +7,7 @@ from itertools import islice
 
 import pytest
 
-from conclave.language.types import (
+from conclave.language.data.types import (
     BagType,
     BoolType,
     EnumType,

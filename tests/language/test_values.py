@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from conclave.base.errors import ModelFault
-from conclave.language.types import (
+from conclave.language.data.types import (
     BagType,
     BoolType,
     FifoType,
@@ -20,7 +20,7 @@ from conclave.language.types import (
     SetType,
     Type,
 )
-from conclave.language.values import RecordLiteral, RecordMaker, Slot, TypeView, show, to_plain, to_view
+from conclave.language.data.values import RecordLiteral, RecordMaker, Slot, TypeView, show, to_plain, to_view
 
 pytestmark = pytest.mark.quick
 

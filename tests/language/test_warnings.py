@@ -14,7 +14,7 @@ pytest_plugins = ["pytester"]
 MODEL = """\
 from conclave import Bool, Model, Var, invariant, rule
 from conclave.errors import Position
-from conclave.language.warnings import ModelWarning, warn
+from conclave.language.diagnostics.warnings import ModelWarning, warn
 
 
 class Doubtful(Model):

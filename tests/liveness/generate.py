@@ -6,7 +6,7 @@ from random import Random
 
 import numpy as np
 
-from conclave.language import formula as f
+from conclave.language.formulas import formula as f
 from conclave.language.rules import Fairness
 from conclave.liveness.graph.csr import Graph
 from conclave.liveness.graph.fairness import FairnessGroups

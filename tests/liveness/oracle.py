@@ -13,7 +13,7 @@ from itertools import product
 
 import networkx as nx
 
-from conclave.language import formula as f
+from conclave.language.formulas import formula as f
 
 Edge = tuple[int, int]
 

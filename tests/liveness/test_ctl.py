@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.language.formula import AF, AG, EF, EG, EX, CtlFormula, atom, eventually, recoverable, step
+from conclave.language.formulas.formula import AF, AG, EF, EG, EX, CtlFormula, atom, eventually, recoverable, step
 from conclave.liveness import ctl, decide
 from conclave.liveness.ctl import CtlChecker
 from conclave.liveness.graph.csr import Graph

@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 
-from conclave.language.formula import eventually, leads_to
+from conclave.language.formulas.formula import eventually, leads_to
 from conclave.language.rules import Fairness
 from conclave.liveness.costs.bounds import cost_bounds
 from conclave.liveness.decide import check

@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 
-from conclave.language.formula import (
+from conclave.language.formulas.formula import (
     AG,
     EF,
     always,

@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from conclave.checking.suites.suite import Configuration, find_suite, read_suite
 from conclave.language.election import Election
 from conclave.language.parameter_text import parameters_from_table
+from conclave.suites.suite import Configuration, find_suite, read_suite
 from tests.models import mutants_bully as bully
 from tests.models import mutants_chang_roberts as chang_roberts
 from tests.models import mutants_echo as echo

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from conclave import Model, check
-from conclave.language.marks import LEMMA, MEASURE, marked_names
+from conclave.language.classes.marks import LEMMA, MEASURE, marked_names
 from conclave.specs import proofs
 
 FILES = sorted(path.stem for path in Path(proofs.__file__).parent.glob("[!_]*.py"))

@@ -7,8 +7,8 @@ import ctypes
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.compiler.system import CellState
 from conclave.native.compiled import NativeSystem
+from conclave.transitions.system import CellState
 
 Words = NDArray[np.uint64]
 _STEP = ctypes.CFUNCTYPE(

@@ -6,11 +6,11 @@ from collections.abc import Sequence
 from itertools import islice
 
 from conclave.base.errors import ModelFault
-from conclave.compiler.system import TransitionSystem
 from conclave.language.model import State
 from conclave.language.properties import Property
 from conclave.native.compiled import compile_native
 from conclave.runs.interpreter import Interpreter
+from conclave.transitions.system import TransitionSystem
 from tests.native.calling import native_mask, native_steps
 
 STATES = 40

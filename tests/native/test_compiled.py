@@ -11,8 +11,6 @@ import pytest
 
 from conclave.base.errors import ModelFault
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import evaluate, successors
-from conclave.compiler.system import CellState, TransitionSystem
 from conclave.language.model import Model
 from conclave.language.network import ANY
 from conclave.liveness.run_graph import RunGraph, weigh_transitions
@@ -28,6 +26,8 @@ from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.state_graph import evaluate as evaluate_states
 from conclave.search.search import SearchStatus
+from conclave.transitions.evaluate_expr import evaluate, successors
+from conclave.transitions.system import CellState, TransitionSystem
 from tests.examples.coin import Greedy
 from tests.examples.runs import Overtaking, Resend
 from tests.native.calling import labels_and_words, mask_of_words, native_mask, native_steps, native_words

@@ -5,9 +5,9 @@ from __future__ import annotations
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.expr import Op, postorder
 from conclave.native.compiled import NativeSystem, compile_native
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.expr import Op, postorder
 from tests.native.calling import native_mask, native_words, unpacked
 from tests.native.expressions import Case, random_case, undefined
 from tests.random_cases import cases

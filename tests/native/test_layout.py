@@ -10,11 +10,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave.compiler.compile import compile_model
-from conclave.compiler.expr import Terms
-from conclave.compiler.system import Cell, Instance, TransitionSystem
-from conclave.language.types import FifoLeaf, Leaf, ScalarLeaf
+from conclave.language.data.types import FifoLeaf, Leaf, ScalarLeaf
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.native.layout import StateLayout
+from conclave.transitions.expr import Terms
+from conclave.transitions.system import Cell, Instance, TransitionSystem
 from tests.random_cases import cases
 
 scalars = st.builds(

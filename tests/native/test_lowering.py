@@ -9,12 +9,12 @@ import pytest
 from conclave import ANY, Bool, Counter, Map, Model, Network, Optional, Range, Record, Var, receive, rule, when
 from conclave.checking.loading.find_model import find_model
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.expr import Terms
 from conclave.native import step
 from conclave.native.compiled import NativeSystem
 from conclave.native.successors import successors
 from conclave.search.memory.sleep_sets import LabelKinds
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.expr import Terms
 
 MODELS = [
     ("lamport", {"n": 2, "crashes": 1, "spread": 3, "idle_ticks": 4}),

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from conclave.compiler.expr import Expr, Sort, Terms
-from conclave.compiler.system import Cell, Predicate
-from conclave.language.types import FifoLeaf, ScalarLeaf
+from conclave.language.data.types import FifoLeaf, ScalarLeaf
 from conclave.native.compiled import compile_native
 from conclave.native.membership import split_membership_queries
+from conclave.transitions.expr import Expr, Sort, Terms
+from conclave.transitions.system import Cell, Predicate
 from tests.native.calling import native_mask
 from tests.native.expressions import bare_system
 

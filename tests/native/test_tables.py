@@ -6,8 +6,8 @@ import pytest
 
 from conclave import Model, Range, Var, check, rule, when
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import successors
 from conclave.language.tables import Table, look_up
+from conclave.transitions.evaluate_expr import successors
 
 SIZE = 20_011
 

@@ -8,7 +8,7 @@ import pytest
 
 from conclave import check
 from conclave.checking.verdicts.temporal import decide
-from conclave.language.formula import Atom, eventually
+from conclave.language.formulas.formula import Atom, eventually
 from conclave.liveness.run_graph import RunGraph
 from conclave.probability.mdp import build_mdp
 from conclave.probability.queries import ReachabilityQuery

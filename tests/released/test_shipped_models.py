@@ -14,8 +14,8 @@ import pytest
 
 from conclave.checking.loading.corrections import CORRECTIONS, corrections_of
 from conclave.checking.loading.find_model import find_model
-from conclave.checking.suites.check_suites import SuiteOptions, check_one
-from conclave.checking.suites.suite import read_suite, suite_files
+from conclave.suites.check_suites import SuiteOptions, check_one
+from conclave.suites.suite import read_suite, suite_files
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.main import main
 from tests.released.subclasses import result_of

@@ -7,8 +7,8 @@ import pytest
 
 from conclave import Actor, Param, Party, check
 from conclave.actors.formatting import format_message
-from conclave.actors.programs.packets import Datagram
 from conclave.command.show import violations_text
+from conclave.programs.machine.packets import Datagram
 from conclave.reports.evidence import trace_player
 from conclave.reports.flow import message_flow
 from conclave.reports.trace_data import trace_data

@@ -10,10 +10,10 @@ import pytest
 
 from conclave import Election, Map, all_but, check, invariant
 from conclave.base.errors import ModelMistake
-from conclave.checking.suites.check_suites import SuiteOptions, check_one
-from conclave.checking.suites.suite import read_suite
 from conclave.command.main import main
 from conclave.runs.property_selection import select_properties
+from conclave.suites.check_suites import SuiteOptions, check_one
+from conclave.suites.suite import read_suite
 
 EVERY = ["uniqueness", "validity", "no dead leader", "agreement", "no stuck state"]
 EVERY_RUN = ["termination", "recovery", "no dead end"]

@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from conclave.language.types import EnumType, IntType, OptionalType, RecordType
+from conclave.language.data.types import EnumType, IntType, OptionalType, RecordType
 from conclave.runs.trace_text import format_value, printable
 
 

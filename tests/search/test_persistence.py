@@ -10,13 +10,13 @@ import pytest
 from conclave.base.errors import UsageError
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
-from conclave.checking.suites.suite import Configuration, read_suite, suite_files
 from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_table
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
+from conclave.suites.suite import Configuration, read_suite, suite_files
 from tests.examples.coin import Counter
 from tests.random_cases import is_full, some
 

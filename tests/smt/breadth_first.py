@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from conclave.compiler.evaluate_expr import evaluate, successors
-from conclave.compiler.expr import Expr, Sort, Terms
-from conclave.compiler.system import CellState, Predicate, TransitionSystem
+from conclave.language.data.types import FifoLeaf
 from conclave.language.properties import Scope
 from conclave.language.rules import RuleKind
-from conclave.language.types import FifoLeaf
 from conclave.runs.verdict import Outcome
+from conclave.transitions.evaluate_expr import evaluate, successors
+from conclave.transitions.expr import Expr, Sort, Terms
+from conclave.transitions.system import CellState, Predicate, TransitionSystem
 
 
 @dataclass

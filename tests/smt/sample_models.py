@@ -33,8 +33,8 @@ from conclave import (
     when,
 )
 from conclave.compiler.compile import compile_model
-from conclave.compiler.system import TransitionSystem
 from conclave.smt.encoding import Encoding
+from conclave.transitions.system import TransitionSystem
 
 
 class Color(Enum):

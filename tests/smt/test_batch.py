@@ -9,9 +9,9 @@ from hypothesis import strategies as st
 
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import evaluate, successors
-from conclave.compiler.expr import Sort
-from conclave.smt.batch import BatchEvaluator
+from conclave.transitions.batch import BatchEvaluator
+from conclave.transitions.evaluate_expr import evaluate, successors
+from conclave.transitions.expr import Sort
 from tests.random_cases import cases
 from tests.random_models import RandomModel, random_models
 from tests.smt.sample_models import SAMPLES, sample

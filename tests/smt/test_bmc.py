@@ -8,8 +8,6 @@ import pytest
 
 from conclave import ANY, Param, Range, Var, rule, when
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.system import Predicate, TransitionSystem
 from conclave.language.model import Model
 from conclave.language.properties import Scope
 from conclave.models.chang_roberts import ChangRoberts
@@ -24,6 +22,8 @@ from conclave.smt.goal import SafetyGoal, SymbolicResult
 from conclave.smt.limits import ConflictLimitReached, Limits
 from conclave.smt.rounds import RoundUnrolling
 from conclave.smt.sat import Z3Solver
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.system import Predicate, TransitionSystem
 from tests.random_cases import some
 from tests.smt.breadth_first import explore, never_at, verdict
 from tests.smt.determinism import printed_with_any_hashes

@@ -9,13 +9,13 @@ import z3
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from conclave.compiler.evaluate_expr import evaluate, successors
-from conclave.compiler.system import CellState, TransitionSystem
 from conclave.language.properties import Scope
 from conclave.runs.interpreter import Interpreter
 from conclave.smt.encoding import Encoding, Substitution
 from conclave.smt.goal import SafetyGoal
 from conclave.smt.variables import StateVector
+from conclave.transitions.evaluate_expr import evaluate, successors
+from conclave.transitions.system import CellState, TransitionSystem
 from tests.random_cases import cases
 from tests.smt.sample_models import SAMPLES, encoding_of, sample
 from tests.smt.states import assignment, states_of

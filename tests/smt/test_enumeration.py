@@ -12,19 +12,19 @@ from hypothesis import strategies as st
 from conclave import ANY
 from conclave.base.deadline import GaveUp
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import successors
-from conclave.compiler.expr import Terms
-from conclave.compiler.system import CellState, Predicate, TransitionSystem
 from conclave.language.model import Model
 from conclave.language.properties import Scope
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.verdict import Outcome
-from conclave.smt.batch import BatchEvaluator
 from conclave.smt.encoding import Encoding
 from conclave.smt.enumeration import FailingRun, StateEnumerator, StatePacker, Words, can_enumerate
 from conclave.smt.goal import SafetyGoal
 from conclave.smt.limits import Limits
+from conclave.transitions.batch import BatchEvaluator
+from conclave.transitions.evaluate_expr import successors
+from conclave.transitions.expr import Terms
+from conclave.transitions.system import CellState, Predicate, TransitionSystem
 from tests.random_cases import cases
 from tests.smt.breadth_first import Reached, explore, never_at, verdict
 from tests.smt.mutants import PROPERTIES, Talkative

@@ -8,12 +8,12 @@ import z3
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from conclave.compiler.evaluate_expr import evaluate, successors
-from conclave.compiler.system import CellState, TransitionSystem
 from conclave.language.properties import Scope
 from conclave.language.rules import RuleKind
-from conclave.smt.batch import BatchEvaluator
 from conclave.smt.goal import SafetyGoal
+from conclave.transitions.batch import BatchEvaluator
+from conclave.transitions.evaluate_expr import evaluate, successors
+from conclave.transitions.system import CellState, TransitionSystem
 from tests.random_cases import cases
 from tests.smt.sample_models import SAMPLES, encoding_of, sample
 from tests.smt.states import assignment, states_of

@@ -14,12 +14,12 @@ from conclave.language.properties import Property, Scope
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.verdict import Outcome
 from conclave.smt import invariant_proof
-from conclave.smt.batch import BatchEvaluator
 from conclave.smt.certificate import first_unmet, full_invariant
 from conclave.smt.encoding import Encoding
 from conclave.smt.goal import SafetyGoal
 from conclave.smt.invariant_proof import Mdd, build_mdd, encode_state_set, prove_by_enumeration
 from conclave.smt.limits import Limits
+from conclave.transitions.batch import BatchEvaluator
 from tests.random_cases import cases
 from tests.smt.breadth_first import explore, verdict
 from tests.smt.mutants import PROPERTIES, Forwarding

@@ -11,14 +11,14 @@ from hypothesis import strategies as st
 
 from conclave.base.deadline import GaveUp
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import evaluate, successors
-from conclave.compiler.system import CellState
 from conclave.language.properties import Property, Scope
 from conclave.smt.certificate import first_unmet, full_invariant, instance_name, obligations
 from conclave.smt.encoding import Encoding
 from conclave.smt.goal import SafetyGoal
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Term
+from conclave.transitions.evaluate_expr import evaluate, successors
+from conclave.transitions.system import CellState
 from tests.random_cases import cases
 from tests.smt.sample_models import SAMPLES, Token
 

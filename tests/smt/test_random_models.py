@@ -9,12 +9,12 @@ import pytest
 
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
-from conclave.compiler.system import Predicate, TransitionSystem
 from conclave.language.properties import Scope
 from conclave.runs.replay import replay
 from conclave.runs.verdict import Outcome
 from conclave.smt.effort import METHODS, Effort
 from conclave.smt.symbolic_engines import SymbolicEngines
+from conclave.transitions.system import Predicate, TransitionSystem
 from tests.random_cases import cases
 from tests.random_models import model_of
 from tests.smt.breadth_first import Reached, explore, never_at, verdict

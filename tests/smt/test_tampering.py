@@ -16,7 +16,6 @@ from hypothesis import strategies as st
 
 from conclave.base.errors import UsageError
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import evaluate, successors
 from conclave.language.properties import Scope
 from conclave.smt.certificate import CertificateSubject, certificate, parse_subject
 from conclave.smt.certificate_check import verify
@@ -25,6 +24,7 @@ from conclave.smt.goal import SafetyGoal
 from conclave.smt.invariant_proof import prove_by_enumeration
 from conclave.smt.limits import Limits
 from conclave.smt.smtlib import NotSmtLib, commands, defined_name
+from conclave.transitions.evaluate_expr import evaluate, successors
 from tests.random_cases import cases
 from tests.smt.sample_models import Token
 

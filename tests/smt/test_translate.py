@@ -8,12 +8,12 @@ import z3
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.expr import Sort
 from conclave.smt.numbers import Number, rebase
 from conclave.smt.queue_slots import SlotQueue
 from conclave.smt.translate import Translator
 from conclave.smt.variables import literal
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.expr import Sort
 from tests.native.expressions import random_case, undefined
 from tests.random_cases import cases
 

@@ -19,7 +19,7 @@ from conclave.actors.tables import Tables
 from conclave.actors.walks import ActorWalk
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.language.source_positions import class_position, position_of
+from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.tables import ROW_LOCK
 
 _BASE_BUDGET = 40_000

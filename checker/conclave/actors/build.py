@@ -20,17 +20,17 @@ from conclave.actors.predicates import predicate_mistakes
 from conclave.actors.sandbox import Retuned, without_collector
 from conclave.actors.tables import TABLES, GlobalPredicate, Tables, predicate_of, rightful
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.language.binding import MAX_LEAVES, parameter_values
-from conclave.language.bound_rules import Rule
-from conclave.language.marks import INVARIANT, MARK_KINDS, REACHABLE, put_mark
+from conclave.language.classes.binding import MAX_LEAVES, parameter_values
+from conclave.language.classes.bound_rules import Rule
+from conclave.language.classes.marks import INVARIANT, MARK_KINDS, REACHABLE, put_mark
+from conclave.language.data.sizes import INITIAL_SIZE, SIZES, open_size
+from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.model import Model, State
 from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED, Parameter
 from conclave.language.party import Parties, party_argument
 from conclave.language.properties import NEGATION
 from conclave.language.rules import Fairness, RuleKind, Timing
-from conclave.language.sizes import INITIAL_SIZE, SIZES, open_size
-from conclave.language.source_positions import class_position, position_of
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
 
@@ -89,7 +89,7 @@ def model_class(cls: type[Actor]) -> type[Model]:
     attrs |= {prop.name: _property_method(k, prop) for k, prop in enumerate(properties, 1)}
     system = ActorSystem
     if any(map(is_program, [cls, *(item.actor for item in declared.values() if isinstance(item, Parties))])):
-        from conclave.actors.programs.model import ProgramSystem as system
+        from conclave.programs.model import ProgramSystem as system
     for name, attr in attrs.items():
         if hasattr(system, name) and not (isinstance(attr, Parameter) and name in system.declared_parameters):
             place = declared[name].position if name in declared else class_position(cls)
@@ -189,7 +189,7 @@ def _new_behavior(model_type: Any, values: dict[str, Any]) -> Behavior:
     party_may_crash = [bool(limit) for _, limit in _party_crash_limits(config)]
     kind = Behavior
     if any(map(is_program, config.classes)):
-        from conclave.actors.programs.behavior import ProgramBehavior as kind
+        from conclave.programs.behavior import ProgramBehavior as kind
     return kind(config, [bool(values["crashes"])] * config.n + party_may_crash)
 
 
@@ -231,7 +231,7 @@ def _bind(root: Any, numbering: Numbering, values: dict[str, Any], given: dict[s
         "party_crashes": tuple(limit for _, limit in _party_crash_limits(config)),
     }
     if config.world:
-        from conclave.actors.programs.model import constants_of
+        from conclave.programs.model import constants_of
 
         constants |= constants_of(tables)
     body = {f"_{name}": value for name, value in constants.items()}

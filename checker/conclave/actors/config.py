@@ -7,13 +7,13 @@ from types import SimpleNamespace
 from typing import Any
 
 from conclave.actors.actor import HANDLERS, Actor, DeclaredAttribute
-from conclave.actors.programs.program import Program
 from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelMistake
-from conclave.language.mistakes import raise_all
+from conclave.language.diagnostics.mistakes import raise_all
+from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.params import Parameter, PerNodeParameter
 from conclave.language.party import OneParty, Parties, party_argument
-from conclave.language.source_positions import class_position, position_of
+from conclave.programs.program import Program
 
 _Check = Callable[[type[Actor]], Iterator[ModelMistake]]
 

@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING, Any
 from conclave.actors.actor import Actor
 from conclave.actors.predicates import PREDICATES
 from conclave.actors.process import Clock
-from conclave.actors.programs.packets import Alarm
 from conclave.actors.runtime import WaitKind
 from conclave.base.errors import Position
-from conclave.language.source_positions import class_position, is_checker_file, position_of
-from conclave.language.warnings import ModelWarning
+from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
+from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.programs.machine.packets import Alarm
 
 if TYPE_CHECKING:
     from conclave.actors.local import Behavior

@@ -11,11 +11,11 @@ from functools import partial
 from typing import Any
 
 from conclave.actors.actor import state_of
-from conclave.actors.programs.packets import Datagram, Reset, Segment
-from conclave.actors.programs.server import Server
 from conclave.actors.runtime import Reply, Request, Runtime
 from conclave.actors.snapshot import attributes_of
-from conclave.language.source_positions import is_checker_file
+from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.programs.machine.packets import Datagram, Reset, Segment
+from conclave.programs.servers.server import Server
 
 _MAX_DEPTH, _MAX_WORD, _MAX_PAYLOAD = 6, 36, 160
 _RESP = re.compile(rb"([*$%>:]-?\d+|_|[+-][A-Z].*?)\r\n(.*\r\n)?", re.DOTALL)

@@ -12,10 +12,10 @@ from typing import Any
 from conclave.actors.actor import Actor, overrides
 from conclave.actors.formatting import format_value, user_attributes
 from conclave.actors.local import Behavior, LocalState
-from conclave.actors.programs.program import Program
 from conclave.actors.sandbox import Retuned, capture_output
 from conclave.actors.walks import ActorWalk
 from conclave.language.tables import ROW_LOCK
+from conclave.programs.program import Program
 
 _PROBE_WORK = 300_000
 _MIN_RECORDS = 5

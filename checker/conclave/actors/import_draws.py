@@ -19,7 +19,7 @@ from types import ModuleType
 from typing import Any
 
 from conclave.base.errors import Position
-from conclave.language.source_positions import is_checker_file
+from conclave.language.diagnostics.source_positions import is_checker_file
 
 Namespace = dict[str, Any]
 _Source = tuple[Namespace, ast.AST | str]

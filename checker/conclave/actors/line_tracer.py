@@ -11,7 +11,7 @@ from types import CodeType, FrameType
 from typing import Any, TypeVar
 
 from conclave.base.annotations import ANNOTATION_ATTRIBUTES, own_members
-from conclave.language.source_positions import LIBRARY_DIRS, is_checker_file
+from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
 
 T = TypeVar("T")
 SourceLine = tuple[str, int]

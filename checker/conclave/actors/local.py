@@ -28,7 +28,7 @@ from conclave.actors.shared_data import SharedData
 from conclave.actors.snapshot import Snapshot, attributes_of
 from conclave.actors.wire import Portability
 from conclave.base.errors import ModelFault, ModelMistake, Position
-from conclave.language.source_positions import class_position, is_checker_file, position_of
+from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
 from conclave.language.tables import ROW_LOCK
 
 MAX_OUTCOMES = 256

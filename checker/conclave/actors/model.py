@@ -23,14 +23,14 @@ from conclave.actors.tables import (
     WITHIN,
     Tables,
 )
-from conclave.language.domains import Domain, Map, Range, Uniform
+from conclave.language.data.domains import Domain, Map, Range, Uniform
+from conclave.language.data.types import Type
 from conclave.language.election import Election
 from conclave.language.network import Network
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, receive, rule, when, within
 from conclave.language.tables import Table, look_up
 from conclave.language.timers import Ticks, count_down, runs
-from conclave.language.types import Type
 
 START, MESSAGE, TIMEOUT, CRASH, CUT_START, CUT_MESSAGE, CUT_TIMEOUT, RESTART = map(int, LookupKind)
 

@@ -12,9 +12,9 @@ from types import CodeType
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.language.bytecode import instructions_of
-from conclave.language.marks import MARK_KINDS
-from conclave.language.source_positions import is_checker_file, position_of
+from conclave.language.classes.bytecode import instructions_of
+from conclave.language.classes.marks import MARK_KINDS
+from conclave.language.diagnostics.source_positions import is_checker_file, position_of
 
 PREDICATES = ("is_within", "is_rightful", "awaits_message", "awaits_actor")
 """The methods of ``Actor`` that return a truth value."""

@@ -27,8 +27,8 @@ from conclave.actors.line_tracer import lines_of, user_functions
 from conclave.actors.shared_data import SharedData
 from conclave.actors.snapshot import LOCK, Snapshot
 from conclave.base.errors import ModelMistake, Position
-from conclave.language.mistakes import raise_all
-from conclave.language.source_positions import is_checker_file
+from conclave.language.diagnostics.mistakes import raise_all
+from conclave.language.diagnostics.source_positions import is_checker_file
 
 _CLOCK = "a clock", "count ticks with self.set_timer(name, ticks) or await self.sleep(ticks)"
 _RANDOMNESS = "a source of random numbers", "write self.choose(options, at_random=True); as an id, use self.me"

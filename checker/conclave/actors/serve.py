@@ -8,12 +8,12 @@ from typing import Any
 from conclave.actors.actor import Actor
 from conclave.actors.config import config_of, declarations
 from conclave.actors.host import Address, Host
-from conclave.actors.programs.program import Program
-from conclave.actors.programs.server import Server
 from conclave.base.errors import UsageError
 from conclave.base.numerals import agreeing
 from conclave.language.model import did_you_mean
 from conclave.language.params import Param, Parameter
+from conclave.programs.program import Program
+from conclave.programs.servers.server import Server
 
 LOOPBACK, FIRST_PORT, TICK, PATIENCE = "127.0.0.1", 7400, 0.1, 10.0
 

@@ -21,8 +21,8 @@ from conclave.actors.snapshot import CACHE, Snapshot
 from conclave.base.annotations import own_members
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.lazy_imports import global_value
-from conclave.language.mistakes import raise_all
-from conclave.language.source_positions import is_checker_file
+from conclave.language.diagnostics.mistakes import raise_all
+from conclave.language.diagnostics.source_positions import is_checker_file
 
 _MISSING = object()
 _HARMLESS = 'if it affects no actor, write harmless = ("{}",)'

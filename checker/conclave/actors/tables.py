@@ -18,8 +18,8 @@ from conclave.actors.predicates import truth_of
 from conclave.actors.process import ActorEvent, CheckedProcess, Clock, EventKind
 from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelFault, UsageError
-from conclave.language.sizes import INFINITE_SIZE, Overflow, Size
-from conclave.language.source_positions import position_of
+from conclave.language.data.sizes import INFINITE_SIZE, Overflow, Size
+from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.tables import WORD_BITS, Table
 
 TABLES = Size("tables")

@@ -9,7 +9,7 @@ from conclave.actors.line_tracer import lines_of, user_functions
 from conclave.actors.local import Behavior
 from conclave.actors.predicates import PREDICATES
 from conclave.actors.static_conditions import ConstantEvaluator
-from conclave.language.marks import MARK_KINDS
+from conclave.language.classes.marks import MARK_KINDS
 from conclave.runs.coverage import UnreachedLines
 
 Method = ast.FunctionDef | ast.AsyncFunctionDef

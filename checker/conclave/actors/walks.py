@@ -10,9 +10,9 @@ from random import Random
 from conclave.actors.actor import overrides
 from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, Clock, EventKind, InternedMessage
-from conclave.actors.programs.packets import Alarm, Reset, Segment
 from conclave.language.network import ANY
 from conclave.language.party import party_argument
+from conclave.programs.machine.packets import Alarm, Reset, Segment
 
 _FAULT_PROBABILITY = 0.04
 """Per step and kind of fault, while its budget lasts."""

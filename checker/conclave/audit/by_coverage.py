@@ -9,11 +9,9 @@ from numpy.typing import NDArray
 
 from conclave.audit.comparison import StateComparison, instance_arguments, time_budget, value_of
 from conclave.audit.random_runs import RandomRunAudit
-from conclave.compiler.execution_log import RuleExecution
-from conclave.compiler.system import CellState, LabelBlock, Predicate
-from conclave.language.bytecode import is_user_class
+from conclave.language.classes.bytecode import is_user_class
+from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.model import State
-from conclave.language.referenced_names import reachable_names
 from conclave.language.steps import Step
 from conclave.language.tables import has_tables
 from conclave.native.kernels.structs import PER_CHECK
@@ -22,6 +20,8 @@ from conclave.native.probes import Sample
 from conclave.native.successors import successors
 from conclave.runs.coverage import UnreachedLines
 from conclave.search.exploration import Exploration
+from conclave.transitions.execution_log import RuleExecution
+from conclave.transitions.system import CellState, LabelBlock, Predicate
 
 Words = NDArray[np.uint64]
 

@@ -6,11 +6,11 @@ from collections.abc import Callable, Iterable, Mapping
 from conclave.audit.discrepancy import horizon_discrepancy, predicate_discrepancy, step_discrepancy
 from conclave.base.errors import Beyond, ModelFault
 from conclave.base.thresholds import threshold
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.system import CellState, Predicate, TransitionSystem
 from conclave.language.model import Rule, State
 from conclave.language.steps import Argument, Step
 from conclave.runs.interpreter import Interpreter, StepOutcome
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.system import CellState, Predicate, TransitionSystem
 
 _MIN_SECONDS = 0.004
 _TIME_FRACTION = 0.01

@@ -11,20 +11,20 @@ from types import FrameType
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Beyond, ConclaveError, ModelFault, Position
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.execution_log import ExecutionLog, Reached, ReachedCall
-from conclave.compiler.system import CellState, Predicate, TransitionSystem
 from conclave.frontend import core
-from conclave.language.model import Model, Rule, State
-from conclave.language.source_positions import (
+from conclave.language.diagnostics.source_positions import (
     LIBRARY_DIRS,
     SHIPPED_DIRS,
     exception_position,
     is_checker_file,
     is_environment_file,
 )
+from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.runs.interpreter import Interpreter, StepOutcome
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.execution_log import ExecutionLog, Reached, ReachedCall
+from conclave.transitions.system import CellState, Predicate, TransitionSystem
 
 _MAX_STATE_CHARACTERS = 600
 

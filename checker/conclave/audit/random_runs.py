@@ -12,14 +12,14 @@ from random import Random
 from conclave.audit.comparison import StateComparison, instance_arguments, time_budget, value_of
 from conclave.audit.discrepancy import AuditError, error_discrepancy, property_discrepancy
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.system import CellState, Instance, TransitionSystem
+from conclave.language.data.sizes import Overflow, with_large_sizes
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import NO_MODEL_ERROR, Property, is_checked_if_enabled
-from conclave.language.sizes import Overflow, with_large_sizes
 from conclave.language.steps import Argument, Step
 from conclave.runs.interpreter import Interpreter, StepOutcome
 from conclave.runs.random_states import random_initial_state
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.system import CellState, Instance, TransitionSystem
 
 _MIN_SECONDS = 0.025
 _MAX_RUN_LENGTH = 200

@@ -12,12 +12,12 @@ from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.compiler.branches import BranchFinder
-from conclave.compiler.system import TransitionSystem
 from conclave.frontend import core
 from conclave.frontend.lowering import lower
-from conclave.language.bytecode import functions_of, is_environment_class
-from conclave.language.referenced_names import reachable_names
+from conclave.language.classes.bytecode import functions_of, is_environment_class
+from conclave.language.classes.referenced_names import reachable_names
 from conclave.runs.coverage import UnreachedLines
+from conclave.transitions.system import TransitionSystem
 
 
 class _DeadBlock(NamedTuple):

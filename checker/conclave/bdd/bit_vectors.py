@@ -10,7 +10,7 @@ from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.base.deadline import check_deadlines
 from conclave.bdd.variables import Unsupported
-from conclave.compiler.expr import Expr, Op, Sort
+from conclave.transitions.expr import Expr, Op, Sort
 
 _BITWISE = {Op.BITAND: and_, Op.BITOR: or_, Op.BITXOR: xor}
 _BY_CASES: dict[Op, Callable[[int, int], int]] = {

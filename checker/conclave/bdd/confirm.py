@@ -12,7 +12,7 @@ from conclave.bdd.proof import TITLE, Argument, Diagram, Proof, Rank, RankKind
 from conclave.bdd.simulation import Simulation, find_escaping_step
 from conclave.bdd.subject import ProofSubject
 from conclave.bdd.variables import Unsupported
-from conclave.language.sizes import size_overrides
+from conclave.language.data.sizes import size_overrides
 from conclave.smt.certificate import CertificateSubject, header
 from conclave.smt.limits import Limits
 from conclave.smt.script import Obligation, ProofScript, Refused, Undecided, certificate_check

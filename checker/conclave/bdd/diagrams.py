@@ -18,10 +18,10 @@ from conclave.base.deadline import check_deadlines
 from conclave.bdd.bit_vectors import Arithmetic, BitVector
 from conclave.bdd.proof import Diagram
 from conclave.bdd.variables import EncodedVariable, Role, VariableTable
-from conclave.compiler.expr import Expr, Op, Sort, postorder
-from conclave.compiler.system import TransitionSystem
+from conclave.language.data.types import MapType, Type
 from conclave.language.rules import RuleKind
-from conclave.language.types import MapType, Type
+from conclave.transitions.expr import Expr, Op, Sort, postorder
+from conclave.transitions.system import TransitionSystem
 
 AND = BooleanOperator.AND
 

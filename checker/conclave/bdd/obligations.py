@@ -18,11 +18,11 @@ from conclave.bdd.proof import Argument, Diagram, Proof, Rank, RankKind
 from conclave.bdd.properties import BadRuns, FairnessConstraint, NegatedProperty, fairness_constraints
 from conclave.bdd.queues import contains
 from conclave.bdd.variables import EncodedVariable
-from conclave.compiler.expr import Expr, Sort
 from conclave.smt.numbers import Number, rebase
 from conclave.smt.script import Obligation
 from conclave.smt.smtlib import symbol
 from conclave.smt.translate import Translator
+from conclave.transitions.expr import Expr, Sort
 
 CONSECUTION_PREFIX = "consecution of"
 """Name prefix of the obligations stating that a set is closed under a step."""

@@ -11,15 +11,15 @@ from dataclasses import dataclass
 from conclave.bdd.encoding import EncodedStep, Encoding, spine
 from conclave.bdd.queues import contains
 from conclave.bdd.variables import Unsupported
-from conclave.compiler.expr import Expr, Op, Terms, cell_of
-from conclave.compiler.state_formulas import StateFormulas
-from conclave.compiler.system import LabelBlock, Predicate, TransitionSystem
-from conclave.language.formula import TRUE as ANY_STATE
-from conclave.language.formula import CtlFormula, Formula, Implies, is_ctl, is_propositional
-from conclave.language.negation_normal_form import to_nnf
-from conclave.language.patterns import MAX_CASES, Pattern, patterns_of
+from conclave.language.formulas.formula import TRUE as ANY_STATE
+from conclave.language.formulas.formula import CtlFormula, Formula, Implies, is_ctl, is_propositional
+from conclave.language.formulas.negation_normal_form import to_nnf
+from conclave.language.formulas.patterns import MAX_CASES, Pattern, patterns_of
 from conclave.language.properties import Scope, is_checked_if_enabled
 from conclave.liveness.graph.step_names import matches_step_name, parse_step_names
+from conclave.transitions.expr import Expr, Op, Terms, cell_of
+from conclave.transitions.state_formulas import StateFormulas
+from conclave.transitions.system import LabelBlock, Predicate, TransitionSystem
 
 
 @dataclass(frozen=True)

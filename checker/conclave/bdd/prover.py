@@ -25,13 +25,13 @@ from conclave.bdd.ranking import Ranking
 from conclave.bdd.reachable import ReachabilitySearch
 from conclave.bdd.subject import ProofSubject
 from conclave.bdd.variables import Role, Unsupported
-from conclave.compiler.evaluate_expr import StepEvaluator
-from conclave.compiler.expr import Expr, Sort
-from conclave.compiler.system import CellState
 from conclave.language.model import State
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.steps import Step
 from conclave.runs.memory_limit import fit_address_space
+from conclave.transitions.evaluate_expr import StepEvaluator
+from conclave.transitions.expr import Expr, Sort
+from conclave.transitions.system import CellState
 
 HEAD_START = 1_000_000_000
 """Work (in visited nodes, about a minute) before the exact encoding starts. One exact step may take as long."""

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from conclave.bdd.variables import EncodedVariable, Role, Unsupported, VariableTable
-from conclave.compiler.expr import Expr, Op, Sort, Terms, postorder, subterms
-from conclave.compiler.substitution import with_args
+from conclave.transitions.expr import Expr, Op, Sort, Terms, postorder, subterms
+from conclave.transitions.substitution import with_args
 
 UNBOUNDED = 2**61
 """Upper bound on the length of a link without a capacity. Such a length can only be compared with a constant."""

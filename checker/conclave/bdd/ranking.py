@@ -19,7 +19,7 @@ from conclave.bdd.properties import FairnessConstraint
 from conclave.bdd.queues import contains
 from conclave.bdd.reachable import ReachabilitySearch
 from conclave.bdd.variables import EncodedVariable, Role
-from conclave.compiler.expr import Expr
+from conclave.transitions.expr import Expr
 
 MAX_THRESHOLD_VALUES = 64
 """For a variable with more values, only single bits are tried as ranks."""

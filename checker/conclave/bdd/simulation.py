@@ -17,7 +17,6 @@ from conclave.base.deadline import check_deadlines
 from conclave.bdd.encoding import EncodedStep, Encoding
 from conclave.bdd.proof import Diagram
 from conclave.bdd.variables import EncodedVariable, Role
-from conclave.compiler.expr import Expr, cells_in
 from conclave.language.model import RuleAction
 from conclave.language.rules import RuleKind
 from conclave.runs.interpreter import Interpreter
@@ -29,6 +28,7 @@ from conclave.smt.smtlib import format_term, sort_of
 from conclave.smt.state_conditions import equals
 from conclave.smt.translate import Translator
 from conclave.smt.variables import state_vector
+from conclave.transitions.expr import Expr, cells_in
 
 RANDOM_STEPS, LONGEST_RUN = 120, 60
 """Number of steps in all random runs together, and in a single run."""

@@ -9,14 +9,14 @@ from conclave.bdd.properties import NegatedProperty, negate_state_property, nega
 from conclave.bdd.queues import COUNTING_UNSUPPORTED, INDEXING_UNSUPPORTED, UNBOUNDED
 from conclave.bdd.variables import Role, Unsupported
 from conclave.compiler.compile import compile_model
-from conclave.compiler.expr import Expr, Op, Terms, cell_of
-from conclave.compiler.system import TransitionSystem
-from conclave.language.counters import counter_types
-from conclave.language.formula import Formula
+from conclave.language.data.counters import counter_types
+from conclave.language.data.sizes import open_sizes, resized
+from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.properties import Property
-from conclave.language.sizes import open_sizes, resized
 from conclave.runs.absolute_counters import absolute_model
+from conclave.transitions.expr import Expr, Op, Terms, cell_of
+from conclave.transitions.system import TransitionSystem
 
 MIN_COUNTER_LIMIT = 15
 """Minimum limit for counters that are encoded as plain integers."""

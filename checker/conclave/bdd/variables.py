@@ -3,9 +3,9 @@
 from dataclasses import dataclass
 from enum import Enum
 
-from conclave.compiler.expr import Expr, Sort, Terms, cells_in
-from conclave.compiler.system import TransitionSystem
-from conclave.language.types import FifoLeaf
+from conclave.language.data.types import FifoLeaf
+from conclave.transitions.expr import Expr, Sort, Terms, cells_in
+from conclave.transitions.system import TransitionSystem
 
 
 class Unsupported(Exception):

@@ -13,7 +13,7 @@ from importlib import import_module
 from pkgutil import iter_modules
 from typing import Any, ClassVar
 
-from conclave.language.formula import Formula
+from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.runs.request import Option, Request
@@ -32,7 +32,7 @@ EVERY_N = "every-n"
 
 @dataclass(frozen=True)
 class PortfolioRole:
-    """How an engine takes part in the default engine; see ``portfolio/scheduler.py``.
+    """How an engine takes part in the default engine; see ``engines/auto/scheduler.py``.
 
     trial_seconds: how long it may work at first without showing progress.
     memory_share: the share of the memory that it may use until the explorer needs that.

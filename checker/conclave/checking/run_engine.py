@@ -7,10 +7,10 @@ from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.engine import EXPLORER, engines
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
+from conclave.language.data.sizes import open_sizes
+from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.sizes import open_sizes
 from conclave.language.tables import has_tables
-from conclave.language.warnings import sorted_warnings, warnings_of
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Stop
 
@@ -37,7 +37,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
         result = all_unknown(request, name, stop_with_remedy(problem.cause, problem), partial_results)
     if has_tables(result.model):
-        from conclave.checking.verdicts.actors import explain_growth
+        from conclave.actors.checking import explain_growth
 
         result = explain_growth(result)
     for trace in [v.trace for v in result.verdicts if v.outcome is Outcome.MODEL_ERROR and v.trace is not None]:
@@ -56,7 +56,7 @@ def dispatch(request: Request, name: str) -> Run:
     """Run an engine, enlarging the model's open sizes until they suffice."""
     _ = request.selection  # a model that is refined brings its sizes along
     if request.finds_sizes and has_tables(request.model):
-        from conclave.checking.verdicts.actors import check_actors
+        from conclave.actors.checking import check_actors
 
         return check_actors(request, name)
     if not (request.finds_sizes and open_sizes(request.model)):

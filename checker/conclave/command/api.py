@@ -59,7 +59,7 @@ def check(
     from conclave.checking.run_engine import run_engine
     from conclave.checking.sizes.sizing import suggest_sizes
     from conclave.checking.verdicts.simplification import simplify_traces
-    from conclave.language.warnings import emit_warnings
+    from conclave.language.diagnostics.warnings import emit_warnings
     from conclave.native.kernels.load_kernels import load_kernels
     from conclave.reports import notebook  # noqa: F401  # registers the notebook display
     from conclave.runs.memory_limit import default_memory, parse_memory

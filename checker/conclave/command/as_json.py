@@ -4,7 +4,7 @@ from typing import Any
 
 from conclave.base.errors import Position
 from conclave.base.version import VERSION
-from conclave.language.warnings import ModelWarning
+from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.runs.election_properties import unclaimed_among
 from conclave.runs.probabilistic_results import Chances, Value, format_exact
 from conclave.runs.trace import Trace

@@ -20,8 +20,8 @@ from conclave.command.watch import add_watch
 from conclave.command.write_reports import add_outputs, check_targets, write_suites
 
 if TYPE_CHECKING:
-    from conclave.checking.suites.compare import SuiteResult
-    from conclave.checking.suites.suite import Configuration
+    from conclave.suites.compare import SuiteResult
+    from conclave.suites.suite import Configuration
 
 
 def add_to(commands: Any) -> None:
@@ -61,12 +61,12 @@ def add_to(commands: Any) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.suites.check_suites import SuiteOptions, check_all, require_properties
-    from conclave.checking.suites.comparison_files import comparison_files, evaluate_comparisons, read_comparisons
-    from conclave.checking.suites.result_cache import check_changed
     from conclave.command.progress import load_kernels
     from conclave.command.show_suites import SuiteTable, comparison_as_dict, result_as_dict
     from conclave.runs.memory_limit import default_memory, parse_memory
+    from conclave.suites.check_suites import SuiteOptions, check_all, require_properties
+    from conclave.suites.comparison_files import comparison_files, evaluate_comparisons, read_comparisons
+    from conclave.suites.result_cache import check_changed
 
     started = time.perf_counter()
     check_targets(args)
@@ -134,7 +134,7 @@ def _report_changes_first(checks: Iterator[SuiteResult], previous: PreviousCheck
 
 def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration], int]:
     """Return the configurations to check and the number of large ones skipped. Raise ``UsageError`` if none is left."""
-    from conclave.checking.suites.suite import read_suite, select_suites
+    from conclave.suites.suite import read_suite, select_suites
 
     configurations: list[Configuration] = []
     left_out = 0
@@ -153,7 +153,7 @@ def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration
 
 
 def _shipped_banner(count: int) -> str:
-    from conclave.checking.suites.suite import suites_in
+    from conclave.suites.suite import suites_in
 
     local = suites_in(Path())
     hint = f"\nTo check the suites of this folder ({local[0].name}, ...): conclave check ." if local else ""
@@ -175,7 +175,7 @@ def _cross_checkers() -> list[str]:
 
 def _record(results: Sequence[SuiteResult], quiet: bool) -> bool:
     """Print the changes and record them in the suites. Return whether everything could be recorded."""
-    from conclave.checking.suites.record import describe_changes, is_recordable, record, unexplained, unfinished
+    from conclave.suites.record import describe_changes, is_recordable, record, unexplained, unfinished
 
     skipped = unfinished(results)
     if not quiet:

@@ -35,7 +35,7 @@ def with_defaults(args: argparse.Namespace) -> argparse.Namespace:
 def _read_defaults(folder: Path) -> dict[str, Any]:
     for path in (place / "pyproject.toml" for place in (folder, *folder.parents)):
         if path.is_file() and b"conclave" in path.read_bytes():
-            from conclave.checking.suites.toml_values import read_toml
+            from conclave.suites.toml_values import read_toml
 
             table = read_toml(path).get("tool", {}).get("conclave")
             if table is not None:

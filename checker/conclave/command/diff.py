@@ -13,10 +13,10 @@ from conclave.base.numerals import plural
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 
 if TYPE_CHECKING:
-    from conclave.checking.comparing.changed_models import NotCompared
-    from conclave.checking.comparing.difference import VersionChange
-    from conclave.checking.comparing.old_tree import ModelVersion
-    from conclave.checking.suites.suite import Suite
+    from conclave.comparing.changed_models import NotCompared
+    from conclave.comparing.difference import VersionChange
+    from conclave.comparing.old_tree import ModelVersion
+    from conclave.suites.suite import Suite
 
 
 def add_to(commands: Any) -> None:
@@ -47,9 +47,9 @@ def add_to(commands: Any) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.comparing.changed_models import NotCompared, SkipReason
     from conclave.command.progress import load_kernels
     from conclave.command.write_reports import write_file
+    from conclave.comparing.changed_models import NotCompared, SkipReason
     from conclave.reports.change_text import change_markdown, change_text, not_compared_text
 
     if bool(args.since) == bool(args.new):
@@ -82,8 +82,8 @@ def run(args: argparse.Namespace) -> int:
 
 
 def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange]:
-    from conclave.checking.comparing.changed_models import suites_of_repository
-    from conclave.checking.comparing.old_tree import load_version, root_of_repository
+    from conclave.comparing.changed_models import suites_of_repository
+    from conclave.comparing.old_tree import load_version, root_of_repository
 
     old, new = (stack.enter_context(load_version(name)) for name in (args.old, args.new))
     suites: list[Suite] = []
@@ -94,7 +94,7 @@ def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[Versi
 
 def _compare_since(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange | NotCompared]:
     """Compare all models that may have changed. An error in one model does not stop the others."""
-    from conclave.checking.comparing.changed_models import ChangedModels, NotCompared, SkipReason
+    from conclave.comparing.changed_models import ChangedModels, NotCompared, SkipReason
 
     models = ChangedModels(args.since, stack)
     for item in models:
@@ -131,7 +131,7 @@ def _compare_pair(
     args: argparse.Namespace, old: ModelVersion, new: ModelVersion, suites: Sequence[Suite]
 ) -> Iterator[VersionChange]:
     from conclave.base.deadline import Deadline
-    from conclave.checking.comparing.difference import compare_versions
+    from conclave.comparing.difference import compare_versions
     from conclave.runs.request import Request
 
     configurations = [("", args.parameters)] if args.parameters else _configurations([new, old], suites)
@@ -157,7 +157,7 @@ def _compare_pair(
 
 def _configurations(versions: Sequence[ModelVersion], suites: Sequence[Suite]) -> list[tuple[str, dict[str, Any]]]:
     """Return (name, parameters) from the suites of the first version that has any, or else the defaults."""
-    from conclave.checking.suites.model_suites import smallest_first, suites_for
+    from conclave.suites.model_suites import smallest_first, suites_for
 
     selected = next((matching for v in versions if (matching := suites_for(v.model, suites))), [])
     return [(config.name, config.parameters) for config in smallest_first(selected)] or [("", {})]

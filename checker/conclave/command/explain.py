@@ -53,8 +53,8 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
     from conclave.command.follow import follow
     from conclave.command.show_explanation import explanation_as_dict, explanation_result, show_explanation
+    from conclave.language.data.sizes import with_large_sizes
     from conclave.language.parameter_text import instantiate, parse_parameters
-    from conclave.language.sizes import with_large_sizes
     from conclave.systems.logs.event import Logs
     from conclave.systems.logs.explain import Explanation, explain, parameters_for
     from conclave.systems.logs.files import LogFiles

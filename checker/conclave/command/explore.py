@@ -29,8 +29,8 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.run_engine import run_engine
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.checking.verdicts.simplification import simplify_traces
+    from conclave.language.data.sizes import with_large_sizes
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
-    from conclave.language.sizes import with_large_sizes
     from conclave.language.tables import has_tables
     from conclave.reports.live.server import serve
     from conclave.reports.live.session import ExplorerSession

@@ -28,8 +28,8 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.command.write_reports import check_picture, write_file, write_picture
+    from conclave.language.data.sizes import with_large_sizes
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
-    from conclave.language.sizes import with_large_sizes
     from conclave.language.tables import has_tables
     from conclave.reports.graphs.small_graph import fold_graph, reachable_graph, to_aldebaran, to_dot, to_graphml
     from conclave.reports.graphs.svg import small_graph_svg

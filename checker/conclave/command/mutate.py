@@ -29,15 +29,15 @@ def add_to(commands: Any) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.comparing.mutants import mutants_of
-    from conclave.checking.comparing.mutation_testing import MutantResult, MutantStatus, run_mutants
     from conclave.checking.loading.find_model import find_model
-    from conclave.checking.suites.model_suites import smallest_first, suites_for
-    from conclave.checking.suites.suite import find_suite, read_suite
     from conclave.command.progress import load_kernels
+    from conclave.comparing.mutants import mutants_of
+    from conclave.comparing.mutation_testing import MutantResult, MutantStatus, run_mutants
     from conclave.language.parameter_text import parse_parameters
     from conclave.language.tables import has_tables
     from conclave.reports.mutants_text import mutants_text
+    from conclave.suites.model_suites import smallest_first, suites_for
+    from conclave.suites.suite import find_suite, read_suite
 
     model = find_model(args.model)
     if has_tables(model):

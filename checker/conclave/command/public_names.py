@@ -1,15 +1,11 @@
 """The public names of the package ``conclave``."""
 
 from conclave.actors.actor import Actor
-from conclave.actors.programs.program import Program
-from conclave.actors.stores.redis_server import RedisServer
 from conclave.command.api import assert_holds, check, conformance, explore, replay
-from conclave.language.clocks import Clocks
+from conclave.language.classes.overriding import override
 from conclave.language.coordination import Coordination
-from conclave.language.counters import Counter
-from conclave.language.crashes import Crashes
-from conclave.language.detector import FailureDetector
-from conclave.language.domains import (
+from conclave.language.data.counters import Counter
+from conclave.language.data.domains import (
     Among,
     Anything,
     Bag,
@@ -24,8 +20,13 @@ from conclave.language.domains import (
     Uniform,
     Var,
 )
+from conclave.language.data.weighted import Weighted
 from conclave.language.election import Election, all_but
-from conclave.language.formula import (
+from conclave.language.faults.clocks import Clocks
+from conclave.language.faults.crashes import Crashes
+from conclave.language.faults.detector import FailureDetector
+from conclave.language.faults.links import UnreliableLinks
+from conclave.language.formulas.formula import (
     AF,
     AG,
     AU,
@@ -50,16 +51,15 @@ from conclave.language.formula import (
     weak_until,
 )
 from conclave.language.lemmas import ever, lemma, measure
-from conclave.language.links import UnreliableLinks
 from conclave.language.model import Model
 from conclave.language.network import ANY, FIFO, Network, Order
-from conclave.language.overriding import override
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.party import Party
 from conclave.language.properties import LeftOut, left_out, reachable, refines, step_property, temporal
 from conclave.language.rules import fault, initial, invariant, receive, rule, when, within
 from conclave.language.timers import Timer
-from conclave.language.weighted import Weighted
+from conclave.programs.program import Program
+from conclave.programs.servers.redis_server import RedisServer
 
 __all__ = [
     "AF",

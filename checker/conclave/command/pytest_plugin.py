@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 if TYPE_CHECKING:
-    from conclave.checking.suites.compare import SuiteResult
-    from conclave.checking.suites.suite import Configuration
+    from conclave.suites.compare import SuiteResult
+    from conclave.suites.suite import Configuration
 
 LARGE = "--conclave-large"
 
@@ -39,7 +39,7 @@ if hasattr(pytest, "version_tuple"):  # pytest before version 7 rejects this hoo
 def _looks_like_suite(path: Path) -> bool:
     """Return whether a file has the keys of a suite. An unreadable file counts, so that its error is reported."""
     from conclave.base.errors import UsageError
-    from conclave.checking.suites.toml_values import read_toml
+    from conclave.suites.toml_values import read_toml
 
     try:
         return not {"model", "configuration"}.isdisjoint(read_toml(path))
@@ -53,7 +53,7 @@ class SuiteFile(pytest.File):
     def collect(self) -> Iterator[ConfigurationTest]:
         """Yield the configurations in order. Raise ``CollectError`` if the suite is invalid."""
         from conclave.base.errors import UsageError
-        from conclave.checking.suites.suite import read_suite
+        from conclave.suites.suite import read_suite
 
         try:
             suite = read_suite(self.path)
@@ -86,9 +86,9 @@ class ConfigurationTest(pytest.Item):
     def runtest(self) -> None:
         """Check the configuration with this process's share of the cores and the memory."""
         from conclave.base.cores import usable_cores
-        from conclave.checking.suites.check_suites import SuiteOptions, check_one
-        from conclave.language.warnings import emit_warnings
+        from conclave.language.diagnostics.warnings import emit_warnings
         from conclave.runs.memory_limit import default_memory
+        from conclave.suites.check_suites import SuiteOptions, check_one
 
         workers = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
         threads = max(1, usable_cores() // workers)

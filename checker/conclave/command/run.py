@@ -16,9 +16,9 @@ from conclave.command.common import EXIT_FAILED, EXIT_OK, add_configuration
 from conclave.command.since_last import PreviousCheck, summarize
 from conclave.command.watch import add_watch
 from conclave.command.write_reports import add_outputs, check_targets, write_run
-from conclave.language.formula import is_ltl
+from conclave.language.classes.marks import MEASURE, marked_names
+from conclave.language.formulas.formula import is_ltl
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
-from conclave.language.marks import MEASURE, marked_names
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Scope
 from conclave.language.tables import has_tables
@@ -170,7 +170,7 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
         return result
     # Translating takes a second or two, and every shipped model that has lemmas passes.
     if type(request.model).__module__.rpartition(".")[0] != "conclave.models":
-        from conclave.checking.engines.every_n import translation_error
+        from conclave.checking.engines.every_n.engine import translation_error
 
         if translation_error(request.model) is not None:
             return result

@@ -7,10 +7,10 @@ from typing import Any
 from conclave.base.numerals import format_count, plural
 from conclave.checking.engine import EVERY_N, POR
 from conclave.command.terminal import colorize, fits_terminal, reworded, terminal_width, wrap_text
+from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.tables import has_tables
-from conclave.language.warnings import EMPTY_MODEL, ModelWarning
 from conclave.runs.election_properties import unclaimed_among
 from conclave.runs.property_selection import state_properties, temporal_properties
 from conclave.runs.trace import Trace

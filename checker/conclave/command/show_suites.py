@@ -10,14 +10,14 @@ from typing import Any
 
 from conclave.base.numerals import format_count, plural
 from conclave.checking.engine import EXPLORER
-from conclave.checking.suites.compare import A_REASON, SuiteResult
-from conclave.checking.suites.comparison_files import ComparisonResult
-from conclave.checking.suites.suite import Configuration, suite_files
 from conclave.command.as_json import run_as_dict, verdict_as_dict
 from conclave.command.show import mark, warning_text
 from conclave.command.terminal import colorize
-from conclave.language.warnings import ModelWarning, sorted_warnings
+from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
 from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.suites.compare import A_REASON, SuiteResult
+from conclave.suites.comparison_files import ComparisonResult
+from conclave.suites.suite import Configuration, suite_files
 
 _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
 
@@ -52,7 +52,7 @@ class SuiteTable:
 
     def _fails(self, checked: SuiteResult) -> bool:
         if self._is_recording:
-            from conclave.checking.suites.record import is_recordable
+            from conclave.suites.record import is_recordable
 
             return not is_recordable(checked)
         return not checked.as_expected

@@ -25,7 +25,7 @@ def add_to(commands: Any) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.certificates.verification import check_certificate
+    from conclave.checking.verify_certificate import check_certificate
 
     origin, result = check_certificate(Path(args.file), args.model, args.seconds)
     print(" ".join([args.model or origin.model, *origin.parameters]) + f": {origin.property}")

@@ -93,13 +93,13 @@ def _snapshot(roots: Sequence[Path]) -> _Snapshot:
 
 
 def _suites(args: argparse.Namespace) -> list[Path]:
-    from conclave.checking.suites.suite import select_suites
+    from conclave.suites.suite import select_suites
 
     return [] if hasattr(args, "model") else select_suites(args.suites)
 
 
 def _roots(args: argparse.Namespace, suites: Sequence[Path]) -> Iterator[Path]:
-    from conclave.checking.suites.suite import read_suite
+    from conclave.suites.suite import read_suite
 
     yield from suites
     if not suites:

@@ -14,8 +14,8 @@ from conclave.reports.output import OutputFormat, output_formats
 from conclave.runs.verdict import Run
 
 if TYPE_CHECKING:
-    from conclave.checking.suites.compare import SuiteResult
     from conclave.reports.output import SuiteRow
+    from conclave.suites.compare import SuiteResult
 
 
 def add_outputs(command: argparse.ArgumentParser, kind: str) -> None:

@@ -9,12 +9,12 @@ import re
 from collections.abc import Iterator
 
 from conclave.compiler.context import Change, Context
-from conclave.compiler.expr import Expr
 from conclave.compiler.symbolic_values import Alias, Box, Place, Value
 from conclave.compiler.typed_values import truth
 from conclave.frontend.core import Node
-from conclave.language import types
-from conclave.language.warnings import ModelWarning
+from conclave.language.data import types
+from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.transitions.expr import Expr
 
 
 class Aliases:

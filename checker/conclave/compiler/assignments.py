@@ -38,7 +38,7 @@ from conclave.compiler.symbolic_values import (
 )
 from conclave.frontend import core
 from conclave.frontend.core import Node, Target
-from conclave.language import types
+from conclave.language.data import types
 
 
 def assign(evaluator: Evaluator, target: Target, value: Any, node: Node, frame: Frame) -> None:

@@ -31,10 +31,10 @@ from conclave.compiler.typed_values import from_plain, integer
 from conclave.frontend.core import Node
 from conclave.frontend.names import missing_member
 from conclave.frontend.source import is_foreign
-from conclave.language import types
-from conclave.language.counters import counters_in
-from conclave.language.data_types import ClassType, field_names, user_attributes
-from conclave.language.domains import Domain
+from conclave.language.data import types
+from conclave.language.data.counters import counters_in
+from conclave.language.data.data_types import ClassType, field_names, user_attributes
+from conclave.language.data.domains import Domain
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.party import OneParty

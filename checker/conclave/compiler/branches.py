@@ -11,11 +11,11 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import NamedTuple
 
-from conclave.compiler.execution_log import ExecutionLog, Reached, ReachedCall, RuleExecution
-from conclave.compiler.expr import Expr, Op, subterms
-from conclave.compiler.system import Instance, Predicate
 from conclave.frontend.core import Builtin, Junction, Node, Not
-from conclave.language.source_positions import is_environment_file
+from conclave.language.diagnostics.source_positions import is_environment_file
+from conclave.transitions.execution_log import ExecutionLog, Reached, ReachedCall, RuleExecution
+from conclave.transitions.expr import Expr, Op, subterms
+from conclave.transitions.system import Instance, Predicate
 
 BITS = 64
 """Bits in the mask that a decision tree computes."""

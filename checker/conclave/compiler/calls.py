@@ -9,7 +9,6 @@ from conclave.compiler import consumers, networks, records
 from conclave.compiler.context import Context
 from conclave.compiler.environment import is_up
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import to_list
 from conclave.compiler.kinds import describe, enum_of, is_iterator
 from conclave.compiler.methods import call_method
@@ -32,11 +31,13 @@ from conclave.frontend.core import Node
 from conclave.frontend.library import is_tabulated, lower_call
 from conclave.frontend.names import foreign_call
 from conclave.frontend.source import is_foreign
-from conclave.language import timers, types
-from conclave.language.data_types import is_record_class
-from conclave.language.domains import Record
+from conclave.language import timers
+from conclave.language.data import types
+from conclave.language.data.data_types import is_record_class
+from conclave.language.data.domains import Record
 from conclave.language.model import Model
 from conclave.language.tables import NO_KEY, Table, look_up
+from conclave.transitions.expr import Expr
 
 _NETWORK_PARAMETERS = {"send": ("source", "target", "message"), "disconnect": ("node", "source"), "is_up": ("party",)}
 

@@ -16,7 +16,6 @@ from conclave.compiler.conversion import (
     set_type,
 )
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.kinds import (
     base_type,
     describe,
@@ -55,8 +54,9 @@ from conclave.compiler.typed_values import (
     unwrap,
 )
 from conclave.frontend.core import Node
-from conclave.language import types
-from conclave.language.data_types import ClassType, WideSetType
+from conclave.language.data import types
+from conclave.language.data.data_types import ClassType, WideSetType
+from conclave.transitions.expr import Expr
 
 Entries = list[tuple[Any, Expr]]
 """The items of a collection, each with the condition under which it is present."""

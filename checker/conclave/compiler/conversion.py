@@ -8,7 +8,6 @@ from itertools import product, zip_longest
 from typing import Any
 
 from conclave.base.numerals import plural
-from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.kinds import cases_of, describe, has_type, is_none, is_set, is_set_literal, without_optional
 from conclave.compiler.known_bits import known_bits
 from conclave.compiler.packing import bag_add, pack, packed_elements, queue_elements, queue_of, unpack
@@ -34,10 +33,11 @@ from conclave.compiler.typed_values import (
     scalar_index,
     unwrap,
 )
-from conclave.language import types
-from conclave.language.counters import counters_in
-from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType, user_attributes
-from conclave.language.types import Type
+from conclave.language.data import types
+from conclave.language.data.counters import counters_in
+from conclave.language.data.data_types import ClassType, LiteralType, UnionType, WideSetType, user_attributes
+from conclave.language.data.types import Type
+from conclave.transitions.expr import Expr, Terms
 
 CheckCallback = Callable[[Expr, str], None]
 """Receives a condition that a conversion requires, and the message for its violation."""

@@ -10,13 +10,13 @@ from typing import Any
 from conclave.base.errors import ConclaveError
 from conclave.compiler.context import Cells, Context
 from conclave.compiler.environment import never_returns
-from conclave.compiler.expr import Expr, Op, Sort, cell_of, postorder
-from conclave.compiler.substitution import substitute
 from conclave.compiler.symbolic_execution import SymbolicExecution
 from conclave.compiler.typed_values import constant
-from conclave.language.formula import Atom, Formula
+from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model
 from conclave.runs.property_selection import state_properties, temporal_properties
+from conclave.transitions.expr import Expr, Op, Sort, cell_of, postorder
+from conclave.transitions.substitution import substitute
 
 _NO_CELLS: frozenset[int] = frozenset()
 

@@ -12,7 +12,6 @@ from conclave.compiler import parts
 from conclave.compiler.comparison import equal, matches_of, to_map_key
 from conclave.compiler.conversion import SORT_REMEDY, ConversionError, convert, singleton
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import Visitor, WantsMore, reject_map, to_list, visit
 from conclave.compiler.kinds import describe, has_type, is_dict, is_mapping, is_none, is_sequence
 from conclave.compiler.lists import constant_key
@@ -34,7 +33,8 @@ from conclave.compiler.symbolic_values import (
 )
 from conclave.compiler.typed_values import integer, scalar_index
 from conclave.frontend.core import Builtin, Node
-from conclave.language import types
+from conclave.language.data import types
+from conclave.transitions.expr import Expr
 
 
 def _key_matches(evaluator: Evaluator, table: Aggregate, key: Any, node: Node) -> list[Expr]:

@@ -9,7 +9,6 @@ from typing import Any
 from conclave.compiler import comparison, consumers, dicts, local_variables, operators, sets, subscripts
 from conclave.compiler.attributes import attribute
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.functions import BUILTINS
 from conclave.compiler.iteration import generator, to_list
 from conclave.compiler.iterators import fixed_arguments
@@ -31,8 +30,9 @@ from conclave.compiler.symbolic_values import (
 from conclave.compiler.truth_tests import check_condition
 from conclave.compiler.typed_values import from_plain, truth, unwrap
 from conclave.frontend import core
-from conclave.language import types
-from conclave.language.domains import Record
+from conclave.language.data import types
+from conclave.language.data.domains import Record
+from conclave.transitions.expr import Expr
 
 
 def _outer(evaluator: Evaluator, node: core.Outer, frame: Frame) -> Any:

@@ -26,7 +26,6 @@ from conclave.compiler.conversion import (
     member_number,
     merge_cases,
 )
-from conclave.compiler.expr import Expr
 from conclave.compiler.kinds import describe, has_type, is_instance_type, is_none, without_optional
 from conclave.compiler.loop_limits import NestedLoops
 from conclave.compiler.symbolic_values import (
@@ -48,12 +47,13 @@ from conclave.compiler.symbolic_values import (
 )
 from conclave.compiler.typed_values import as_rule_value, first_value, from_plain, integer, truth, unwrap
 from conclave.frontend.core import Expression, Node, Target, WouldRaise
-from conclave.language import types
-from conclave.language.data_types import ClassType, LiteralType, UnionType, WideSetType
-from conclave.language.domains import Domain
+from conclave.language.data import types
+from conclave.language.data.data_types import ClassType, LiteralType, UnionType, WideSetType
+from conclave.language.data.domains import Domain
+from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.model import Model
 from conclave.language.params import Parameter
-from conclave.language.warnings import ModelWarning, warn
+from conclave.transitions.expr import Expr
 
 _SIMPLE_TYPES = frozenset({types.IntType, types.BoolType, types.EnumType})
 

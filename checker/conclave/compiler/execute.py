@@ -14,7 +14,6 @@ from conclave.base.stack import deep_stack
 from conclave.compiler import assignments, subscripts
 from conclave.compiler.context import Fork
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr, Sort, TooLarge
 from conclave.compiler.iteration import is_ordered, visit
 from conclave.compiler.kinds import has_type, is_iterator, is_none
 from conclave.compiler.local_variables import Names, merge_names
@@ -37,7 +36,8 @@ from conclave.frontend import core
 from conclave.frontend.binding import bind, default_of
 from conclave.frontend.core import MAX_WHILE_ITERATIONS, TOO_MANY_ITERATIONS, Block
 from conclave.frontend.lowering import lower
-from conclave.language.types import BoolType
+from conclave.language.data.types import BoolType
+from conclave.transitions.expr import Expr, Sort, TooLarge
 
 Jumps = list[tuple[Expr, Names]]
 """The paths that left a block early, each with its local variables at that point."""

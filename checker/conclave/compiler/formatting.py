@@ -17,7 +17,7 @@ from conclave.compiler.symbolic_values import Aggregate, Alias, Cases, Opaque, S
 from conclave.compiler.tabulation import MAX_ROWS, Rows, expand_cases, guarded_rows, tabulate_rows
 from conclave.compiler.typed_values import unwrap
 from conclave.frontend.core import Node
-from conclave.language import types
+from conclave.language.data import types
 
 
 class _Object:

@@ -12,7 +12,6 @@ from conclave.compiler import dicts, iterators, records
 from conclave.compiler.attributes import attribute
 from conclave.compiler.conversion import ConversionError, as_set
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.formatting import format_values
 from conclave.compiler.iteration import to_list, visit
 from conclave.compiler.kinds import (
@@ -32,9 +31,10 @@ from conclave.compiler.symbolic_values import DICT, NONE, NOTHING, Aggregate, Ca
 from conclave.compiler.tabulation import tabulate
 from conclave.compiler.typed_values import from_plain, integer, truth, unwrap
 from conclave.frontend.core import Builtin
-from conclave.language import types
-from conclave.language.data_types import WideSetType
+from conclave.language.data import types
+from conclave.language.data.data_types import WideSetType
 from conclave.language.rules import IGNORES_BOUNDS
+from conclave.transitions.expr import Expr
 
 
 def _when(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:

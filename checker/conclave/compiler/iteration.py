@@ -13,7 +13,6 @@ from conclave.compiler.comparison import Entries, entries_of, equals_any
 from conclave.compiler.context import unrecorded
 from conclave.compiler.conversion import SORT_REMEDY, ConversionError, as_set, count_present, singleton
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr, Sort
 from conclave.compiler.kinds import (
     cases_of,
     describe,
@@ -28,7 +27,6 @@ from conclave.compiler.kinds import (
 )
 from conclave.compiler.packing import packed_elements, unpack
 from conclave.compiler.special_methods import as_builtin, custom_method, dispatch
-from conclave.compiler.substitution import substitute_each
 from conclave.compiler.symbolic_values import (
     BOX_NUMBERS,
     LIST,
@@ -49,8 +47,10 @@ from conclave.compiler.symbolic_values import (
 from conclave.compiler.typed_values import from_plain, truth
 from conclave.frontend import core
 from conclave.frontend.core import Node
-from conclave.language import types
-from conclave.language.counters import counters_in
+from conclave.language.data import types
+from conclave.language.data.counters import counters_in
+from conclave.transitions.expr import Expr, Sort
+from conclave.transitions.substitution import substitute_each
 
 MIN_GENERIC_SCAN = 4
 """A queue or bag with fewer slots is scanned element by element."""

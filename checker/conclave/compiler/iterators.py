@@ -14,7 +14,6 @@ from conclave.compiler.comparison import Entries
 from conclave.compiler.context import interferes, recording
 from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import (
     Visitor,
     WantsMore,
@@ -33,6 +32,7 @@ from conclave.compiler.symbolic_values import BOX_NUMBERS, LIST, NOTHING, Aggreg
 from conclave.compiler.tabulation import guarded_rows
 from conclave.compiler.typed_values import integer
 from conclave.frontend.core import Builtin, Node
+from conclave.transitions.expr import Expr
 
 
 def constant_int(evaluator: Evaluator, value: Any, role: str, node: Node) -> int:

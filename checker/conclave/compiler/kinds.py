@@ -4,7 +4,6 @@ from collections.abc import Sequence
 from enum import Enum
 from typing import Any
 
-from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.symbolic_values import (
     Aggregate,
     Alias,
@@ -22,9 +21,10 @@ from conclave.compiler.symbolic_values import (
     Text,
     Value,
 )
-from conclave.language import types
-from conclave.language.data_types import ClassType, LiteralType, UnionType
-from conclave.language.types import Type
+from conclave.language.data import types
+from conclave.language.data.data_types import ClassType, LiteralType, UnionType
+from conclave.language.data.types import Type
+from conclave.transitions.expr import Expr, Terms
 
 
 def has_type(value: Any, type_class: Any) -> bool:

@@ -9,7 +9,6 @@ from conclave.compiler import sequences
 from conclave.compiler.comparison import Entries, matches_of
 from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import to_list
 from conclave.compiler.kinds import has_type, is_deque
 from conclave.compiler.sequences import SliceBounds, checked_index, dense, ranks, select_entries, sliced
@@ -17,7 +16,8 @@ from conclave.compiler.sorting import sort_elements
 from conclave.compiler.symbolic_values import LIST, NONE, Aggregate, Box, Place
 from conclave.compiler.typed_values import integer, truth
 from conclave.frontend.core import Node
-from conclave.language.types import EnumType, IntType
+from conclave.language.data.types import EnumType, IntType
+from conclave.transitions.expr import Expr
 
 
 def _read(evaluator: Evaluator, receiver: Any, node: Node) -> tuple[Place | Box, Aggregate]:

@@ -4,10 +4,10 @@ from dataclasses import dataclass
 from typing import Any
 
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.symbolic_values import NOTHING, Alias, Cases, Frame, Poison
 from conclave.frontend.core import Local
 from conclave.language.model import did_you_mean
+from conclave.transitions.expr import Expr
 
 Names = dict[str, Any]
 

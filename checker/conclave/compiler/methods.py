@@ -17,7 +17,7 @@ from conclave.compiler.special_methods import tabulate_checked
 from conclave.compiler.symbolic_values import Aggregate, Method, Opaque, Static, Stream, Text
 from conclave.compiler.tabulation import is_enumerable, positional_call, tabulate
 from conclave.frontend.core import Node
-from conclave.language import types
+from conclave.language.data import types
 from conclave.language.model import did_you_mean
 
 

@@ -1,7 +1,7 @@
 """Normalizes unbounded counters after each compiled step, by shifting each kind down until its minimum is 0.
 
 For example, the terms (3, 5, 4) become (0, 2, 1). This is the symbolic counterpart of ``normal_form`` in
-``conclave.language.counters``.
+``conclave.language.data.counters``.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -13,17 +13,17 @@ from conclave.base.errors import ModelMistake
 from conclave.compiler.context import Cells, Context
 from conclave.compiler.environment import never_returns
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.packing import pack, queue_of, slot_content, unpack
 from conclave.compiler.symbolic_execution import SymbolicExecution
 from conclave.compiler.symbolic_values import Value
-from conclave.compiler.system import LinkNormalizer, Normalizer
 from conclave.compiler.typed_values import constant, field_of, first_value, map_values, unwrap
-from conclave.language import types
-from conclave.language.counters import CounterVariable, counter_minima, counter_types, counters_in
+from conclave.language.classes.referenced_names import reachable_names
+from conclave.language.data import types
+from conclave.language.data.counters import CounterVariable, counter_minima, counter_types, counters_in
+from conclave.language.data.types import CounterType
 from conclave.language.model import Model
-from conclave.language.referenced_names import reachable_names
-from conclave.language.types import CounterType
+from conclave.transitions.expr import Expr, Terms
+from conclave.transitions.system import LinkNormalizer, Normalizer
 
 
 class _Occurrence(NamedTuple):

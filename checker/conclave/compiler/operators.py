@@ -11,7 +11,6 @@ from typing import Any
 from conclave.compiler import dicts, sets
 from conclave.compiler.comparison import comparable_pair
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr, Terms, TooLarge
 from conclave.compiler.formatting import format_values
 from conclave.compiler.iteration import require_unrollable, to_list
 from conclave.compiler.kinds import (
@@ -32,7 +31,8 @@ from conclave.compiler.symbolic_values import Aggregate, Cases, Opaque, Static, 
 from conclave.compiler.tabulation import is_enumerable, tabulate
 from conclave.compiler.typed_values import integer, truth
 from conclave.frontend.core import Node
-from conclave.language import types
+from conclave.language.data import types
+from conclave.transitions.expr import Expr, Terms, TooLarge
 
 _BINARY: dict[str, Callable[[Any, Any], Any]] = {
     "+": operator.add,

@@ -6,11 +6,11 @@ from collections.abc import Callable
 from typing import Any
 
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.symbolic_values import Alias, Place, Value
 from conclave.compiler.typed_values import field_of, map_values
 from conclave.frontend.core import Node
-from conclave.language import types
+from conclave.language.data import types
+from conclave.transitions.expr import Expr
 
 
 def field(evaluator: Evaluator, base: Any, k: int, node: Node) -> Any:

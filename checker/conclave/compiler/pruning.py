@@ -9,9 +9,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cache
 
+from conclave.language.data.types import ScalarLeaf
 from conclave.language.model import Rule
 from conclave.language.steps import Argument
-from conclave.language.types import ScalarLeaf
 from conclave.runs.scope_text import belongs_to_environment
 
 MIN_INSTANCES = 1000

@@ -7,12 +7,12 @@ from conclave.base.numerals import plural
 from conclave.compiler import lists
 from conclave.compiler.conversion import count_present
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.packing import bag_add, bag_remove, pack, queue_elements, queue_of, unpack
 from conclave.compiler.sequences import SliceBounds, from_end, in_slice, select_entries
 from conclave.compiler.symbolic_values import NONE, Box, Place, Value
 from conclave.frontend.core import Node
-from conclave.language import types
+from conclave.language.data import types
+from conclave.transitions.expr import Expr
 
 
 def size_of(evaluator: Evaluator, value: Value) -> Expr:

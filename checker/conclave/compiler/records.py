@@ -10,7 +10,6 @@ from typing import Any, get_args
 from conclave.base.annotations import signature_of
 from conclave.compiler import dicts
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import to_list
 from conclave.compiler.kinds import describe, has_type, is_none
 from conclave.compiler.special_methods import as_builtin, classes_of, unsupported
@@ -18,9 +17,9 @@ from conclave.compiler.symbolic_values import Aggregate, Alias, Box, Cases, Loca
 from conclave.compiler.tabulation import positional_call, tabulate
 from conclave.compiler.typed_values import first_value, from_index, from_plain, instance, to_builtin, unwrap
 from conclave.frontend.core import Node
-from conclave.language import types
-from conclave.language.counters import counters_in
-from conclave.language.data_types import (
+from conclave.language.data import types
+from conclave.language.data.counters import counters_in
+from conclave.language.data.data_types import (
     ClassType,
     LiteralType,
     custom_behavior,
@@ -31,6 +30,7 @@ from conclave.language.data_types import (
     user_attributes,
 )
 from conclave.language.model import did_you_mean
+from conclave.transitions.expr import Expr
 
 _COPY_HOOKS = [
     f"__{name}__" for name in ["copy", "deepcopy", "reduce", "reduce_ex", "getstate", "setstate", "getnewargs", "new"]

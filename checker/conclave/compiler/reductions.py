@@ -8,7 +8,6 @@ from typing import Any
 from conclave.compiler import dicts, sets
 from conclave.compiler.comparison import Entries
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr
 from conclave.compiler.iteration import reject_map, scanning, to_list, visit
 from conclave.compiler.kinds import cases_of, describe, has_type, is_float, is_iterator, is_opaque, is_string
 from conclave.compiler.operators import binary
@@ -19,7 +18,8 @@ from conclave.compiler.symbolic_values import NOTHING, Aggregate, Frame, Value
 from conclave.compiler.truth_tests import check_condition
 from conclave.compiler.typed_values import integer, truth
 from conclave.frontend.core import Reduce
-from conclave.language import types
+from conclave.language.data import types
+from conclave.transitions.expr import Expr
 
 
 def reduce(evaluator: Evaluator, node: Reduce, frame: Frame) -> Any:

@@ -6,10 +6,10 @@ from typing import Any
 
 from conclave.compiler.conversion import SORT_REMEDY, count_present
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.kinds import describe
 from conclave.compiler.symbolic_values import NOTHING, Aggregate
 from conclave.frontend.core import Node
+from conclave.transitions.expr import Expr, Terms
 
 
 def require_order(is_ordered: bool, node: Node) -> None:

@@ -13,7 +13,6 @@ from typing import Any
 from conclave.compiler.comparison import Entries, as_masks, contains, entries_of, is_subset
 from conclave.compiler.conversion import ConversionError, possible_ordinals, to_bit_set, with_element
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.expr import Expr, Sort, Terms
 from conclave.compiler.iteration import to_list
 from conclave.compiler.kinds import describe, is_declared, is_none
 from conclave.compiler.sequences import element, select_entries
@@ -21,8 +20,9 @@ from conclave.compiler.special_methods import lookup_key, require_consistent_has
 from conclave.compiler.symbolic_values import NONE, SET, Aggregate, Value
 from conclave.compiler.typed_values import first_value, ordinal_of, truth
 from conclave.frontend.core import Node
-from conclave.language import types
-from conclave.language.data_types import WideSetType
+from conclave.language.data import types
+from conclave.language.data.data_types import WideSetType
+from conclave.transitions.expr import Expr, Sort, Terms
 
 
 def _members(evaluator: Evaluator, entries: Entries, node: Node) -> Entries:

@@ -10,11 +10,11 @@ from typing import Any, NamedTuple
 from conclave.base.deadline import Deadline, interruptible
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import format_count
-from conclave.compiler.system import MAX_INITIAL, count_initial
-from conclave.language.ever_sent import SentSetType
+from conclave.language.data.ever_sent import SentSetType
+from conclave.language.data.types import FifoLeaf
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
-from conclave.language.types import FifoLeaf
+from conclave.transitions.system import MAX_INITIAL, count_initial
 
 MAX_INSTANCES = 250_000
 """Limit on the instances of one rule."""

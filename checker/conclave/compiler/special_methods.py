@@ -32,8 +32,8 @@ from conclave.compiler.tabulation import is_enumerable, tabulate
 from conclave.compiler.typed_values import to_builtin
 from conclave.frontend.core import Node
 from conclave.frontend.source import is_foreign
-from conclave.language import types
-from conclave.language.data_types import (
+from conclave.language.data import types
+from conclave.language.data.data_types import (
     BUILTIN_CLASSES,
     ClassType,
     UnionType,

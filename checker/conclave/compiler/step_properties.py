@@ -12,10 +12,7 @@ from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.compiler.attributes import attribute
 from conclave.compiler.context import Cells, Context
 from conclave.compiler.execute import execute_function
-from conclave.compiler.execution_log import ReachedCall
-from conclave.compiler.expr import Expr, Sort, Terms
 from conclave.compiler.kinds import cases_of, describe
-from conclave.compiler.substitution import substitute
 from conclave.compiler.symbolic_execution import SymbolicExecution
 from conclave.compiler.symbolic_values import (
     NOTHING,
@@ -31,14 +28,17 @@ from conclave.compiler.symbolic_values import (
     Stream,
     Value,
 )
-from conclave.compiler.system import Check, Instance, Predicate, TransitionSystem, count_initial
 from conclave.compiler.typed_values import constant, first_value, map_values
 from conclave.frontend import core
 from conclave.frontend.lowering import lower
-from conclave.language import types
+from conclave.language.data import types
 from conclave.language.model import Model, State
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.step_properties import EveryStep, Refinement
+from conclave.transitions.execution_log import ReachedCall
+from conclave.transitions.expr import Expr, Sort, Terms
+from conclave.transitions.substitution import substitute
+from conclave.transitions.system import Check, Instance, Predicate, TransitionSystem, count_initial
 
 MAX_MAPPED_INITIAL = 100_000
 """Limit on the initial states of a refinement, which are mapped to the abstract model one at a time."""

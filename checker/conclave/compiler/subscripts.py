@@ -25,7 +25,7 @@ from conclave.compiler.special_methods import as_builtin, dispatch
 from conclave.compiler.symbolic_values import NONE, Alias, Box, Cases, Frame, Method, Opaque, Place, Static, Value
 from conclave.compiler.tabulation import tabulate
 from conclave.frontend.core import Attribute, Index, Slice
-from conclave.language import types
+from conclave.language.data import types
 
 
 def key_of(evaluator: Evaluator, base: Any, node: Index, frame: Frame) -> Any:

@@ -12,14 +12,14 @@ from conclave.compiler.context import READ, Context
 from conclave.compiler.evaluate import EXPRESSIONS
 from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.execute import execute_function
-from conclave.compiler.execution_log import ExecutionLog, ReachedCall
-from conclave.compiler.expr import Expr
 from conclave.compiler.special_methods import dispatch
 from conclave.compiler.symbolic_values import Aggregate, Alias, Box, Cases, Closure, Frame, SelfReference, Static, Value
-from conclave.compiler.system import Check
 from conclave.compiler.typed_values import truth
 from conclave.frontend.core import Expression, Node, Target
 from conclave.frontend.lowering import lower
+from conclave.transitions.execution_log import ExecutionLog, ReachedCall
+from conclave.transitions.expr import Expr
+from conclave.transitions.system import Check
 
 
 @dataclass(frozen=True)

@@ -20,9 +20,9 @@ from conclave.compiler.symbolic_values import (
 )
 from conclave.compiler.typed_values import truth
 from conclave.frontend import core
-from conclave.language import types
-from conclave.language.ever_sent import SentSetType
-from conclave.language.marks import INITIAL, INVARIANT, LEMMA, REACHABLE, STEP_PROPERTY
+from conclave.language.classes.marks import INITIAL, INVARIANT, LEMMA, REACHABLE, STEP_PROPERTY
+from conclave.language.data import types
+from conclave.language.data.ever_sent import SentSetType
 
 FORGOT_ALL = "did you forget all(...) or any(...)? To test for elements, write len(list(...)) > 0"
 

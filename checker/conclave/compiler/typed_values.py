@@ -8,11 +8,10 @@ from itertools import combinations
 from numbers import Number
 from typing import Any
 
-from conclave.compiler.expr import Expr, Sort, Terms
 from conclave.compiler.kinds import cases_of, is_instance_type
 from conclave.compiler.symbolic_values import NONE, SET, Aggregate, Box, Opaque, Static, Value, from_cases
-from conclave.language import types
-from conclave.language.data_types import (
+from conclave.language.data import types
+from conclave.language.data.data_types import (
     BUILTIN_CLASSES,
     ClassType,
     UnionType,
@@ -23,7 +22,8 @@ from conclave.language.data_types import (
     is_record_class,
     user_attributes,
 )
-from conclave.language.types import FifoLeaf, ScalarLeaf, Type
+from conclave.language.data.types import FifoLeaf, ScalarLeaf, Type
+from conclave.transitions.expr import Expr, Sort, Terms
 
 _BOOL = types.BoolType()
 _enum_type: Callable[[Any], types.EnumType] = lru_cache(maxsize=1024)(types.EnumType)

@@ -6,13 +6,13 @@ from typing import NamedTuple
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.bdd.diagrams import AND
-from conclave.compiler.expr import Expr, cells_in
-from conclave.compiler.system import SHARED, Instance, TransitionSystem
 from conclave.confluence.abstract_steps import Abstraction, AbstractStep, LinkEffect, Slot, appended, side_by_side
 from conclave.confluence.dead_variables import dead_cells, reset_step
 from conclave.confluence.invariant import LocalInvariant
 from conclave.confluence.variables import Preimage, Variables
 from conclave.language.tables import has_tables
+from conclave.transitions.expr import Expr, cells_in
+from conclave.transitions.system import SHARED, Instance, TransitionSystem
 
 _MAX_CARE_NODES = 2000
 """Comparing results only within a set of states saves work, unless the BDD of that set is larger than this."""

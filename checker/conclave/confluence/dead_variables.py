@@ -14,11 +14,11 @@ from typing import NamedTuple
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.bdd.diagrams import AND
-from conclave.compiler.system import SHARED
 from conclave.confluence.abstract_steps import AbstractStep
 from conclave.confluence.variables import Variables
-from conclave.language.initial_values import InitialKind
-from conclave.language.types import MapType
+from conclave.language.data.initial_values import InitialKind
+from conclave.language.data.types import MapType
+from conclave.transitions.system import SHARED
 
 
 class DeadCell(NamedTuple):

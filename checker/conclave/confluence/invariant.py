@@ -17,7 +17,7 @@ from oxidd.bcdd import BCDDFunction as Bdd
 from conclave.bdd.diagrams import AND
 from conclave.confluence.abstract_steps import Abstraction, AbstractStep
 from conclave.confluence.variables import NEXT
-from conclave.language.initial_values import InitialKind
+from conclave.language.data.initial_values import InitialKind
 
 
 class _Output(NamedTuple):

@@ -7,12 +7,12 @@ from itertools import groupby
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.compiler.expr import Expr
-from conclave.compiler.system import SHARED, Reduction, TransitionSystem
 from conclave.confluence.commutation import AbstractSystem
 from conclave.confluence.conditions import eager_condition
 from conclave.confluence.stubborn_sets import StubbornSet
 from conclave.runs.horizon import HORIZONS
+from conclave.transitions.expr import Expr
+from conclave.transitions.system import SHARED, Reduction, TransitionSystem
 
 
 def find_reduction(

@@ -16,10 +16,10 @@ from conclave.base.deadline import check_deadlines
 from conclave.bdd.bit_vectors import Arithmetic, BitVector
 from conclave.bdd.diagrams import AND, BYTES_PER_NODE, new_manager
 from conclave.bdd.encoding import links_of
-from conclave.compiler.expr import Expr, Op, cell_of, cells_in, subterms
-from conclave.compiler.system import HAS_HEAD, SHARED, Condition, Decision, Instance, TransitionSystem
+from conclave.language.data.types import FifoLeaf
 from conclave.language.rules import RuleKind
-from conclave.language.types import FifoLeaf
+from conclave.transitions.expr import Expr, Op, cell_of, cells_in, subterms
+from conclave.transitions.system import HAS_HEAD, SHARED, Condition, Decision, Instance, TransitionSystem
 
 NEXT, SECOND = 1, 2
 """Offsets from the variable of a bit to its copy for the next state, and to the same bit of a link's second message."""

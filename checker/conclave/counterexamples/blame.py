@@ -11,12 +11,12 @@ from typing import NamedTuple
 
 from conclave.counterexamples.counterfactual import Counterfactual, Intervention
 from conclave.counterexamples.why_temporal import describe_parties, describe_random_choices, describe_zeno
-from conclave.language.data_types import ClassType, UnionType
+from conclave.language.data.data_types import ClassType, UnionType
+from conclave.language.data.types import MapType, Plain
 from conclave.language.model import RuleAction, State
 from conclave.language.rules import Timing
 from conclave.language.steps import Step
 from conclave.language.tables import has_tables
-from conclave.language.types import MapType, Plain
 from conclave.runs.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.runs.interpreter import Message
 from conclave.runs.trace import Trace, TraceStep

@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
+from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import State
-from conclave.language.types import MapType, Plain, Type
 from conclave.runs.arrows import Arrow, arrows_of
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.trace import Trace, TraceStep

@@ -13,8 +13,9 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.base.errors import ConclaveError
-from conclave.language.counters import ENABLED_STEPS, counter_values, map_counters
-from conclave.language.formula import (
+from conclave.language.data.counters import ENABLED_STEPS, counter_values, map_counters
+from conclave.language.data.types import Plain
+from conclave.language.formulas.formula import (
     And,
     Atom,
     Constant,
@@ -30,7 +31,6 @@ from conclave.language.formula import (
 from conclave.language.model import Model, State
 from conclave.language.rules import Fairness
 from conclave.language.steps import Argument, Step
-from conclave.language.types import Plain
 from conclave.liveness.graph.step_names import matches_step_name
 from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
 from conclave.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso, evaluate

@@ -16,8 +16,8 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
 from conclave.counterexamples.causality import StatePath, value_at, with_values
 from conclave.counterexamples.confirm import Observer, reachability_goal
-from conclave.language.counters import normal_form, reset_dead_counters
-from conclave.language.formula import (
+from conclave.language.data.counters import normal_form, reset_dead_counters
+from conclave.language.formulas.formula import (
     Eventually,
     Formula,
     Implies,

@@ -3,8 +3,9 @@
 from collections.abc import Iterator, Sequence
 
 from conclave.counterexamples.confirm import Observer, exit_after, observe_atoms, reachability_goal
-from conclave.language.counters import counter_minima
-from conclave.language.formula import (
+from conclave.language.data.counters import counter_minima
+from conclave.language.data.types import Plain
+from conclave.language.formulas.formula import (
     Always,
     And,
     Atom,
@@ -23,7 +24,6 @@ from conclave.language.properties import ReportHints
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Step
 from conclave.language.timers import runs
-from conclave.language.types import Plain
 from conclave.liveness.ltl.lasso_check import ObservedRun, evaluate
 from conclave.runs.absolute_counters import loop_growth, shift_step, with_absolute_counters
 from conclave.runs.interpreter import Message

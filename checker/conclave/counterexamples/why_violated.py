@@ -6,12 +6,12 @@ from dataclasses import dataclass, replace
 from conclave.counterexamples.blame import BlameAnalysis, FaultEvents, deliver_in_order
 from conclave.counterexamples.causality import CausalGraph, Dependency, StatePath, value_at, with_values
 from conclave.counterexamples.counterfactual import Counterfactual, Intervention
-from conclave.language.formula import Formula
+from conclave.language.data.types import MapType, Plain, Type
+from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model, State
 from conclave.language.properties import Property
 from conclave.language.rules import Timing
 from conclave.language.tables import has_tables
-from conclave.language.types import MapType, Plain, Type
 from conclave.runs.arrows import MessageOutcome
 from conclave.runs.interpreter import StepOutcome
 from conclave.runs.trace import Trace, TraceStep

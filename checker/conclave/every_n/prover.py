@@ -23,10 +23,10 @@ from conclave.every_n.translation.majorities import majority_body
 from conclave.every_n.translation.transitions import is_built_in, translate_or_refuse, translate_rules, with_histories
 from conclave.every_n.validation.formula_code import has_havoc_values
 from conclave.every_n.validation.validator import Validator
+from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.lemmas import lemmas_for
 from conclave.language.model import Model
 from conclave.language.properties import Scope
-from conclave.language.source_positions import position_of
 from conclave.runs.property_selection import state_properties
 from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits

@@ -15,11 +15,11 @@ from conclave.frontend import core
 from conclave.frontend.core import Attribute, Function, Local, Node, Outer
 from conclave.frontend.library import is_tabulated
 from conclave.frontend.source import is_foreign
-from conclave.language.crashes import Crashes
-from conclave.language.data_types import is_record_class
-from conclave.language.domains import Domain
+from conclave.language.data.data_types import is_record_class
+from conclave.language.data.domains import Domain
+from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, did_you_mean
-from conclave.language.source_positions import is_checker_file
 
 _UNDEFINED = object()
 _ALIVE_BY_WORD = {"up": True, "live": True, "crashed": False, "down": False, "dead": False, "failed": False}

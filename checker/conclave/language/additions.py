@@ -17,7 +17,7 @@ from types import FunctionType
 from typing import Any, cast
 
 from conclave.base.errors import UsageError
-from conclave.language.bytecode import (
+from conclave.language.classes.bytecode import (
     declaration_dependencies,
     functions_of,
     is_environment_class,
@@ -25,13 +25,13 @@ from conclave.language.bytecode import (
     returns_nothing,
     uses_in,
 )
-from conclave.language.domains import Domain
-from conclave.language.marks import LEMMA, MEASURE, RULE_MARK, WITHDRAWN, describe_mark
-from conclave.language.overriding import OVERRIDE_WARNING, is_explicit_override, member_position
+from conclave.language.classes.marks import LEMMA, MEASURE, RULE_MARK, WITHDRAWN, describe_mark
+from conclave.language.classes.overriding import OVERRIDE_WARNING, is_explicit_override, member_position
+from conclave.language.classes.referenced_names import names_in, reachable_names
+from conclave.language.data.domains import Domain
+from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.params import Parameter
-from conclave.language.referenced_names import names_in, reachable_names
 from conclave.language.shipped_additions import guard_uses, names_gained_by
-from conclave.language.warnings import ModelWarning
 
 _ADDITIONS = "__conclave_additions__"
 

@@ -4,16 +4,16 @@ from collections.abc import Mapping
 from typing import Any, ClassVar, NoReturn
 
 from conclave.language.additions import added
-from conclave.language.bytecode import is_user_class
-from conclave.language.domains import Bool, Fifo, Map, Optional, Range, Var
+from conclave.language.classes.bytecode import is_user_class
+from conclave.language.classes.referenced_names import reachable_names
+from conclave.language.data.domains import Bool, Fifo, Map, Optional, Range, Var
+from conclave.language.data.expressions import Expression
+from conclave.language.data.sizes import SIZES, Overflow, Size, open_size
+from conclave.language.data.types import Type
 from conclave.language.election import AllBut, Election, all_but
-from conclave.language.expressions import Expression
 from conclave.language.params import UNLIMITED, Param
-from conclave.language.referenced_names import reachable_names
 from conclave.language.rules import fault, rule, when
-from conclave.language.sizes import SIZES, Overflow, Size, open_size
 from conclave.language.timers import Timer
-from conclave.language.types import Type
 
 FILES = Size("files for each client")
 """Open size: files per client. It is 1 until a run needs more."""

@@ -3,9 +3,9 @@
 from dataclasses import dataclass
 from typing import ClassVar
 
-from conclave.language.clocks import Clocks
-from conclave.language.detector import FailureDetector
-from conclave.language.links import UnreliableLinks
+from conclave.language.faults.clocks import Clocks
+from conclave.language.faults.detector import FailureDetector
+from conclave.language.faults.links import UnreliableLinks
 from conclave.language.partitions import Topology
 
 

@@ -7,9 +7,9 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import ModelMistake
-from conclave.language.marks import LEMMA, MEASURE, mark_value, put_mark
+from conclave.language.classes.marks import LEMMA, MEASURE, mark_value, put_mark
+from conclave.language.diagnostics.source_positions import mistake_here, position_of
 from conclave.language.model import Model
-from conclave.language.source_positions import mistake_here, position_of
 
 F = TypeVar("F", bound=Callable[..., bool])
 G = TypeVar("G", bound=Callable[..., int])

@@ -15,21 +15,21 @@ from typing import Any, ClassVar
 
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.additions import added, addition_warnings
-from conclave.language.binding import bind
-from conclave.language.bound_rules import Rule, RuleAction, RuleParameter
-from conclave.language.bytecode import is_environment_class
-from conclave.language.declarations import read_declarations
-from conclave.language.initial_values import InitialKind, InitialValues
-from conclave.language.marks import MEASURE, MarkedNames
-from conclave.language.mistakes import did_you_mean
-from conclave.language.model_state import Namespace, State
+from conclave.language.classes.binding import bind
+from conclave.language.classes.bound_rules import Rule, RuleAction, RuleParameter
+from conclave.language.classes.bytecode import is_environment_class
+from conclave.language.classes.declarations import read_declarations
+from conclave.language.classes.marks import MEASURE, MarkedNames
+from conclave.language.classes.model_state import Namespace, State
+from conclave.language.classes.overriding import overriding_warnings
+from conclave.language.data.initial_values import InitialKind, InitialValues
+from conclave.language.data.sizes import SIZES
+from conclave.language.data.values import Slot
+from conclave.language.diagnostics.mistakes import did_you_mean
+from conclave.language.diagnostics.source_positions import position_of
+from conclave.language.diagnostics.warnings import warn
 from conclave.language.network import NetworkView
-from conclave.language.overriding import overriding_warnings
 from conclave.language.rules import DEFAULT_FAIRNESS, parse_fairness
-from conclave.language.sizes import SIZES
-from conclave.language.source_positions import position_of
-from conclave.language.values import Slot
-from conclave.language.warnings import warn
 
 __all__ = [
     "InitialKind",

@@ -12,9 +12,10 @@ from types import FunctionType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.language import types
-from conclave.language.counters import counters_in
-from conclave.language.domains import (
+from conclave.language.classes.referenced_names import is_mentioned, names_in
+from conclave.language.data import types
+from conclave.language.data.counters import counters_in
+from conclave.language.data.domains import (
     Bound,
     Domain,
     Optional,
@@ -24,14 +25,13 @@ from conclave.language.domains import (
     finite_domain,
     require_packable,
 )
-from conclave.language.ever_sent import SentSetType
-from conclave.language.expressions import Expression, evaluate
+from conclave.language.data.ever_sent import SentSetType
+from conclave.language.data.expressions import Expression, evaluate
+from conclave.language.data.sizes import Overflow, Size, all_declarations, capacity_of
+from conclave.language.data.values import CollectionView, Slot, to_plain, to_view
 from conclave.language.params import UNLIMITED
 from conclave.language.party import merge_endpoint_types
-from conclave.language.referenced_names import is_mentioned, names_in
-from conclave.language.sizes import Overflow, Size, all_declarations, capacity_of
 from conclave.language.steps import Message
-from conclave.language.values import CollectionView, Slot, to_plain, to_view
 
 if TYPE_CHECKING:
     from conclave.language.model import Model

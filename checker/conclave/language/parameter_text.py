@@ -7,7 +7,7 @@ from dataclasses import is_dataclass
 from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.language.mistakes import did_you_mean
+from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 

@@ -8,9 +8,9 @@ from fractions import Fraction
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.language import types
-from conclave.language.expressions import Expression
-from conclave.language.source_positions import current_position, local_name_of, mistake_here
+from conclave.language.data import types
+from conclave.language.data.expressions import Expression
+from conclave.language.diagnostics.source_positions import current_position, local_name_of, mistake_here
 
 T = TypeVar("T")
 

@@ -6,8 +6,8 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.language.additions import added
-from conclave.language.crashes import Crashes
-from conclave.language.domains import Among, Bool, Map, Range, Var
+from conclave.language.data.domains import Among, Bool, Map, Range, Var
+from conclave.language.faults.crashes import Crashes
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, rule, when
 

@@ -7,11 +7,11 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Self, overload
 
 from conclave.base.errors import ModelMistake
-from conclave.language.domains import Bound, Domain, as_domain
-from conclave.language.expressions import evaluate
+from conclave.language.data.domains import Bound, Domain, as_domain
+from conclave.language.data.expressions import evaluate
+from conclave.language.data.types import IntType, Plain, Type
+from conclave.language.diagnostics.source_positions import mistake_here
 from conclave.language.params import UNLIMITED
-from conclave.language.source_positions import mistake_here
-from conclave.language.types import IntType, Plain, Type
 
 
 @dataclass(frozen=True)

@@ -2,7 +2,7 @@
 
 A state property is a Boolean function of the model. A decorator selects the reachable states in which it is checked:
 ``in_every_state``, ``when_quiescent`` or ``when_stuck``. A temporal property (``temporal``) is a function of the bound
-model that returns a formula. ``always`` is an operator in ``conclave.language.formula``, not a decorator.
+model that returns a formula. ``always`` is an operator in ``conclave.language.formulas.formula``, not a decorator.
 """
 
 from __future__ import annotations
@@ -17,11 +17,19 @@ from typing import Any, TypeVar, overload
 
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.stack import raise_recursion_limit
-from conclave.language.formula import Formula, MethodAtom, as_formula, is_ctl
-from conclave.language.marks import REACHABLE, REFINES, STEP_PROPERTY, TEMPORAL, mark_value, marked_names, put_mark
+from conclave.language.classes.marks import (
+    REACHABLE,
+    REFINES,
+    STEP_PROPERTY,
+    TEMPORAL,
+    mark_value,
+    marked_names,
+    put_mark,
+)
+from conclave.language.diagnostics.source_positions import mistake_here
+from conclave.language.formulas.formula import Formula, MethodAtom, as_formula, is_ctl
 from conclave.language.model import Model, Rule, position_of
 from conclave.language.rules import RuleKind
-from conclave.language.source_positions import mistake_here
 
 F = TypeVar("F", bound=Callable[..., bool])
 G = TypeVar("G", bound=Callable[..., Any])

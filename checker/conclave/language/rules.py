@@ -8,9 +8,9 @@ from enum import Enum
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import Disabled
-from conclave.language.domains import Domain, as_domain, finite_domain
-from conclave.language.marks import INITIAL, INVARIANT, RULE_MARK, put_mark
-from conclave.language.source_positions import mistake_here
+from conclave.language.classes.marks import INITIAL, INVARIANT, RULE_MARK, put_mark
+from conclave.language.data.domains import Domain, as_domain, finite_domain
+from conclave.language.diagnostics.source_positions import mistake_here
 from conclave.language.steps import exceed_bound
 
 F = TypeVar("F", bound=Callable[..., Any])

@@ -17,7 +17,7 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from conclave.base.annotations import copy_annotations
-from conclave.language.referenced_names import names_in
+from conclave.language.classes.referenced_names import names_in
 
 GAINED: dict[str, dict[str, int | None]] = {
     "conclave.models.bully": {"cut_links": 0},

@@ -6,9 +6,9 @@ import threading
 from dataclasses import dataclass
 
 from conclave.base.errors import Beyond, ModelFault
-from conclave.language.source_positions import current_position
+from conclave.language.data.types import Plain, Type
+from conclave.language.diagnostics.source_positions import current_position
 from conclave.language.tables import NumberedType
-from conclave.language.types import Plain, Type
 
 
 @dataclass(frozen=True)

@@ -9,7 +9,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from conclave.language.types import IntType, Plain
+from conclave.language.data.types import IntType, Plain
 
 WORD_BITS = 52
 """Width of keys and words, limited by the JavaScript numbers that pages compute with."""

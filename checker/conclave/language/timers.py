@@ -10,11 +10,11 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
 
 from conclave.base.errors import ModelMistake
-from conclave.language.domains import Bound, Domain, Map, TypeSpec, Var, is_same_domain
-from conclave.language.expressions import evaluate
+from conclave.language.data.domains import Bound, Domain, Map, TypeSpec, Var, is_same_domain
+from conclave.language.data.expressions import evaluate
+from conclave.language.data.types import IntType, MapType, OptionalType, Plain, RecordType, Type
+from conclave.language.diagnostics.source_positions import mistake_here
 from conclave.language.rules import when
-from conclave.language.source_positions import mistake_here
-from conclave.language.types import IntType, MapType, OptionalType, Plain, RecordType, Type
 
 if TYPE_CHECKING:
     from conclave.language.model import Model

@@ -10,7 +10,7 @@ import numpy as np
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.language.formula import And, CtlFormula, Formula
+from conclave.language.formulas.formula import And, CtlFormula, Formula
 from conclave.liveness.graph.csr import BoolArray, Graph
 from conclave.liveness.graph.kernel_calls import call
 from conclave.liveness.graph.kernels_paths import mark_predecessors, remove_dead_ends, search_backward, sweep_backward

@@ -10,7 +10,7 @@ import numpy as np
 
 from conclave.base.errors import UsageError
 from conclave.base.thresholds import threshold
-from conclave.language.formula import (
+from conclave.language.formulas.formula import (
     AG,
     Always,
     And,

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.language.formula import Atom, Formula
+from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model
 
 

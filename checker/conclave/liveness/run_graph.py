@@ -14,14 +14,12 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import OutOfTime
 from conclave.base.numerals import plural
-from conclave.compiler.expr import Expr, Terms
-from conclave.compiler.system import Predicate
-from conclave.language.counters import counter_types
-from conclave.language.formula import Always, Atom, Eventually, Formula, StepAtom, is_ctl, is_reachability_only
+from conclave.language.data.counters import counter_types
+from conclave.language.data.types import CounterType, FifoLeaf
+from conclave.language.formulas.formula import Always, Atom, Eventually, Formula, StepAtom, is_ctl, is_reachability_only
 from conclave.language.model import State
 from conclave.language.rules import Fairness
 from conclave.language.steps import Step
-from conclave.language.types import CounterType, FifoLeaf
 from conclave.liveness.decide import TemporalChecker, TemporalResult, check
 from conclave.liveness.graph.csr import STUTTER, BoolArray, Graph
 from conclave.liveness.graph.fairness import FairnessGroups
@@ -35,6 +33,8 @@ from conclave.liveness.horizon.sink import CutTransitions, SinkGraph, find_cut_t
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.progress import Progress
 from conclave.search.exploration import Exploration
+from conclave.transitions.expr import Expr, Terms
+from conclave.transitions.system import Predicate
 
 if TYPE_CHECKING:
     from conclave.runs.widened_model import WidenedModel

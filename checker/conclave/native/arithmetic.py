@@ -1,8 +1,8 @@
 """Emits the integer operations that need several LLVM instructions. None of them traps on any operand."""
 
-from conclave.compiler.expr import Expr, Sort
 from conclave.native.assembly import FunctionBuilder, const_i64
 from conclave.native.queues import WORD
+from conclave.transitions.expr import Expr, Sort
 
 
 def emit_division(function: FunctionBuilder, a: Expr, b: Expr, lhs: str, rhs: str, is_quotient: bool) -> str:

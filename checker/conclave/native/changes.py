@@ -2,11 +2,11 @@
 
 from collections.abc import Mapping
 
-from conclave.compiler.expr import Expr, Sort
 from conclave.native.assembly import FunctionBuilder, const_i64
 from conclave.native.expressions import NativeTranslator
 from conclave.native.layout import BitField
 from conclave.native.queues import WORD
+from conclave.transitions.expr import Expr, Sort
 
 
 def changed_words(translator: NativeTranslator, updates: Mapping[int, Expr]) -> dict[int, str]:

@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.branches import BranchFinder
-from conclave.compiler.expr import Expr, Terms, cells_in
-from conclave.compiler.system import Predicate, Reduction, TransitionSystem
 from conclave.native.assembly import ModuleBuilder
 from conclave.native.jit import JitModule, SubprocessJitModule
 from conclave.native.layout import StateLayout
 from conclave.native.predicates import add_check
 from conclave.native.probes import Probes, Sample, read_records
 from conclave.native.step import add_step
+from conclave.transitions.expr import Expr, Terms, cells_in
+from conclave.transitions.system import Predicate, Reduction, TransitionSystem
 
 if TYPE_CHECKING:
     import numpy as np

@@ -10,14 +10,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import reduce
 from operator import or_
 
-from conclave.compiler.expr import Terms, cells_in
-from conclave.compiler.system import HAS_HEAD, Condition, TransitionSystem
-from conclave.language.types import FifoLeaf
+from conclave.language.data.types import FifoLeaf
 from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
 from conclave.native.changes import changed_words
 from conclave.native.expressions import NativeTranslator
 from conclave.native.layout import StateLayout
 from conclave.native.queues import WORD
+from conclave.transitions.expr import Terms, cells_in
+from conclave.transitions.system import HAS_HEAD, Condition, TransitionSystem
 
 MAX_EAGER_RUN = 256
 """After this many eager steps in a row, the state is stored. They may form a cycle."""

@@ -6,7 +6,6 @@ word size. After a failed check an expression may leave its bounds, but its valu
 
 from collections.abc import Callable, Iterable, Sequence
 
-from conclave.compiler.expr import Expr, Op, Sort, Terms
 from conclave.native.arithmetic import emit_division, emit_mux, emit_select, emit_table_lookup
 from conclave.native.assembly import FunctionBuilder, const_i64
 from conclave.native.layout import BitField, StateLayout
@@ -15,6 +14,7 @@ from conclave.native.queue_code import QueueEmitter
 from conclave.native.queues import WORD, QueueShape
 from conclave.native.scoped_cache import ScopedCache
 from conclave.native.tables import emit_table_entry
+from conclave.transitions.expr import Expr, Op, Sort, Terms
 
 Value = tuple[str, ...]
 """The LLVM values of an expression: one for a scalar, or one per part of a queue."""

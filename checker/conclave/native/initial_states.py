@@ -8,10 +8,10 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.errors import UsageError
-from conclave.compiler.system import TransitionSystem
-from conclave.language import types
+from conclave.language.data import types
 from conclave.language.model import InitialKind, InitialValues
 from conclave.native.layout import CellPlace, StateLayout
+from conclave.transitions.system import TransitionSystem
 
 Words = NDArray[np.uint64]
 Column = NDArray[Any]

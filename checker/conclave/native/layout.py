@@ -6,10 +6,10 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from conclave.compiler.system import Cell, CellState, TransitionSystem
-from conclave.language.types import FifoLeaf
+from conclave.language.data.types import FifoLeaf
 from conclave.native.queues import WORD, QueueShape
 from conclave.native.word_packing import CellPart, pack_into_words
+from conclave.transitions.system import Cell, CellState, TransitionSystem
 
 if TYPE_CHECKING:
     import numpy as np

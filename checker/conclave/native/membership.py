@@ -6,7 +6,7 @@ A test for a message in transit compiles to one disjunct per index k: *element k
 
 from dataclasses import dataclass
 
-from conclave.compiler.expr import Expr, Op, Sort, Terms
+from conclave.transitions.expr import Expr, Op, Sort, Terms
 
 
 @dataclass(frozen=True)

@@ -6,8 +6,6 @@ Links usually hold few messages, so the code loops over them; unrolling to their
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial, reduce
 
-from conclave.compiler.expr import Expr, Terms
-from conclave.compiler.system import LinkNormalizer, Normalizer
 from conclave.native.assembly import FunctionBuilder, ModuleBuilder
 from conclave.native.changes import changed_words
 from conclave.native.expressions import NativeTranslator
@@ -15,6 +13,8 @@ from conclave.native.layout import StateLayout
 from conclave.native.queue_code import QueueEmitter
 from conclave.native.queues import QueueShape
 from conclave.native.short_circuit import emit_branch
+from conclave.transitions.expr import Expr, Terms
+from conclave.transitions.system import LinkNormalizer, Normalizer
 
 
 def add_normalize(module: ModuleBuilder, normalization: Normalizer, layout: StateLayout) -> None:

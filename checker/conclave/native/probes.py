@@ -16,11 +16,11 @@ from itertools import groupby
 from typing import TYPE_CHECKING, NamedTuple
 
 from conclave.compiler.branches import Branch, BranchFinder, BranchGroup, DecisionTree
-from conclave.compiler.execution_log import RuleExecution
-from conclave.compiler.system import Instance, Predicate, TransitionSystem
 from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
 from conclave.native.expressions import NativeTranslator
 from conclave.native.layout import StateLayout
+from conclave.transitions.execution_log import RuleExecution
+from conclave.transitions.system import Instance, Predicate, TransitionSystem
 
 if TYPE_CHECKING:
     import numpy as np

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
-from conclave.language.types import FifoLeaf
+from conclave.language.data.types import FifoLeaf
 
 WORD = 64
 

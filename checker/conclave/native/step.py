@@ -12,8 +12,6 @@ from itertools import groupby, pairwise
 from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.expr import Expr, Op, subterms
-from conclave.compiler.system import SHARED, Instance, TransitionSystem
 from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i32, const_i64
 from conclave.native.changes import changed_words
 from conclave.native.eager import add_reduced_step
@@ -23,6 +21,8 @@ from conclave.native.layout import StateLayout
 from conclave.native.normalize import add_normalize
 from conclave.native.probes import Probes
 from conclave.native.short_circuit import emit_short_circuit
+from conclave.transitions.expr import Expr, Op, subterms
+from conclave.transitions.system import SHARED, Instance, TransitionSystem
 
 INSTANCES_PER_FUNCTION = 32
 """LLVM compiles several small functions faster than one large function."""

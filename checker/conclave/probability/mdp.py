@@ -9,7 +9,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.errors import ModelMistake
-from conclave.language.bound_rules import Rule
+from conclave.language.classes.bound_rules import Rule
 from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array, UInt32Array
 from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.stuttering import idle_states

@@ -3,12 +3,12 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from conclave.checking.suites.compare import SuiteResult
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.language.tables import has_tables
 from conclave.reports.sequence.text import diagram_text
 from conclave.reports.text import trace_text
 from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.suites.compare import SuiteResult
 
 WIDTH = 100
 

@@ -6,8 +6,8 @@ from dataclasses import replace
 from textwrap import indent
 
 from conclave.base.numerals import agreeing, plural
-from conclave.checking.comparing.changed_models import NotCompared
-from conclave.checking.comparing.difference import EnterTree, VersionChange
+from conclave.comparing.changed_models import NotCompared
+from conclave.comparing.difference import EnterTree, VersionChange
 from conclave.reports.outputs.summary import code_block
 from conclave.reports.sequence.text import diagram_text
 from conclave.runs.trace import Trace

@@ -7,11 +7,11 @@ from dataclasses import dataclass, replace
 from itertools import combinations, groupby, permutations
 
 from conclave.base.numerals import plural
+from conclave.language.data.types import Plain
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.partitions import Partitions
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.tables import has_tables
-from conclave.language.types import Plain
 from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.runs.parties import is_party_of, is_same_party, node_type, parties

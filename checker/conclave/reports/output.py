@@ -14,8 +14,8 @@ from typing import NamedTuple
 
 from conclave.base.errors import Position
 from conclave.base.numerals import plural
-from conclave.language.source_positions import class_position
-from conclave.language.warnings import ModelWarning, sorted_warnings
+from conclave.language.diagnostics.source_positions import class_position
+from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
 from conclave.runs.verdict import Outcome, Run, Verdict
 
 

@@ -5,7 +5,7 @@ import hashlib
 import re
 from collections.abc import Sequence
 
-from conclave.language.warnings import ModelWarning
+from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.reports.markup import EMPTY, Markup, element, join, resource, without_absolute_paths
 from conclave.runs.trace_text import format_position
 

@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from conclave.language.data.types import BoolType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.model import Model, State
 from conclave.language.tables import NumberedType
-from conclave.language.types import BoolType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.runs.parties import node_type
 from conclave.runs.trace_text import budget_names, format_variable, printable, short_node_name
 

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from conclave.language.counters import (
+from conclave.language.data.counters import (
     ABSOLUTE_SPREAD,
     counter_minima,
     dead_indices,
@@ -10,9 +10,9 @@ from conclave.language.counters import (
     normal_form,
     reset_dead_counters,
 )
+from conclave.language.data.types import CounterType
 from conclave.language.model import Model
 from conclave.language.steps import Step
-from conclave.language.types import CounterType
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError, trace_step
 from conclave.runs.trace import Change, Trace, TraceStep

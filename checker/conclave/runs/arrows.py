@@ -7,9 +7,9 @@ message that disappears without being received was dropped, as by a crash of its
 from dataclasses import dataclass, replace
 from enum import Enum
 
+from conclave.language.data.types import Plain
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.network import Links, Order
-from conclave.language.types import Plain
 from conclave.runs.interpreter import Message
 from conclave.runs.trace import Trace, TraceStep
 

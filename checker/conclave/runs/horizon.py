@@ -8,7 +8,7 @@ and are counted like those of any rule. If only faults are cut off, the state re
 from dataclasses import replace
 from typing import Any
 
-from conclave.language.bound_rules import Rule, RuleAction
+from conclave.language.classes.bound_rules import Rule, RuleAction
 from conclave.language.rules import Fairness, RuleKind
 from conclave.runs.interpreter import Interpreter
 

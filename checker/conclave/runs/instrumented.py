@@ -23,13 +23,13 @@ from conclave.base.lazy_imports import global_value
 from conclave.frontend.core import MAX_WHILE_ITERATIONS, TOO_MANY_ITERATIONS
 from conclave.frontend.library import LOG_LEVELS
 from conclave.frontend.source import CODE_LOCK, FunctionSource, is_foreign, source_of
-from conclave.language.data_types import is_record_class
-from conclave.language.domains import ClassRecord, Domain
+from conclave.language.classes.referenced_names import names_in
+from conclave.language.data.data_types import is_record_class
+from conclave.language.data.domains import ClassRecord, Domain
+from conclave.language.data.sizes import nested_declarations
+from conclave.language.data.values import make_live
+from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, is_environment_file
 from conclave.language.model import Model
-from conclave.language.referenced_names import names_in
-from conclave.language.sizes import nested_declarations
-from conclave.language.source_positions import SHIPPED_DIRS, is_environment_file
-from conclave.language.values import make_live
 
 _UNINSTRUMENTED = nullcontext()
 _HOOKS = "%hooks"

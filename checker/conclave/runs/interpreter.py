@@ -10,15 +10,15 @@ from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import Beyond, Disabled, ModelFault, ModelMistake
-from conclave.language.counters import normal_form
+from conclave.language.data.counters import normal_form
+from conclave.language.data.types import Plain
+from conclave.language.data.values import to_view
+from conclave.language.diagnostics.source_positions import exception_position, is_checker_file
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import Order
 from conclave.language.rules import Timing
-from conclave.language.source_positions import exception_position, is_checker_file
 from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
-from conclave.language.types import Plain
-from conclave.language.values import to_view
 from conclave.runs.instrumented import Instrumentation, function_that_failed, instrumentation
 
 

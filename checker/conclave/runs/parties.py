@@ -7,10 +7,10 @@ import re
 from enum import Enum, EnumMeta
 from typing import Any
 
-from conclave.language.domains import MAX_KEYS, Domain, as_domain
+from conclave.language.data.domains import MAX_KEYS, Domain, as_domain
+from conclave.language.data.types import IntType, Plain, Type
 from conclave.language.model import Model
 from conclave.language.party import Parties
-from conclave.language.types import IntType, Plain, Type
 
 
 def node_type(model: Model) -> Type | None:

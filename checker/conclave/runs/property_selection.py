@@ -6,8 +6,8 @@ from dataclasses import dataclass, replace
 from typing import TypeVar
 
 from conclave.base.errors import UsageError
-from conclave.language.formula import Formula
-from conclave.language.mistakes import map_all
+from conclave.language.diagnostics.mistakes import map_all
+from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.properties import (
     NO_MODEL_ERROR,

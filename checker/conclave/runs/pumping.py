@@ -17,13 +17,21 @@ from types import FrameType
 from typing import Any
 
 from conclave.base.deadline import check_deadlines
-from conclave.language import types
-from conclave.language.ever_sent import SentSetType
+from conclave.language.data import types
+from conclave.language.data.ever_sent import SentSetType
+from conclave.language.data.sizes import (
+    INT_SIZE,
+    NEGATIVE_INT_SIZE,
+    Overflow,
+    Size,
+    open_sizes,
+    resized,
+    with_large_sizes,
+)
+from conclave.language.data.types import Plain, Type
+from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file, is_environment_file
 from conclave.language.model import Model, Rule, State
-from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, Overflow, Size, open_sizes, resized, with_large_sizes
-from conclave.language.source_positions import LIBRARY_DIRS, is_checker_file, is_environment_file
 from conclave.language.steps import Step
-from conclave.language.types import Plain, Type
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.trace import Trace
 

@@ -4,9 +4,9 @@ from functools import lru_cache
 from itertools import islice
 from random import Random
 
-from conclave.language.initial_values import InitialKind, InitialValues
+from conclave.language.data.initial_values import InitialKind, InitialValues
+from conclave.language.data.types import MapType, Plain, RecordType, Type
 from conclave.language.model import Model, State
-from conclave.language.types import MapType, Plain, RecordType, Type
 
 _MAX_ATTEMPTS = 1000
 """Number of attempts of rejection sampling against the model's initial conditions."""

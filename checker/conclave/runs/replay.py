@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.base.errors import ConclaveError
-from conclave.language.counters import has_absolute_counters
+from conclave.language.data.counters import has_absolute_counters
+from conclave.language.data.types import Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step
-from conclave.language.types import Type
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.interpreter import Interpreter, Message, StepOutcome
 from conclave.runs.trace import Trace, TraceStep, changes_between

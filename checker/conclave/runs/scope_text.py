@@ -5,10 +5,10 @@ from enum import Enum
 
 from conclave.base.numerals import plural
 from conclave.language.additions import is_leftover_parameter, is_shadowed
-from conclave.language.fault_bounds import budget_parameter
+from conclave.language.classes.overriding import suppressed_steps
+from conclave.language.faults.fault_bounds import budget_parameter
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
-from conclave.language.overriding import suppressed_steps
 from conclave.language.params import UNLIMITED
 from conclave.language.partitions import Topology
 from conclave.language.party import party_argument

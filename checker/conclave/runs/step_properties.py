@@ -10,18 +10,18 @@ from functools import cached_property
 from typing import Any
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.language import types
-from conclave.language.counters import ABSOLUTE_SPREAD
-from conclave.language.expressions import evaluate
-from conclave.language.marks import STEP_PROPERTY, marked_names
+from conclave.language.classes.marks import STEP_PROPERTY, marked_names
+from conclave.language.classes.referenced_names import reachable_names
+from conclave.language.data import types
+from conclave.language.data.counters import ABSOLUTE_SPREAD
+from conclave.language.data.expressions import evaluate
+from conclave.language.data.sizes import SIZES, Overflow, Size, open_size, open_sizes, size_overrides
+from conclave.language.data.types import Plain, Type
+from conclave.language.data.values import MapView, to_plain, to_view
+from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.model import Model, State, did_you_mean
 from conclave.language.properties import Abstraction, Property, Scope, abstractions_of
-from conclave.language.referenced_names import reachable_names
-from conclave.language.sizes import SIZES, Overflow, Size, open_size, open_sizes, size_overrides
-from conclave.language.source_positions import position_of
 from conclave.language.steps import Step
-from conclave.language.types import Plain, Type
-from conclave.language.values import MapView, to_plain, to_view
 from conclave.runs.absolute_counters import absolute_model, with_absolute_counters
 from conclave.runs.interpreter import Interpreter, as_model_error
 from conclave.runs.replay import ReplayError, replay

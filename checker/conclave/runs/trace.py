@@ -10,12 +10,12 @@ from typing import Any, overload
 
 from conclave.base.errors import ModelFault, Position
 from conclave.base.numerals import plural
-from conclave.language.data_types import UnionType
+from conclave.language.data.data_types import UnionType
+from conclave.language.data.types import MapType, Plain, RecordType, Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
-from conclave.language.types import MapType, Plain, RecordType, Type
 from conclave.runs.display_hooks import render_picture, render_text
 from conclave.runs.interpreter import Message
 from conclave.runs.parties import node_type

@@ -8,12 +8,12 @@ from pathlib import Path
 
 from conclave.base.errors import Position
 from conclave.language.coordination import Coordination
-from conclave.language.data_types import ClassType, UnionType
+from conclave.language.data.data_types import ClassType, UnionType
+from conclave.language.data.types import EnumType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.model import InitialKind, Model, RuleAction, State
 from conclave.language.party import PartyType
 from conclave.language.rules import RuleKind
 from conclave.language.tables import has_tables
-from conclave.language.types import EnumType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.runs.interpreter import Interpreter, Message
 from conclave.runs.parties import is_party_of, party_types
 from conclave.runs.trace import Trace, TraceStep

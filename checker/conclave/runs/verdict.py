@@ -14,11 +14,11 @@ from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, Position, UsageError
 from conclave.base.numerals import plural
+from conclave.language.data.sizes import Overflow
+from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.parameter_text import format_title
 from conclave.language.properties import Property, TemporalProperty
-from conclave.language.sizes import Overflow
-from conclave.language.warnings import ModelWarning
 from conclave.runs.coverage import UnreachedLines, coverage_note
 from conclave.runs.display_hooks import render_picture
 from conclave.runs.election_properties import normalize_property_name

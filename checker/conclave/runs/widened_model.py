@@ -8,13 +8,13 @@ from types import FunctionType
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
-from conclave.language import types
-from conclave.language.bytecode import functions_of
+from conclave.language.classes.bytecode import functions_of
+from conclave.language.classes.referenced_names import reachable_names
+from conclave.language.data import types
+from conclave.language.data.types import Plain, Type
 from conclave.language.model import Model, Rule, State
-from conclave.language.referenced_names import reachable_names
 from conclave.language.rules import within
 from conclave.language.steps import Step
-from conclave.language.types import Plain, Type
 from conclave.runs.absolute_counters import absolute_model
 from conclave.runs.interpreter import Interpreter
 

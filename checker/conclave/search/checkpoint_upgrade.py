@@ -17,8 +17,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.ray_cluster import version_digest
+from conclave.language.data.sizes import size_overrides
 from conclave.language.properties import Property
-from conclave.language.sizes import size_overrides
 from conclave.native.compiled import NativeSystem
 from conclave.native.successors import successors
 from conclave.runs.horizon import HORIZONS

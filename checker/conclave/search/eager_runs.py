@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from functools import reduce
 from typing import TYPE_CHECKING
 
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.system import CellState, TransitionSystem
 from conclave.runs.horizon import HORIZONS
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.system import CellState, TransitionSystem
 
 if TYPE_CHECKING:
     import numpy as np

@@ -15,7 +15,6 @@ from conclave.base.numerals import format_count
 from conclave.base.thresholds import threshold
 from conclave.compiler.compile import compile_model
 from conclave.compiler.size_limits import compile_limits, require_enumerable_initial
-from conclave.compiler.system import TransitionSystem
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Property, Scope
 from conclave.language.steps import Step
@@ -27,6 +26,7 @@ from conclave.runs.request import Request
 from conclave.runs.trace import Trace
 from conclave.search.eager_runs import reduction_pays_off, with_eager_steps
 from conclave.search.search import PersistentSearch, Search, SearchDriver, SearchStatus
+from conclave.transitions.system import TransitionSystem
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import GaveUp
-from conclave.compiler.system import TransitionSystem
 from conclave.language.model import State
 from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.language.steps import Step
@@ -14,6 +13,7 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import Trace
 from conclave.search.random_walk import Walker
+from conclave.transitions.system import TransitionSystem
 
 if TYPE_CHECKING:
     from conclave.native.compiled import NativeSystem

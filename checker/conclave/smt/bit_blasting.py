@@ -7,11 +7,11 @@ from functools import cached_property, partial, reduce
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.system import CellState
 from conclave.runs.horizon import HORIZONS
 from conclave.smt.circuit import FALSE, TRUE, Circuit, Cone, Literal, cone_of, instantiate
 from conclave.smt.encoding import Encoding
 from conclave.smt.numbers import Term
+from conclave.transitions.system import CellState
 
 Bits = list[Literal]
 """A bit-vector as literals, least significant bit first."""

@@ -17,7 +17,6 @@ import z3
 
 from conclave.base.deadline import interruptible
 from conclave.base.numerals import plural
-from conclave.compiler.system import TransitionSystem
 from conclave.runs.horizon import HORIZON, HORIZONS
 from conclave.smt.certificate import application, first_unmet, instance_name, invariant_script, script_obligations
 from conclave.smt.goal import SafetyGoal
@@ -27,6 +26,7 @@ from conclave.smt.script import ProofScript, Refused, certificate_check
 from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, tokenize
 from conclave.smt.solvers import session
 from conclave.smt.variables import flatten, literal, state_vector
+from conclave.transitions.system import TransitionSystem
 
 _MAX_EXTRA_BITS = 8
 """Limit on the bits of the variables that only the certificate has; enough for a few fault counters."""

@@ -17,7 +17,6 @@ from numpy.typing import NDArray
 from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import agreeing, plural
 from conclave.runs.verdict import Outcome
-from conclave.smt.batch import BatchEvaluator, Rows
 from conclave.smt.certificate import verify_inductive
 from conclave.smt.encoding import Encoding
 from conclave.smt.enumeration import StateEnumerator, can_enumerate
@@ -25,6 +24,7 @@ from conclave.smt.goal import SafetyGoal, SymbolicResult, failure_result
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Number, Term
 from conclave.smt.queue_slots import SlotQueue
+from conclave.transitions.batch import BatchEvaluator, Rows
 
 MAX_INVARIANT_STATES = 300_000
 

@@ -13,7 +13,6 @@ from itertools import combinations
 import z3
 
 from conclave.base.numerals import plural
-from conclave.compiler.system import Predicate
 from conclave.language.properties import Scope
 from conclave.runs.verdict import Outcome
 from conclave.smt.goal import SafetyGoal, SymbolicResult, failure_result
@@ -21,6 +20,7 @@ from conclave.smt.limits import ConflictLimitReached, Limits
 from conclave.smt.numbers import Term
 from conclave.smt.shortening import shrink_run
 from conclave.smt.unrolling import Unrolling
+from conclave.transitions.system import Predicate
 
 
 class KInduction:

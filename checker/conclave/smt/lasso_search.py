@@ -18,9 +18,8 @@ import z3
 
 from conclave.base.deadline import Cause, GaveUp, check_deadlines
 from conclave.base.numerals import plural
-from conclave.compiler.system import Instance, Predicate
-from conclave.language.formula import Atom, Formula, atoms_of
-from conclave.language.negation_normal_form import (
+from conclave.language.formulas.formula import Atom, Formula, atoms_of
+from conclave.language.formulas.negation_normal_form import (
     Literal,
     Nnf,
     NnfAnd,
@@ -40,6 +39,7 @@ from conclave.smt.goal import SymbolicResult
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Number, Term, constant, equal
 from conclave.smt.unrolling import Unrolling
+from conclave.transitions.system import Instance, Predicate
 
 StepMatcher = Callable[[str, str, Sequence[Argument]], bool]
 """Returns whether a step name in a formula matches a step of this rule with these arguments."""

@@ -12,7 +12,6 @@ from itertools import count
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.numerals import plural
-from conclave.compiler.system import Predicate
 from conclave.runs.verdict import Outcome
 from conclave.smt import sat
 from conclave.smt.bmc import BoundedSearch
@@ -24,6 +23,7 @@ from conclave.smt.k_induction import KInduction
 from conclave.smt.limits import NO_LIMIT, Limits
 from conclave.smt.rounds import RoundUnrolling
 from conclave.smt.spacer import Spacer
+from conclave.transitions.system import Predicate
 
 ANY_DEPTH = 10**9
 FIRST_K, CONFLICTS = 3, 5_000

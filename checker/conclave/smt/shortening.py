@@ -7,12 +7,12 @@ unrolling with enough rounds to contain every shorter run.
 from collections.abc import Sequence
 
 from conclave.base.deadline import GaveUp, Interrupted, check_deadlines
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.system import CellState
 from conclave.language.properties import Scope
 from conclave.smt.circuit import FALSE, TRUE
 from conclave.smt.goal import FAILURE_KINDS, FailingRun, SafetyGoal
 from conclave.smt.rounds import RoundUnrolling
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.system import CellState
 
 DELETION_SIZES = (8, 4, 2, 1)
 """Numbers of consecutive steps to try deleting."""

@@ -14,10 +14,10 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.compiler.typed_values import bool_leaves
-from conclave.language import types
-from conclave.language.data_types import UnionType
+from conclave.language.data import types
+from conclave.language.data.data_types import UnionType
+from conclave.language.data.types import Type
 from conclave.language.model import InitialKind, InitialValues
-from conclave.language.types import Type
 from conclave.smt import numbers, queue_slots
 from conclave.smt.numbers import Number, Term
 from conclave.smt.queue_slots import SlotQueue

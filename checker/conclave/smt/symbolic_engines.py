@@ -11,8 +11,7 @@ import z3
 
 from conclave.base.deadline import Cause, GaveUp, Interrupted, interruptible
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.compiler.system import Predicate, TransitionSystem
-from conclave.language.formula import Formula
+from conclave.language.formulas.formula import Formula
 from conclave.language.lemmas import lemmas_for
 from conclave.language.properties import Scope
 from conclave.runs.horizon import HORIZONS
@@ -28,6 +27,7 @@ from conclave.smt.limits import Limits
 from conclave.smt.portfolio import Portfolio
 from conclave.smt.rounds import RoundUnrolling
 from conclave.smt.solvers import memory_limit
+from conclave.transitions.system import Predicate, TransitionSystem
 
 TERMINATION_CONFLICTS = 1_000_000
 """The conflict limit for the queries that decide whether all runs are finite."""

@@ -8,9 +8,9 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.expr import Expr, Op, Sort, postorder
 from conclave.smt import numbers, queue_slots
 from conclave.smt.numbers import Number, Term
+from conclave.transitions.expr import Expr, Op, Sort, postorder
 
 Translated = Any
 """A Boolean term, a ``Number`` or a ``SlotQueue``."""

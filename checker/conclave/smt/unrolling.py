@@ -6,12 +6,12 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.system import CellState
 from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.smt.encoding import Encoding
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Term
+from conclave.transitions.system import CellState
 
 
 class Unrolling:

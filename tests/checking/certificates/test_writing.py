@@ -8,7 +8,7 @@ import pytest
 
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import UsageError
-from conclave.checking.certificates.verification import _goal, _rebuild_model, check_certificate
+from conclave.checking.verify_certificate import _goal, _rebuild_model, check_certificate
 from conclave.command.main import main
 from conclave.smt.certificate import CertificateSubject, certificate
 from conclave.smt.invariant_proof import prove_by_enumeration

@@ -9,23 +9,23 @@ import pytest
 from conclave import Map, Model, Param, Range, invariant, rule, when
 from conclave.base.deadline import Cause, Deadline, time_limit
 from conclave.base.errors import ConclaveError
-from conclave.checking.engines import auto
-from conclave.checking.engines.auto import Portfolio
-from conclave.checking.engines.explorer import ExplorerEngine
-from conclave.checking.portfolio.scheduler import Schedule
-from conclave.checking.portfolio.worker import WorkerVerdict
+from conclave.checking.engines.auto import engine as auto
+from conclave.checking.engines.auto.engine import Portfolio
+from conclave.checking.engines.auto.scheduler import Schedule
+from conclave.checking.engines.auto.worker import WorkerVerdict
+from conclave.checking.engines.explorer.engine import ExplorerEngine
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts import states
 from conclave.checking.verdicts.states import exploration_result
 from conclave.checking.verdicts.unknown import all_unknown
 from conclave.compiler import size_limits
-from conclave.compiler.system import count_initial
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict
 from conclave.search.exploration import Exploration
+from conclave.transitions.system import count_initial
 from tests.examples.coin import Greedy
 
 MEMORY = 256 << 20

@@ -11,7 +11,7 @@ import pytest
 from conclave import Anything, Bool, Map, Model, Permutations, Range, Var, check, fault, invariant, rule, when
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking.engines import simulate
+from conclave.checking.engines.simulate import engine as simulate
 from conclave.checking.run_engine import run_engine
 from conclave.language.model import Model as AnyModel
 from conclave.language.model import State

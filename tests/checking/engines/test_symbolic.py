@@ -11,7 +11,7 @@ from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.temporal import decide
 from conclave.compiler.compile import compile_model
 from conclave.counterexamples.confirm import confirm_lasso
-from conclave.language.formula import Atom, StepAtom
+from conclave.language.formulas.formula import Atom, StepAtom
 from conclave.language.model import Model
 from conclave.language.properties import temporal_in
 from conclave.liveness.graph.step_names import matches_step_name
@@ -60,7 +60,7 @@ def test_the_scope_names_the_method(monkeypatch: pytest.MonkeyPatch) -> None:
         assert run.verdict("uniqueness").outcome is Outcome.HOLDS
         return run.verdict("uniqueness").scope
 
-    monkeypatch.setattr("conclave.checking.engines.symbolic.FIRST_DEPTHS", ())
+    monkeypatch.setattr("conclave.checking.engines.symbolic.engine.FIRST_DEPTHS", ())
     monkeypatch.setattr(sat, "HARD_CONFLICTS", 1_000_000)
     assert scope().endswith(", by Z3")
     monkeypatch.setattr(sat, "HARD_CONFLICTS", 1)

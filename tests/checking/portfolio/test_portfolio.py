@@ -12,12 +12,12 @@ import pytest
 
 from conclave import Map, Model, Network, Range, Var, eventually, invariant, receive, rule, temporal, when
 from conclave.base.deadline import Cause, Deadline
-from conclave.checking.engines import auto
+from conclave.checking.engines.auto import engine as auto
+from conclave.checking.engines.auto import scheduler, worker
+from conclave.checking.engines.auto.worker import PortfolioWorker
+from conclave.checking.engines.explorer import graph_analysis
 from conclave.checking.loading.find_model import find_model
-from conclave.checking.portfolio import scheduler, worker
-from conclave.checking.portfolio.worker import PortfolioWorker
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts import graph_analysis
 from conclave.command.as_json import run_as_dict
 from conclave.models.randomized import Randomized
 from conclave.runs.progress import Progress

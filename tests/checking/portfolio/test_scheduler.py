@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 
 from conclave.checking.engine import PortfolioRole, engines
-from conclave.checking.portfolio.scheduler import EngineStatus, Schedule, advanced, schedule
+from conclave.checking.engines.auto.scheduler import EngineStatus, Schedule, advanced, schedule
 from conclave.runs.forecast import SLOWDOWN, Forecast
 from conclave.runs.progress import Progress
 

@@ -7,8 +7,8 @@ from pathlib import Path
 
 from conclave import Model, Range, Var, invariant, rule
 from conclave.base.subprocess_worker import SubprocessWorker
+from conclave.checking.engines.auto.worker import WorkerJob, WorkerProcess, WorkerVerdict, make_job
 from conclave.checking.loading.find_model import find_model
-from conclave.checking.portfolio.worker import WorkerJob, WorkerProcess, WorkerVerdict, make_job
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 
@@ -74,9 +74,9 @@ def test_a_class_within_a_function_cannot_be_found() -> None:
 
 
 def test_a_run_of_another_engine_leaves_the_explorers_model_as_it_is() -> None:
-    from conclave.checking.portfolio.worker import decode
-    from conclave.checking.suites.serialization import to_bytes
-    from conclave.language.counters import ignoring_dead_counters
+    from conclave.checking.engines.auto.worker import decode
+    from conclave.checking.serialization import to_bytes
+    from conclave.language.data.counters import ignoring_dead_counters
     from conclave.runs.replay import replay
     from conclave.runs.verdict import Verdict
 

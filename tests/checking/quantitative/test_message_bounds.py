@@ -11,7 +11,6 @@ import pytest
 from conclave import receive, when
 from conclave.checking.quantitative.message_bounds import compute_costs, election_goal, message_weights, trace_cost
 from conclave.checking.run_engine import run_engine
-from conclave.checking.suites.compare import bounds_entry
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.liveness.costs import bounds as engine
@@ -20,6 +19,7 @@ from conclave.models.chang_roberts import ChangRoberts, Status
 from conclave.runs.request import Request
 from conclave.runs.verdict import COST_KINDS, Cost, Run
 from conclave.search.exploration import explore
+from conclave.suites.compare import bounds_entry
 from tests.examples.runs import Resend, ResendStrongly, Ties
 
 MEMORY = 256 << 20

@@ -12,7 +12,7 @@ from conclave import check
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.sizes import growth_text
 from conclave.checking.sizes.growth_text import advice_on
-from conclave.language.sizes import resized
+from conclave.language.data.sizes import resized
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
 from conclave.search.persistence import Persistence

@@ -232,7 +232,7 @@ def test_a_product_that_does_not_fit_is_unknown(monkeypatch: pytest.MonkeyPatch)
         runs.free_memory = 100
         return runs
 
-    monkeypatch.setattr("conclave.checking.verdicts.graph_analysis.RunGraph", with_little_room)
+    monkeypatch.setattr("conclave.checking.engines.explorer.graph_analysis.RunGraph", with_little_room)
     found = run(Resend(), "arrives if losses stop").verdict("arrives if losses stop")
     assert found.outcome is Outcome.UNKNOWN and "no room" in found.reason
 
@@ -241,7 +241,7 @@ def test_an_interrupt_leaves_the_rest_unknown(monkeypatch: pytest.MonkeyPatch) -
     def interrupted(*_: Any) -> Verdict:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("conclave.checking.verdicts.graph_analysis.temporal_verdict", interrupted)
+    monkeypatch.setattr("conclave.checking.engines.explorer.graph_analysis.temporal_verdict", interrupted)
     found = run(Ties())
     assert {one.outcome for one in found.verdicts[1:]} == {Outcome.UNKNOWN}
     assert "run it again" in found.verdicts[-1].reason

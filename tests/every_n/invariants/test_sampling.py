@@ -13,8 +13,8 @@ from conclave.every_n.invariants import samples
 from conclave.every_n.invariants.samples import StateSample
 from conclave.language.model import Model
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.smt.batch import BatchEvaluator
 from conclave.smt.limits import Limits
+from conclave.transitions.batch import BatchEvaluator
 from tests.random_cases import cases
 from tests.random_models import RandomModel, random_models
 from tests.smt.breadth_first import explore

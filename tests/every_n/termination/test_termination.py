@@ -13,7 +13,7 @@ from conclave.every_n.termination.prover import NotProved, TerminationProof, Ter
 from conclave.every_n.termination.ranking_decrease import check_ranking
 from conclave.every_n.validation import sampled as validation
 from conclave.every_n.validation.errors import TranslationMismatch
-from conclave.language.formula import Formula, atom
+from conclave.language.formulas.formula import Formula, atom
 from conclave.language.model import Model
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts

@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.language.formula import always, always_eventually, atom, step
+from conclave.language.formulas.formula import always, always_eventually, atom, step
 from conclave.language.rules import Fairness
 from conclave.liveness.costs.bounds import CostBounds, Extremum, cheapest_run, cost_bounds, dijkstra
 from conclave.liveness.graph.csr import Graph

@@ -8,7 +8,7 @@ from random import Random
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.language.formula import (
+from conclave.language.formulas.formula import (
     EF,
     always,
     atom,

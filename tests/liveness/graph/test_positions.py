@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.language.formula import Formula, always, eventually, implies, until
+from conclave.language.formulas.formula import Formula, always, eventually, implies, until
 from conclave.liveness.graph import valuation as valuations
 from conclave.liveness.graph.valuation import Valuation, holds_somewhere, initially_met_goal
 from tests.liveness.generate import arrays, graph_of, random_case, random_state_formula

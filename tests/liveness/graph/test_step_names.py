@@ -9,7 +9,7 @@ import pytest
 
 from conclave import Optional, Range, Var, rule
 from conclave.base.errors import UsageError
-from conclave.language.formula import StepAtom, step
+from conclave.language.formulas.formula import StepAtom, step
 from conclave.language.model import Model
 from conclave.language.network import ANY
 from conclave.liveness.graph.step_names import parse_step_names

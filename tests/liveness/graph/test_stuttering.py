@@ -7,7 +7,7 @@ from random import Random
 import numpy as np
 import pytest
 
-from conclave.language.formula import (
+from conclave.language.formulas.formula import (
     AF,
     EF,
     EX,

@@ -9,7 +9,7 @@ from random import Random
 
 import pytest
 
-from conclave.language import formula as f
+from conclave.language.formulas import formula as f
 from conclave.liveness.decide import check
 from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
 from tests.liveness import oracle

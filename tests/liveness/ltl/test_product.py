@@ -7,7 +7,7 @@ from random import Random
 import numpy as np
 import pytest
 
-from conclave.language.formula import Atom
+from conclave.language.formulas.formula import Atom
 from conclave.liveness.graph.csr import NO_STEP
 from conclave.liveness.graph.valuation import Valuation
 from conclave.liveness.ltl import emptiness

@@ -11,9 +11,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import UNLIMITED
-from conclave.language.data_types import ClassType
-from conclave.language.ever_sent import SentSetType
-from conclave.language.types import (
+from conclave.language.data.data_types import ClassType
+from conclave.language.data.ever_sent import SentSetType
+from conclave.language.data.types import (
     BagType,
     BoolType,
     EnumType,

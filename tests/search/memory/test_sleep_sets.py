@@ -16,9 +16,6 @@ from conclave import Bool, Fifo, Model, Range, Var, rule, when
 from conclave.base.deadline import Deadline, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import StepEvaluator
-from conclave.compiler.expr import Expr, Terms, postorder
-from conclave.compiler.system import CellState, TransitionSystem
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.garcia_molina import GarciaMolina
@@ -35,6 +32,9 @@ from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.sleep_sets import Footprint, footprints_of, group_footprints
 from conclave.search.memory.state_graph import build_graph
 from conclave.search.search import SearchStatus
+from conclave.transitions.evaluate_expr import StepEvaluator
+from conclave.transitions.expr import Expr, Terms, postorder
+from conclave.transitions.system import CellState, TransitionSystem
 from tests.random_cases import cases
 from tests.random_models import model_of
 from tests.search.memory.components import DISABLED, ENABLED, Components, Part, components

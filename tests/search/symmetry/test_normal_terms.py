@@ -6,11 +6,11 @@ import pytest
 
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
-from conclave.compiler.evaluate_expr import StepEvaluator, evaluate
-from conclave.compiler.expr import Expr, TooLarge
-from conclave.compiler.system import CellState, TransitionSystem
 from conclave.search.symmetry.normal_terms import NormalTerms
 from conclave.search.symmetry.renaming import cells_of
+from conclave.transitions.evaluate_expr import StepEvaluator, evaluate
+from conclave.transitions.expr import Expr, TooLarge
+from conclave.transitions.system import CellState, TransitionSystem
 from tests.random_cases import cases
 from tests.random_models import model_of
 from tests.search.symmetry.alike_models import alike_model

@@ -10,11 +10,11 @@ import pytest
 
 from conclave.base.errors import ModelFault
 from conclave.compiler.compile import compile_model
-from conclave.compiler.system import Instance, TransitionSystem
 from conclave.language.model import State
 from conclave.language.properties import Property
 from conclave.runs.interpreter import Interpreter
 from conclave.search.symmetry.proof import SymmetryProver
+from conclave.transitions.system import Instance, TransitionSystem
 from tests.random_cases import cases
 from tests.search.symmetry.alike_models import NODES, alike_model, renamed
 

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from conclave.compiler.compile import compile_model
-from conclave.compiler.expr import Terms
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
 from conclave.search.symmetry.proof import SampledStates, SymmetryProver
 from conclave.search.symmetry.renaming import Renaming
+from conclave.transitions.expr import Terms
 from tests.random_cases import cases
 from tests.search.symmetry.alike_models import alike_model, renamed
 from tests.search.symmetry.test_proof import EXCHANGE, TURN, first_states

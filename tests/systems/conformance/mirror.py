@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from conclave.language.data.types import MapType
+from conclave.language.data.values import to_view
 from conclave.language.steps import Step
-from conclave.language.types import MapType
-from conclave.language.values import to_view
 from conclave.runs.interpreter import Interpreter
 from conclave.systems.conformance.abstraction import plain_python
 

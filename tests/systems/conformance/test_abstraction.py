@@ -11,7 +11,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from conclave.language.types import (
+from conclave.language.data.types import (
     BagType,
     BoolType,
     EnumType,

@@ -6,11 +6,11 @@ from enum import Enum
 from random import Random
 from typing import Any
 
-from conclave.language import types
-from conclave.language.bound_rules import RuleAction
+from conclave.language.classes.bound_rules import RuleAction
+from conclave.language.data import types
+from conclave.language.data.types import Plain, Type
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
-from conclave.language.types import Plain, Type
 from conclave.runs.absolute_counters import absolute_model
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.parties import node_type

@@ -11,21 +11,21 @@ from typing import Any, NamedTuple
 
 from conclave.base.errors import Disabled, ModelFault
 from conclave.frontend.source import assignment_at, covers_line
-from conclave.language.crashes import Crashes
-from conclave.language.data_types import UnionType
-from conclave.language.election import Election
-from conclave.language.model import Model, State
-from conclave.language.rules import RuleKind
-from conclave.language.source_positions import (
+from conclave.language.data.data_types import UnionType
+from conclave.language.data.types import CounterType, IntType, MapType, OptionalType, OutOfRange, RecordType, Type
+from conclave.language.diagnostics.source_positions import (
     SHIPPED_DIRS,
     class_position,
     is_checker_file,
     is_environment_file,
     position_of,
 )
+from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning, warn
+from conclave.language.election import Election
+from conclave.language.faults.crashes import Crashes
+from conclave.language.model import Model, State
+from conclave.language.rules import RuleKind
 from conclave.language.tables import has_tables
-from conclave.language.types import CounterType, IntType, MapType, OptionalType, OutOfRange, RecordType, Type
-from conclave.language.warnings import EMPTY_MODEL, ModelWarning, warn
 from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.election_properties import election_property_names, unclaimed_properties
 from conclave.runs.interpreter import Interpreter

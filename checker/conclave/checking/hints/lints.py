@@ -9,15 +9,15 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from conclave.base.errors import ModelFault
 from conclave.frontend.source import source_of
-from conclave.language.bytecode import functions_of, is_user_class, uses_in
-from conclave.language.crashes import Crashes
-from conclave.language.domains import Among, Map
+from conclave.language.classes.bytecode import functions_of, is_user_class, uses_in
+from conclave.language.classes.marks import mark_of
+from conclave.language.data.domains import Among, Map
+from conclave.language.data.expressions import evaluate
+from conclave.language.data.types import MapType
 from conclave.language.election import Election
-from conclave.language.expressions import evaluate
-from conclave.language.marks import mark_of
+from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, Rule
 from conclave.language.rules import RuleKind
-from conclave.language.types import MapType
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.scope_text import belongs_to_environment
 from conclave.runs.verdict import RuleStatistics

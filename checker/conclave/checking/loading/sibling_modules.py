@@ -22,7 +22,7 @@ from types import CodeType, ModuleType
 
 from conclave.base.lazy_imports import global_value
 from conclave.base.sent_files import PACKAGE
-from conclave.language.source_positions import LIBRARY_DIRS
+from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
 
 _siblings: dict[Path, dict[str, ModuleType]] = {}
 """For each folder, the modules that models have imported from it."""

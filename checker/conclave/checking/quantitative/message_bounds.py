@@ -13,7 +13,7 @@ from numpy.typing import NDArray
 from conclave.base.errors import ModelFault
 from conclave.counterexamples.confirm import Observer
 from conclave.language.election import Election
-from conclave.language.formula import Atom, atom
+from conclave.language.formulas.formula import Atom, atom
 from conclave.language.model import Model, State
 from conclave.liveness.costs import bounds as engine
 from conclave.liveness.graph.csr import Graph

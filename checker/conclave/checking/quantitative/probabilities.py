@@ -16,9 +16,8 @@ from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.replace_file import replace_file
 from conclave.checking.quantitative.message_bounds import election_goal, goal_states, message_weights
-from conclave.compiler.system import TransitionSystem
-from conclave.language.clocks import Clocks
-from conclave.language.formula import OR, Atom, atom
+from conclave.language.faults.clocks import Clocks
+from conclave.language.formulas.formula import OR, Atom, atom
 from conclave.language.model import Model, Rule
 from conclave.language.rules import RuleKind, Timing
 from conclave.liveness.graph import lasso
@@ -34,6 +33,7 @@ from conclave.runs.progress import Progress
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
 from conclave.runs.trace import Trace
+from conclave.transitions.system import TransitionSystem
 
 _MAY_MISS = "under some fair scheduler, the goal may never be reached"
 _EXAMPLE = 'write counted = {"rounds": "draw(i=0)", "failures": ("crash", "lose")}'

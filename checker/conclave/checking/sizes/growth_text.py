@@ -19,12 +19,12 @@ from conclave.base.numerals import plural
 from conclave.checking.sizes.own_limits import is_limited
 from conclave.checking.verdicts.unknown import SMALLER
 from conclave.frontend.source import source_of
+from conclave.language.data.sizes import NEGATIVE_INT_SIZE
+from conclave.language.data.types import BagType, FifoType, IntType, Plain, Type
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.network import Order
 from conclave.language.parameter_text import instantiate
-from conclave.language.sizes import NEGATIVE_INT_SIZE
 from conclave.language.tables import has_tables
-from conclave.language.types import BagType, FifoType, IntType, Plain, Type
 from conclave.runs.forecast import Forecast
 from conclave.runs.progress import Progress
 from conclave.runs.pumping import Increase, Pump, parts_of

@@ -8,9 +8,9 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Any
 
-from conclave.language.data_types import UnionType
+from conclave.language.data.data_types import UnionType
+from conclave.language.data.types import FifoType, IntType, MapType, OptionalType, RecordType, Type
 from conclave.language.model import Model, State
-from conclave.language.types import FifoType, IntType, MapType, OptionalType, RecordType, Type
 from conclave.runs.interpreter import Interpreter
 
 _MAX_STATES = 24

@@ -18,11 +18,8 @@ from conclave.checking.engine import AUTO, BDD, EXPLORER, POR, engines
 from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.frontend.source import body_of, node_position
-from conclave.language.domains import Domain, is_unbounded
-from conclave.language.model import Model
-from conclave.language.network import Order, fifo_networks
-from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.sizes import (
+from conclave.language.data.domains import Domain, is_unbounded
+from conclave.language.data.sizes import (
     INFINITE_SIZE,
     INITIAL_SIZE,
     INT_SIZE,
@@ -33,6 +30,9 @@ from conclave.language.sizes import (
     open_sizes,
     resized,
 )
+from conclave.language.model import Model
+from conclave.language.network import Order, fifo_networks
+from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.pumping import find_pump
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict

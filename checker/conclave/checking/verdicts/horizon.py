@@ -18,7 +18,7 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.counterexamples.confirm import atom_function
-from conclave.language.formula import Formula, Not, Or, StepAtom, atoms_of, is_ctl
+from conclave.language.formulas.formula import Formula, Not, Or, StepAtom, atoms_of, is_ctl
 from conclave.language.model import State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step

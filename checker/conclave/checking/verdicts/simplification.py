@@ -16,7 +16,7 @@ from conclave.checking.verdicts.temporal import describe_violation
 from conclave.counterexamples.confirm import confirm_lasso
 from conclave.counterexamples.reordering import reorder_trace
 from conclave.counterexamples.why_violated import explain_violation
-from conclave.language.formula import Formula, is_ctl
+from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, TemporalProperty
 from conclave.language.tables import has_tables
@@ -66,7 +66,7 @@ def simplify_traces(result: Run, explain: Collection[str] | None = None, deadlin
     def in_time(change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
         with ExitStack() as stack:
             if has_tables(result.model):
-                from conclave.checking.verdicts.actors import without_retuning
+                from conclave.actors.checking import without_retuning
 
                 stack.enter_context(without_retuning(result.model))
             if deadline is not None:

@@ -8,7 +8,6 @@ from conclave.checking.engine import EXPLORER
 from conclave.checking.hints.lints import lint_model, reading_notes
 from conclave.checking.sizes.growth_text import advice_on
 from conclave.checking.verdicts.unknown import SEARCH_ON, SMALLER, STOPPED_AT_ERROR, WILL_NOT_FIT, remedy_for
-from conclave.compiler.system import TransitionSystem
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.rules import RuleKind
@@ -19,6 +18,7 @@ from conclave.runs.replay import ReplayError, replay
 from conclave.runs.scope_text import Extent, Method, belongs_to_environment
 from conclave.runs.verdict import Outcome, RuleStatistics, Run, Statistics, Stop, Verdict, VerdictBuilder
 from conclave.search.exploration import Exploration
+from conclave.transitions.system import TransitionSystem
 
 
 def inapplicable_properties(properties: Sequence[Property], system: TransitionSystem) -> dict[str, str]:

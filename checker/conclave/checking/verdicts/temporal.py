@@ -15,7 +15,7 @@ from conclave.counterexamples.confirm import (
     shrink_to_bad_prefix,
 )
 from conclave.counterexamples.why_temporal import describe_true, explain_bad_prefix, explain_dead_end, explain_lasso
-from conclave.language.formula import Formula, atoms_of, is_ctl, steps_of
+from conclave.language.formulas.formula import Formula, atoms_of, is_ctl, steps_of
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty
 from conclave.liveness.decide import TemporalResult

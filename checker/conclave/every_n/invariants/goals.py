@@ -21,7 +21,7 @@ from conclave.every_n.translation.signature import ScalarKind, Term, as_term, is
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import Vocabulary
-from conclave.language.source_positions import position_of
+from conclave.language.diagnostics.source_positions import position_of
 
 
 def translate_goal(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> Lemma:

@@ -22,7 +22,7 @@ from conclave.every_n.translation.signature import (
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.every_n.translation.writes import mentions
-from conclave.language.domains import Integer
+from conclave.language.data.domains import Integer
 
 MAX_PREDICATES = 63
 """Maximum size of a predicate set. Its truth values must fit into a 64-bit word."""

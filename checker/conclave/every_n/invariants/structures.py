@@ -15,11 +15,11 @@ from conclave.every_n.translation.majorities import majority_body
 from conclave.every_n.translation.signature import Leaf, N, ScalarKind, Term, member_terms, members_of
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.translation.vocabulary import Vocabulary
-from conclave.language import types
-from conclave.language.data_types import LiteralType
-from conclave.language.ever_sent import SentSetType
+from conclave.language.data import types
+from conclave.language.data.data_types import LiteralType
+from conclave.language.data.ever_sent import SentSetType
+from conclave.language.data.types import Plain
 from conclave.language.model import Model
-from conclave.language.types import Plain
 
 Entries = tuple[tuple[tuple[int, ...], tuple[int, ...]], ...]
 """The value of a state variable, as pairs of keys and the scalar values under them."""

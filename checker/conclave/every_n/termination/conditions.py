@@ -24,10 +24,10 @@ from conclave.every_n.translation.signature import FALSE, TRUE, Term
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.validation.refinement import EndConditions
-from conclave.language.final_conditions import excusing_steps, final_condition, witness_condition
-from conclave.language.formula import Atom, Formula, atom, eventually_always
+from conclave.language.formulas.final_conditions import excusing_steps, final_condition, witness_condition
+from conclave.language.formulas.formula import Atom, Formula, atom, eventually_always
+from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
 from conclave.language.model import Model, Rule
-from conclave.language.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
 from conclave.language.network import Order
 from conclave.language.properties import Property, is_checked_if_enabled
 from conclave.language.rules import RuleKind

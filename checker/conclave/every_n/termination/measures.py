@@ -16,10 +16,10 @@ from conclave.every_n.translation.symbolic_values import SELF
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import StateVariable
-from conclave.language.fault_bounds import budget_parameter
-from conclave.language.marks import MEASURE, mark_of, marked_names
+from conclave.language.classes.marks import MEASURE, mark_of, marked_names
+from conclave.language.diagnostics.source_positions import position_of
+from conclave.language.faults.fault_bounds import budget_parameter
 from conclave.language.model import Model
-from conclave.language.source_positions import position_of
 
 TRANSIENT_FAULT_FLAGS = ("paused", "hung", "suspected")
 """Variables that a fault sets for a node, and that a later step of the environment clears."""

@@ -17,12 +17,12 @@ from conclave.every_n.termination.ranking_decrease import check_ranking
 from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.transitions import translate_rules, with_histories
 from conclave.every_n.validation.validator import Validator
-from conclave.language.formula import Formula
+from conclave.language.diagnostics.source_positions import position_of
+from conclave.language.formulas.formula import Formula
 from conclave.language.lemmas import lemmas_for
 from conclave.language.model import Model
 from conclave.language.params import PerNodeParameter
 from conclave.language.properties import LeftOut, Property, TemporalProperty
-from conclave.language.source_positions import position_of
 from conclave.liveness.resolve import resolve_atoms
 from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits

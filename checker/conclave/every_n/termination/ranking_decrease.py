@@ -16,10 +16,10 @@ from conclave.every_n.validation.errors import TranslationMismatch
 from conclave.every_n.validation.formula_code import Function
 from conclave.every_n.validation.instances import ConcreteInstance, CopyTable
 from conclave.every_n.validation.sampled import SampledValidation, SamplePoint
-from conclave.language.formula import Atom
+from conclave.language.diagnostics.source_positions import position_of
+from conclave.language.formulas.formula import Atom
+from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr
 from conclave.language.model import State
-from conclave.language.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr
-from conclave.language.source_positions import position_of
 from conclave.runs.interpreter import Interpreter
 
 MAX_NODES = 4

@@ -28,8 +28,8 @@ from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.translation.writes import LoopVariable, Write, value_after
 from conclave.frontend import core
 from conclave.frontend.library import is_tabulated
-from conclave.language import domains
-from conclave.language.data_types import is_record_class
+from conclave.language.data import domains
+from conclave.language.data.data_types import is_record_class
 from conclave.language.lemmas import ever
 from conclave.language.model import Model
 from conclave.language.partitions import side_of

@@ -29,12 +29,18 @@ from conclave.every_n.translation.symbolic_values import REMEDY, ForEach, ListVa
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
 from conclave.every_n.translation.writes import mentions
-from conclave.language import domains
-from conclave.language.domains import Domain, Initial
+from conclave.language.data import domains
+from conclave.language.data.domains import Domain, Initial
+from conclave.language.data.sizes import (
+    INT_SIZE,
+    NEGATIVE_INT_SIZE,
+    all_declarations,
+    nested_declarations,
+    size_overrides,
+)
+from conclave.language.faults.party_crashes import party_variables
 from conclave.language.model import Model
 from conclave.language.network import Network
-from conclave.language.party_crashes import party_variables
-from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, all_declarations, nested_declarations, size_overrides
 
 UNKNOWN_START = object()
 """Marks a variable that has several initial values, or whose initial value is not known for every n."""

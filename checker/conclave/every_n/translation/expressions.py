@@ -20,7 +20,7 @@ from conclave.every_n.translation.signature import Term, as_bool, is_term, membe
 from conclave.every_n.translation.symbolic_values import SELF, Closure, Image, Method, Place, Repeated, Untranslatable
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.frontend import core
-from conclave.language.domains import Domain, Record
+from conclave.language.data.domains import Domain, Record
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import OneParty
 

@@ -17,10 +17,10 @@ from conclave.every_n.translation.operators import special_method
 from conclave.every_n.translation.records import RecordKind
 from conclave.every_n.translation.signature import BOOL, INT_LIMIT, N, ScalarKind, Term, finite_kind, is_term
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach
-from conclave.language import domains
-from conclave.language.counters import Counter
-from conclave.language.domains import Domain
-from conclave.language.expressions import Expression
+from conclave.language.data import domains
+from conclave.language.data.counters import Counter
+from conclave.language.data.domains import Domain
+from conclave.language.data.expressions import Expression
 from conclave.language.params import PerNodeParameter
 from conclave.language.timers import Ticks
 

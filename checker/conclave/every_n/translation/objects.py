@@ -19,7 +19,7 @@ from conclave.every_n.translation.signature import NIL, TRUE, Term, cases_of, is
 from conclave.every_n.translation.symbolic_state import RLIMIT
 from conclave.every_n.translation.symbolic_values import ListValue, Method, Untranslatable
 from conclave.frontend import core
-from conclave.language.data_types import custom_behavior, field_defaults, field_names, is_record_class
+from conclave.language.data.data_types import custom_behavior, field_defaults, field_names, is_record_class
 
 if TYPE_CHECKING:
     from conclave.every_n.translation.translator import RuleTranslator

@@ -31,7 +31,7 @@ from conclave.every_n.translation.signature import (
 )
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import Image, ListValue, Quotient, SymbolicCollection, Untranslatable
-from conclave.language.data_types import user_attributes
+from conclave.language.data.data_types import user_attributes
 
 _Operators = dict[str, Callable[[Any, Any], Any]]
 _ARITHMETIC: _Operators = {"+": add, "-": sub, "*": mul, "//": floordiv, "%": mod}

@@ -37,15 +37,15 @@ from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach, 
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
 from conclave.every_n.translation.writes import LoopVariable, Write, mentions, value_after
-from conclave.language.bound_rules import RuleParameter
-from conclave.language.domains import Permutations, Uniform
-from conclave.language.fault_bounds import budget_parameter
-from conclave.language.marks import mark_of
+from conclave.language.classes.bound_rules import RuleParameter
+from conclave.language.classes.marks import mark_of
+from conclave.language.data.domains import Permutations, Uniform
+from conclave.language.data.weighted import Weighted
+from conclave.language.faults.fault_bounds import budget_parameter
 from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import Order
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timers import tick
-from conclave.language.weighted import Weighted
 
 _LANGUAGE = Path(language.__file__).parent
 

@@ -37,7 +37,7 @@ from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.frontend import core
 from conclave.frontend.binding import bind, default_of
 from conclave.frontend.lowering import lower
-from conclave.language.domains import Domain
+from conclave.language.data.domains import Domain
 
 
 class RuleTranslator(TranslatorState):

@@ -13,7 +13,7 @@ from conclave.every_n.translation.evidence import Witness
 from conclave.every_n.translation.formulas import subterms
 from conclave.every_n.translation.records import AnyKind
 from conclave.every_n.translation.signature import INT_LIMIT, NIL, Leaf, N, ScalarKind, Term, is_term
-from conclave.language.domains import Domain, Fifo
+from conclave.language.data.domains import Domain, Fifo
 
 
 @dataclass(frozen=True, eq=False)

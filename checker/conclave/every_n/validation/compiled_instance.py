@@ -10,20 +10,20 @@ from typing import Any
 import z3
 
 from conclave.compiler.compile import compile_model
-from conclave.compiler.expr import Expr, Sort, Terms, cells_in
-from conclave.compiler.substitution import substitute
-from conclave.compiler.system import TransitionSystem
 from conclave.compiler.typed_values import bool_leaves
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.errors import Inconclusive
+from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, SIZES, Size, open_sizes, size_overrides
+from conclave.language.data.types import FifoLeaf, MapType, ScalarLeaf, Type
 from conclave.language.model import InitialKind, InitialValues, Model
-from conclave.language.sizes import INT_SIZE, NEGATIVE_INT_SIZE, SIZES, Size, open_sizes, size_overrides
-from conclave.language.types import FifoLeaf, MapType, ScalarLeaf, Type
 from conclave.smt.numbers import Number, Term, width_of
 from conclave.smt.solvers import check
 from conclave.smt.state_conditions import initial_conditions, type_constraints
 from conclave.smt.translate import Translator
 from conclave.smt.variables import state_vector
+from conclave.transitions.expr import Expr, Sort, Terms, cells_in
+from conclave.transitions.substitution import substitute
+from conclave.transitions.system import TransitionSystem
 
 MAX_INSTANCE_SIZE = 2_000_000
 """An instance is compiled only if its number of steps times its number of cells is at most this."""

@@ -7,11 +7,11 @@ from itertools import combinations, product
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.expr import Expr, Terms, TooLarge
 from conclave.every_n.translation.signature import NIL
 from conclave.every_n.validation.abstraction import AbstractedState, Parts, Value, ValueEncoder
 from conclave.every_n.validation.errors import Inconclusive
 from conclave.every_n.validation.formula_graph import FormulaNode, NodeForm, Symbol
+from conclave.transitions.expr import Expr, Terms, TooLarge
 
 MAX_CASES = 400_000
 

@@ -19,7 +19,7 @@ from conclave.every_n.translation.signature import COPIES, Leaf, ScalarKind, Ter
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.validation.formula_code import FormulaCompiler, Function
-from conclave.language import types
+from conclave.language.data import types
 from conclave.language.model import Model, State
 from conclave.language.steps import Argument
 

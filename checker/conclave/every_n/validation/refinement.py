@@ -12,9 +12,6 @@ from typing import Any
 import z3
 
 from conclave.base.errors import Position
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.expr import Expr
-from conclave.compiler.system import Instance
 from conclave.every_n.translation.evidence import Branch, PredicateFormula
 from conclave.every_n.translation.records import constants_of
 from conclave.every_n.translation.signature import Leaf, Term, as_term
@@ -25,9 +22,12 @@ from conclave.every_n.validation.compiled_instance import CompiledInstance, Solv
 from conclave.every_n.validation.errors import Inconclusive, TranslationMismatch
 from conclave.every_n.validation.formula_graph import FormulaGraph
 from conclave.every_n.validation.grounding import Grounding
+from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.model import Rule, RuleAction
 from conclave.language.model import State as PlainState
-from conclave.language.source_positions import position_of
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.expr import Expr
+from conclave.transitions.system import Instance
 
 WHOLE_RULE_RLIMIT = 500_000
 SPLIT_RULE_RLIMIT = 4_000_000

@@ -36,11 +36,11 @@ from conclave.every_n.validation.instances import (
     TooManyCases,
     ValueTable,
 )
-from conclave.language import types
-from conclave.language.counters import counter_values
-from conclave.language.ever_sent import SentSetType
+from conclave.language.data import types
+from conclave.language.data.counters import counter_values
+from conclave.language.data.ever_sent import SentSetType
+from conclave.language.diagnostics.source_positions import exception_position, position_of
 from conclave.language.model import Model, Rule, RuleAction, State
-from conclave.language.source_positions import exception_position, position_of
 from conclave.language.steps import Step as Taken
 from conclave.runs.absolute_counters import absolute_model
 from conclave.runs.interpreter import Interpreter, StepOutcome

@@ -16,9 +16,9 @@ from conclave.every_n.translation.formulas import is_havoc, subterms
 from conclave.every_n.translation.signature import COPIES, N, Term
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.compiled_instance import InstanceSize
-from conclave.language.bytecode import instructions_of
-from conclave.language.domains import Domain
-from conclave.language.expressions import Expression
+from conclave.language.classes.bytecode import instructions_of
+from conclave.language.data.domains import Domain
+from conclave.language.data.expressions import Expression
 from conclave.language.model import Model
 from conclave.smt.solvers import check
 

@@ -11,7 +11,7 @@ from numpy.typing import ArrayLike
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.language.formula import TRUE
+from conclave.language.formulas.formula import TRUE
 from conclave.liveness.costs.kernels_bounds import compute_scc_costs, find_heavy_edge, find_scc_exit, run_dijkstra
 from conclave.liveness.graph.csr import BoolArray, Graph, Int64Array, UInt32Array, region_of
 from conclave.liveness.graph.fairness import FairnessGroups

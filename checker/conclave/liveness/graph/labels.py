@@ -6,21 +6,21 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.compiler.expr import Expr, Op, cell_of
-from conclave.compiler.system import LabelBlock, TransitionSystem
-from conclave.language.bound_rules import Rule
-from conclave.language.counters import counter_values, counters_in, map_counters
+from conclave.language.classes.bound_rules import Rule
+from conclave.language.data.counters import counter_values, counters_in, map_counters
+from conclave.language.data.types import CounterType, Plain
 from conclave.language.model import RuleAction
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import Scope, is_checked_if_enabled
 from conclave.language.rules import Fairness, RuleKind
 from conclave.language.steps import Argument
-from conclave.language.types import CounterType, Plain
 from conclave.liveness.graph.csr import BoolArray, Int32Array
 from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.step_names import parse_step_names
 from conclave.liveness.horizon.sink import CutStep
 from conclave.runs.horizon import HORIZONS
+from conclave.transitions.expr import Expr, Op, cell_of
+from conclave.transitions.system import LabelBlock, TransitionSystem
 
 MAX_SPARSE_LABELS = 1 << 22
 """A system with more labels is renumbered densely."""

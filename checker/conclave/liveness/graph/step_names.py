@@ -9,12 +9,12 @@ from dataclasses import dataclass
 from functools import lru_cache
 
 from conclave.base.errors import UsageError
-from conclave.language.counters import counters_in
-from conclave.language.formula import OR
+from conclave.language.data.counters import counters_in
+from conclave.language.data.types import IntType, Type
+from conclave.language.formulas.formula import OR
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
 from conclave.language.steps import Argument
-from conclave.language.types import IntType, Type
 
 _MAX_VALUES = 100_000
 """Arguments of a larger type are not validated."""

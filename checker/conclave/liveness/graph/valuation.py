@@ -10,7 +10,7 @@ from numpy.typing import NDArray
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.language.formula import (
+from conclave.language.formulas.formula import (
     And,
     Atom,
     Constant,

@@ -4,7 +4,7 @@ A step beyond a bound leads to a sink state in which every atom takes the value 
 therefore refute the formula only before the horizon, or by staying within the bounds forever.
 """
 
-from conclave.language.formula import Atom, Eventually, Formula, Implies, LeadsTo, Not, StepAtom, Until
+from conclave.language.formulas.formula import Atom, Eventually, Formula, Implies, LeadsTo, Not, StepAtom, Until
 from conclave.runs.horizon import HORIZON, at_horizon
 
 AT_HORIZON = Atom("at the horizon", at_horizon)

@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from conclave.language.formula import Formula, StepAtom
+from conclave.language.formulas.formula import Formula, StepAtom
 from conclave.language.rules import RuleKind
 from conclave.liveness.ctl import exists_next, exists_until
 from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, region_of

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass, replace
 
-from conclave.language.formula import (
+from conclave.language.formulas.formula import (
     TRUE,
     Always,
     And,

@@ -20,8 +20,8 @@ import numpy as np
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.language.formula import Atom, Formula, StepAtom
-from conclave.language.negation_normal_form import (
+from conclave.language.formulas.formula import Atom, Formula, StepAtom
+from conclave.language.formulas.negation_normal_form import (
     NNF_TRUE,
     Literal,
     Nnf,

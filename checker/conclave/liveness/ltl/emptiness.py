@@ -16,7 +16,7 @@ import numpy as np
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.language.formula import Atom
+from conclave.language.formulas.formula import Atom
 from conclave.liveness.graph.csr import NO_STEP, BoolArray, Graph, Int32Array, Int64Array, UInt32Array
 from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.kernel_calls import call

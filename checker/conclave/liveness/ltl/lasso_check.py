@@ -10,7 +10,7 @@ from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 
 from conclave.base.errors import UsageError
-from conclave.language.formula import (
+from conclave.language.formulas.formula import (
     Always,
     And,
     Atom,

@@ -3,9 +3,17 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from conclave.language.formula import FALSE, TRUE, Always, And, Constant, Eventually, Formula, Or
-from conclave.language.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, sorted_operands, to_nnf
-from conclave.language.patterns import Pattern, patterns_of
+from conclave.language.formulas.formula import FALSE, TRUE, Always, And, Constant, Eventually, Formula, Or
+from conclave.language.formulas.negation_normal_form import (
+    Literal,
+    Nnf,
+    NnfAnd,
+    NnfConstant,
+    NnfOr,
+    sorted_operands,
+    to_nnf,
+)
+from conclave.language.formulas.patterns import Pattern, patterns_of
 
 MAX_ACCEPTANCE_SETS = 30
 """Acceptance sets are stored as bits of an int32."""

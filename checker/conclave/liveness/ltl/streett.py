@@ -14,7 +14,7 @@ from functools import reduce
 import numpy as np
 
 from conclave.base.numerals import plural
-from conclave.language.formula import (
+from conclave.language.formulas.formula import (
     FALSE,
     TRUE,
     Always,

@@ -15,9 +15,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.compiler.expr import Terms
-from conclave.compiler.system import Predicate
-from conclave.language.formula import (
+from conclave.language.formulas.formula import (
     Always,
     And,
     Atom,
@@ -50,6 +48,8 @@ from conclave.search.symmetry.native_symmetry import pack_names, unpack_names
 from conclave.search.symmetry.proof import SymmetryProver
 from conclave.search.symmetry.quotient_search import QuotientSearch
 from conclave.search.symmetry.renaming import Renaming
+from conclave.transitions.expr import Terms
+from conclave.transitions.system import Predicate
 
 MAX_PERMUTED_NODES = 8
 """Permutations of more nodes are not tracked."""

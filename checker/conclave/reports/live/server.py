@@ -13,7 +13,7 @@ from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-from conclave.language.warnings import warnings_of
+from conclave.language.diagnostics.warnings import warnings_of
 from conclave.reports.live.session import ExplorerSession
 from conclave.reports.page import live_page
 

@@ -6,9 +6,9 @@ from operator import methodcaller
 from typing import Any
 
 from conclave.base.errors import ConclaveError, UsageError
+from conclave.language.diagnostics.warnings import ModelWarning, warnings_of
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, is_checked_if_enabled
-from conclave.language.warnings import ModelWarning, warnings_of
 from conclave.reports.evidence import trace_caption
 from conclave.reports.flow import message_flow, query_view
 from conclave.reports.live.simulator import StepSimulator, look_ahead, new_leader_goal

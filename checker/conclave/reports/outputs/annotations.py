@@ -7,7 +7,7 @@ from pathlib import Path
 
 from conclave.base.errors import Position
 from conclave.base.numerals import plural
-from conclave.language.source_positions import class_position
+from conclave.language.diagnostics.source_positions import class_position
 from conclave.reports.output import OutputFormat, SuiteRow, blame_position, suite_warnings
 from conclave.runs.trace_text import printable
 

@@ -12,12 +12,12 @@ import json
 from typing import Any
 
 from conclave.base.version import VERSION
-from conclave.language import types
-from conclave.language.data_types import ClassType, LiteralType, UnionType
-from conclave.language.ever_sent import SentSetType
+from conclave.language.data import types
+from conclave.language.data.data_types import ClassType, LiteralType, UnionType
+from conclave.language.data.ever_sent import SentSetType
+from conclave.language.data.sizes import SIZES
+from conclave.language.data.types import Plain, Type
 from conclave.language.model import State
-from conclave.language.sizes import SIZES
-from conclave.language.types import Plain, Type
 from conclave.reports.output import OutputFormat
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Run

@@ -10,11 +10,11 @@ from collections.abc import Sequence
 from itertools import pairwise
 
 from conclave.base.errors import UsageError
-from conclave.compiler.expr import Expr, Op, Sort, Terms, postorder
-from conclave.compiler.system import Instance, Predicate, TransitionSystem
+from conclave.language.data.types import FifoLeaf
 from conclave.language.tables import Column
-from conclave.language.types import FifoLeaf
 from conclave.native.step import cheap_first, split_guard
+from conclave.transitions.expr import Expr, Op, Sort, Terms, postorder
+from conclave.transitions.system import Instance, Predicate, TransitionSystem
 
 _INT32_LIMIT, _SAFE_INT_LIMIT = 1 << 31, 1 << 53
 _TEMPLATES = {

@@ -10,12 +10,11 @@ from typing import Any
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.replace_file import replace_file
 from conclave.compiler.compile import compile_model
-from conclave.compiler.system import count_initial
+from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import Model
 from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.tables import has_tables
-from conclave.language.warnings import warnings_of
 from conclave.reports.live.simulator import MAX_INITIAL_STATES, StepSimulator
 from conclave.reports.markup import EMPTY, Markup, compressed_markup, element, resource
 from conclave.reports.page import client_script, live_page
@@ -25,6 +24,7 @@ from conclave.runs.election_properties import unclaimed_properties
 from conclave.runs.property_selection import state_properties, step_and_reachability_properties, temporal_properties
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run
+from conclave.transitions.system import count_initial
 
 MAX_INSTANCES = 6000
 """A page with more rule instances would take a browser too long to load."""
@@ -68,7 +68,7 @@ def standalone_page(
     unclaimed, title = unclaimed_properties(type(model)), title_of(name, model)
     properties = [prop for prop in state_properties(model) if prop.name not in unclaimed]
     if has_tables(model):
-        from conclave.checking.verdicts.actors import tabulate_all_steps
+        from conclave.actors.checking import tabulate_all_steps
 
         model = tabulate_all_steps(model, [prop.name for prop in properties])
     system, limit = compile_model(model, properties), limit or MAX_INSTANCES

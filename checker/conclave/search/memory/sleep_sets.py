@@ -32,9 +32,9 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.expr import Expr, Op, Sort, cell_of, subterms
-from conclave.compiler.system import Instance, TransitionSystem
 from conclave.native.kernels.structs import GROUP_BITS, MAX_GROUPS
+from conclave.transitions.expr import Expr, Op, Sort, cell_of, subterms
+from conclave.transitions.system import Instance, TransitionSystem
 
 MAX_FOOTPRINTS = 256
 """Beyond this number, adjacent footprints are merged, since grouping takes quadratic time."""

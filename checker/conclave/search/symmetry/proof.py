@@ -22,10 +22,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.evaluate_expr import evaluate
-from conclave.compiler.expr import Expr, Terms, TooLarge, cells_in
-from conclave.compiler.system import Instance, Predicate, TransitionSystem
-from conclave.language.domains import Domain
+from conclave.language.data.domains import Domain
 from conclave.language.model import InitialKind
 from conclave.native.compiled import NativeSystem
 from conclave.native.successors import Words, successors
@@ -34,6 +31,9 @@ from conclave.search.symmetry.group import Permutation
 from conclave.search.symmetry.normal_terms import NormalTerms
 from conclave.search.symmetry.renaming import Cells, Renaming, UnsupportedType, cells_of
 from conclave.search.symmetry.resets import after_resets
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.expr import Expr, Terms, TooLarge, cells_in
+from conclave.transitions.system import Instance, Predicate, TransitionSystem
 
 if TYPE_CHECKING:
     from conclave.search.symmetry.step_matching import StepMatcher, StepSummary

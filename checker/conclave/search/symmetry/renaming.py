@@ -8,17 +8,17 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import lru_cache, partial
 from typing import Any
 
-from conclave.compiler.expr import Expr, Terms
 from conclave.compiler.packing import pack, slot_content, unpack
 from conclave.compiler.symbolic_values import Value
-from conclave.compiler.system import TransitionSystem
 from conclave.compiler.typed_values import leaf_expr
-from conclave.language import domains, types
-from conclave.language.data_types import LiteralType, WideSetType
-from conclave.language.domains import Domain, is_same_domain
-from conclave.language.ever_sent import SentSetType
+from conclave.language.data import domains, types
+from conclave.language.data.data_types import LiteralType, WideSetType
+from conclave.language.data.domains import Domain, is_same_domain
+from conclave.language.data.ever_sent import SentSetType
+from conclave.language.data.types import FifoLeaf, Type
 from conclave.language.network import Network
-from conclave.language.types import FifoLeaf, Type
+from conclave.transitions.expr import Expr, Terms
+from conclave.transitions.system import TransitionSystem
 
 
 class UnsupportedType(Exception):

@@ -9,8 +9,6 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import check_deadlines
-from conclave.compiler.expr import Expr, Sort
-from conclave.compiler.system import TransitionSystem
 from conclave.search.symmetry.normal_terms import NormalTerms
 from conclave.search.symmetry.renaming import Cells
 from conclave.smt import numbers
@@ -20,6 +18,8 @@ from conclave.smt.solvers import check, session
 from conclave.smt.state_conditions import well_typed
 from conclave.smt.translate import Translator
 from conclave.smt.variables import state_vector
+from conclave.transitions.expr import Expr, Sort
+from conclave.transitions.system import TransitionSystem
 
 RESOURCE_LIMIT = 10_000_000
 """Z3's ``rlimit`` per query, about two seconds. Beyond it, the expressions are assumed to differ."""

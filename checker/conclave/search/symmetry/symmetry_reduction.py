@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
 from conclave.base.thresholds import threshold
-from conclave.compiler.expr import subterms
-from conclave.language.domains import Domain
-from conclave.language.formula import is_ctl
+from conclave.language.data.domains import Domain
+from conclave.language.formulas.formula import is_ctl
+from conclave.transitions.expr import subterms
 
 if TYPE_CHECKING:
     from conclave.language.model import Model

@@ -6,10 +6,10 @@ from enum import Enum
 from typing import Any
 
 from conclave.base.errors import ModelFault, UsageError
-from conclave.language import types
-from conclave.language.data_types import ClassType, UnionType
-from conclave.language.types import Plain, Type
-from conclave.language.values import View, to_plain
+from conclave.language.data import types
+from conclave.language.data.data_types import ClassType, UnionType
+from conclave.language.data.types import Plain, Type
+from conclave.language.data.values import View, to_plain
 
 UNKNOWN: Any = object()
 """Marks that the model has no value to fill in from, so the implementation's value must be complete."""

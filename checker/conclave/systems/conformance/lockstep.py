@@ -8,14 +8,14 @@ from contextlib import contextmanager
 from typing import Any
 
 from conclave.base.errors import ConclaveError, UsageError
-from conclave.language.bound_rules import Rule, RuleAction
+from conclave.language.classes.bound_rules import Rule, RuleAction
+from conclave.language.classes.referenced_names import is_mentioned
+from conclave.language.data.types import Plain
+from conclave.language.data.values import show, to_view
 from conclave.language.model import Model, State, did_you_mean
 from conclave.language.network import Links, Order
-from conclave.language.referenced_names import is_mentioned
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.language.types import Plain
-from conclave.language.values import show, to_view
 from conclave.runs.interpreter import Message, StepOutcome
 from conclave.runs.replay import trace_step
 from conclave.runs.scope_text import belongs_to_environment

@@ -9,12 +9,12 @@ import numpy as np
 
 from conclave.base.errors import UsageError
 from conclave.compiler.compile import compile_model
-from conclave.language.counters import counter_minima
+from conclave.language.data.counters import counter_minima
+from conclave.language.data.sizes import Overflow
+from conclave.language.data.types import MapType, Plain, Type
+from conclave.language.data.values import show
 from conclave.language.model import Model, State
-from conclave.language.sizes import Overflow
 from conclave.language.steps import Step
-from conclave.language.types import MapType, Plain, Type
-from conclave.language.values import show
 from conclave.native.compiled import compile_native
 from conclave.native.successors import successors
 from conclave.runs.absolute_counters import absolute_model, shift_step

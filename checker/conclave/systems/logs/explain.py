@@ -14,8 +14,8 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
-from conclave.language.counters import ABSOLUTE_SPREAD, map_counters
-from conclave.language.links import depends_on_parameter
+from conclave.language.data.counters import ABSOLUTE_SPREAD, map_counters
+from conclave.language.faults.links import depends_on_parameter
 from conclave.language.model import Model, State
 from conclave.language.params import UNLIMITED
 from conclave.runs.absolute_counters import absolute_model

@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from functools import partial
 from itertools import chain
 
-from conclave.language.bound_rules import RuleAction
+from conclave.language.classes.bound_rules import RuleAction
+from conclave.language.data.types import CounterType, RecordType
 from conclave.language.model import State
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Step
-from conclave.language.types import CounterType, RecordType
 from conclave.runs.interpreter import Message, StepOutcome
 from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.step_matcher import StepMatcher

@@ -12,9 +12,9 @@ from dataclasses import replace
 from itertools import islice
 from typing import Any
 
+from conclave.language.data.types import Plain, RecordType
 from conclave.language.model import State
 from conclave.language.network import Order
-from conclave.language.types import Plain, RecordType
 from conclave.runs.interpreter import Message
 from conclave.systems.logs.event import Event
 from conclave.systems.logs.hidden_steps import MatchedStep

@@ -7,11 +7,11 @@ from itertools import chain
 from math import inf
 from typing import Any
 
-from conclave.language.bound_rules import Rule, RuleAction
+from conclave.language.classes.bound_rules import Rule, RuleAction
+from conclave.language.data.types import MapType, Plain
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.language.types import MapType, Plain
 from conclave.runs.interpreter import Interpreter, Message, StepOutcome
 from conclave.systems.logs.event import HEARD, SEEN, UNSPECIFIED, Event
 from conclave.systems.logs.value_matching import NodeNames

@@ -6,9 +6,9 @@ from enum import Enum
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.language import types
+from conclave.language.data import types
+from conclave.language.data.types import MapType, Plain, RecordType, Type
 from conclave.language.model import Model
-from conclave.language.types import MapType, Plain, RecordType, Type
 from conclave.systems.logs.event import HEARD, SEEN, Event
 
 

@@ -1,0 +1,107 @@
+"""The default for actors: a search of all states, and random runs if the states do not end."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any, cast
+
+from conclave.actors.build import rebind
+from conclave.actors.growth import probe_growth
+from conclave.actors.model import ActorSystem
+from conclave.actors.sandbox import Retuned
+from conclave.actors.tables import TABLES
+from conclave.base.deadline import Cause, Deadline
+from conclave.base.numerals import plural
+from conclave.checking.engine import EXPLORER
+from conclave.checking.engines.simulate.engine import RUNS, STEPS, SimulateEngine
+from conclave.language.data.sizes import INITIAL_SIZE, resized, size_overrides
+from conclave.language.network import ANY
+from conclave.runs.progress import Progress
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Run
+
+_PATIENCE_SECONDS = 6.0
+"""A search that takes longer, or a quarter of its time limit, is tested for endless growth, then ever more rarely."""
+_BATCHES = ((1000, 200), (5, 1000))
+"""Numbers of runs and their lengths. Long runs are costly, since each new state of an actor repeats its history."""
+_BATCH_SECONDS = 20.0
+_CAPACITY = 64
+_RESUMED_SECONDS = 40.0
+"""Without a time limit, a search whose states do not end goes on for this long after the random runs."""
+_CUT_SHORT = (Cause.TIME, Cause.MEMORY, Cause.NOT_NEEDED)
+
+_Search = Callable[[Request, str], Run]
+
+
+def search_or_simulate(request: Request, search: _Search) -> Run:
+    """Search. If the states do not end and nothing is violated, add what random runs find."""
+    result, growth = _search_until_endless(request, search)
+    notes: tuple[str, ...] = ()
+    if _is_open(result) and (growth or any(v.cause is Cause.UNBOUNDED for v in result.verdicts)):
+        result, notes = _with_random_runs(request, result, search)
+    if growth and _is_open(result):  # a narrow path to a violation escapes random runs
+        deadline = request.deadline if request.deadline.seconds else Deadline(_RESUMED_SECONDS)
+        result = search(replace(request, deadline=deadline), EXPLORER)
+    if growth:
+        stop: Any = {"cause": Cause.UNBOUNDED, "reason": growth}
+        verdicts = (replace(v, **stop) if v.cause in _CUT_SHORT else v for v in result.verdicts)
+        result = replace(result, verdicts=tuple(verdicts))
+    return replace(result, notes=(*result.notes, *notes))
+
+
+def _is_open(result: Run) -> bool:
+    return not result.interrupted and all(v.trace is None or v.has_witness for v in result.verdicts)
+
+
+def _search_until_endless(request: Request, search: _Search) -> tuple[Run, str]:
+    """Stop a long search if a number keeps growing in a random run, and say which."""
+    model: Any = request.model
+    deadline, growth = replace(request.deadline), ""
+    is_testable = not model._has_bound and not request.options.get("exhaustive")
+    patience = min(_PATIENCE_SECONDS, (deadline.seconds or float("inf")) / 4)
+
+    def on_progress(progress: Progress) -> None:
+        nonlocal growth, patience
+        if is_testable and not growth and progress.states and deadline.elapsed >= patience:
+            growth = probe_growth(model._tables.behavior, is_endless=True)
+            patience = 3 * deadline.elapsed
+        deadline.is_cancelled = bool(growth) or request.deadline.is_cancelled
+        if request.on_progress is not None:
+            request.on_progress(progress)
+
+    result = search(replace(request, deadline=deadline, on_progress=on_progress), EXPLORER)
+    return result, growth
+
+
+def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[Run, tuple[str, ...]]:
+    """Return the result with the shrunk counterexamples of random runs, and a note on these runs."""
+    searched: Any = request.model
+    model = rebind(searched, searched._tables.behavior.anew())  # a later search keeps its short histories
+    unknown, tried = {v.property for v in result.verdicts if v.outcome is Outcome.UNKNOWN}, []
+    for runs, steps in _BATCHES:
+        remaining = request.deadline.remaining
+        deadline = Deadline(_BATCH_SECONDS if remaining is None else min(_BATCH_SECONDS, remaining / 2))
+        batch = replace(request, deadline=deadline, options={RUNS.name: runs, STEPS.name: steps})
+        random = _simulate(replace(batch, on_partial_result=None), model, search)
+        found = {v.property: v for v in random.verdicts if v.trace is not None and v.property in unknown}
+        verdicts = tuple(found.get(v.property, v) for v in result.verdicts)
+        model, result = cast(Any, random.model), replace(result, verdicts=verdicts, interrupted=random.interrupted)
+        tried += [f"{note.partition(',')[0]} of up to {plural(steps, 'step')}" for note in random.notes[:1]]
+        if not _is_open(result):
+            break
+    note = f"the states do not end, so Conclave went on with {' and '.join(tried)} (for more: --engine simulate)"
+    return result, (note,) if tried else ()
+
+
+def _simulate(request: Request, model: ActorSystem, search: _Search) -> Run:
+    while True:
+        numbering = model._tables.numbering
+        numbering.deadline, numbering.unbounded_reason = request.deadline, "out of time"
+        capacity = {"net": _CAPACITY} if model.parameters["order"] is not ANY else {}  # a larger bag costs more code
+        generation = max(size_overrides(model).get(TABLES.name, 0), INITIAL_SIZE + 1)
+        try:
+            roomy = resized(model, {TABLES.name: generation, **capacity})
+            return search(replace(request, model=roomy), SimulateEngine.name)
+        except Retuned:
+            model = rebind(model)

@@ -1,1 +1,0 @@
-"""Data stores that programs use as parties."""

@@ -1,0 +1,1 @@
+"""The default engine. ``scheduler.py`` decides which other engines work, each in a process of ``worker.py``."""

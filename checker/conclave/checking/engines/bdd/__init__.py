@@ -1,0 +1,1 @@
+"""The engine ``bdd``. The package ``conclave.bdd`` finds its proofs."""

@@ -1,0 +1,34 @@
+"""The engine ``bdd``: symbolic model checking, for configurations with too many states to enumerate."""
+
+from importlib.util import find_spec
+
+from conclave.base.errors import UsageError
+from conclave.checking.engine import BDD, Engine, PortfolioRole
+from conclave.checking.engines.symbolic.engine import CERTIFICATE
+from conclave.runs.request import Request
+from conclave.runs.verdict import Run
+
+
+def has_bdd_library() -> bool:
+    """Return whether OxiDD is installed. It has no wheel for some platforms."""
+    return find_spec("oxidd") is not None
+
+
+def require_bdd_library() -> None:
+    if not has_bdd_library():
+        raise UsageError("decision diagrams need the package oxidd: pip install oxidd (without a wheel, it needs Rust)")
+
+
+class BddEngine(Engine):
+    """Finds an invariant and ranking functions, which Z3 confirms."""
+
+    name = BDD
+    summary = "decision diagrams: proves safety and liveness without lemmas"
+    options = (CERTIFICATE,)
+    role = PortfolioRole(trial_seconds=6, memory_share=0.5, outlasts_search=True) if has_bdd_library() else None
+
+    def check(self, request: Request) -> Run:
+        require_bdd_library()
+        from conclave.checking.engines.bdd.verdicts import BddCheck
+
+        return BddCheck(request, request.option(CERTIFICATE)).check()

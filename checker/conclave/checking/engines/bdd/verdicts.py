@@ -1,0 +1,231 @@
+"""Verdicts of the BDD engine. Z3 confirms each proof, and the interpreter replays each counterexample."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+
+from conclave.audit.random_runs import RandomRunAudit
+from conclave.base.deadline import Cause, GaveUp, Interrupted, deadline_scope, interruptible
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.numerals import plural
+from conclave.bdd.confirm import ConfirmationScript, read_proof, verify
+from conclave.bdd.diagrams import BYTES_PER_NODE
+from conclave.bdd.discharge import Confirmation
+from conclave.bdd.prover import BddProver, Proved, Refuted
+from conclave.bdd.queues import COUNTING_UNSUPPORTED
+from conclave.bdd.subject import ProofSubject, counter_limit_for, subject_of
+from conclave.bdd.variables import Unsupported
+from conclave.checking.engine import BDD, timed_run
+from conclave.checking.verdicts.certificates import save_certificate
+from conclave.checking.verdicts.states import inapplicable_properties
+from conclave.checking.verdicts.temporal import formula_errors
+from conclave.checking.verdicts.unknown import STOPPED_AT_ERROR, compilation_stopped, stopped_by
+from conclave.language.data.sizes import resized
+from conclave.language.formulas.formula import Formula
+from conclave.language.model import Model
+from conclave.language.network import Order
+from conclave.language.parameter_text import shown_parameters
+from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
+from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.progress import Progress
+from conclave.runs.property_selection import PropertySelection, select_properties
+from conclave.runs.refutation import confirm_violation
+from conclave.runs.replay import ReplayError, replay
+from conclave.runs.request import Request
+from conclave.runs.scope_text import Extent, Method
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.smt.certificate import CertificateSubject
+from conclave.smt.limits import Limits
+from conclave.smt.script import CertificateCheck
+from conclave.smt.smtlib import NotSmtLib
+
+CONFIRM_SECONDS = 90.0
+"""Z3's time limit for confirming a proof, unless ``--seconds`` is given."""
+_REPORT_SECONDS = 3.0
+"""Time before the deadline at which Z3 is stopped, so that the verdict is in time even from a worker process."""
+_PROGRESS_SECONDS = 0.2
+
+
+class BddCheck:
+    """Runs the BDD prover on one request, and writes the proof to ``certificate`` if that is given."""
+
+    def __init__(self, request: Request, certificate: Path | None) -> None:
+        self._request, self._certificate, chosen = request, certificate, request.selection
+        self._errors = [NO_MODEL_ERROR] if chosen.errors else []
+        props: list[Property | TemporalProperty] = [*self._errors, *chosen.states, *(p for p, _ in chosen.temporal)]
+        self._properties = {prop.name: prop for prop in props}
+        if certificate is not None and len(props) != 1:
+            names = ", ".join(self._properties)
+            raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
+        self._builder = VerdictBuilder(BDD, request.model, Extent(Method.SYMBOLIC))
+        self._model = request.model
+        self._verdicts: dict[str, Verdict] = {}
+        self._notes: list[str] = []
+        self._left_out = frozenset[str]()
+        self._phase, self._reported_at = "", 0.0
+
+    def check(self) -> Run:
+        request, stopped = self._request, None
+        try:
+            with interruptible(request.deadline):
+                subjects = list(self._subjects())
+        except GaveUp as problem:
+            return compilation_stopped(request, BDD, problem)
+        system, chosen = subjects[-1].system, request.selection
+        self._model, left_out = system.model, {**chosen.left_out, **inapplicable_properties(chosen.states, system)}
+        self._left_out = frozenset(left_out)
+        names = [name for name, p in self._properties.items() if name not in left_out and getattr(p, "is_plain", True)]
+        self._audit = RandomRunAudit(system, chosen.states)
+        prover = BddProver(subjects, names, request.memory, self._on_search)
+        try:
+            with interruptible(request.deadline):
+                for item in prover.findings():
+                    found = self._proof_verdicts(item, prover) if isinstance(item, Proved) else [self._violation(item)]
+                    for verdict in found:
+                        self._accept(verdict, prover)
+                if prover.open:  # if a compiler bug made a proof fail, the audit locates it
+                    self._audit.confirm((), request.deadline.elapsed)
+        except GaveUp as problem:
+            stopped = problem
+        is_interrupted = isinstance(stopped, Interrupted) and request.deadline.remaining != 0
+        for name in prover.open:
+            stop = Stop(Cause.INCONCLUSIVE, prover.reasons.get(name, ""))
+            if stopped is not None and name not in prover.given_up():
+                stop = stopped_by(stopped, request.deadline)
+            elif any(verdict.outcome is Outcome.MODEL_ERROR for verdict in self._verdicts.values()):
+                stop = stop._replace(cause=Cause.MODEL_ERROR)
+            self._verdicts[name] = self._builder.unknown(self._properties[name], stop)
+        order = dict.fromkeys([NO_MODEL_ERROR.name, *self._properties])
+        verdicts = (self._verdicts[name] for name in order if name in self._verdicts)
+        return timed_run(request, self._model, verdicts, self._notes, interrupted=is_interrupted, left_out=left_out)
+
+    def _subjects(self) -> Iterator[ProofSubject]:
+        """Yield the model once per encoding of links. The last encoding is exact, as in the explorer."""
+        model, chosen = self._request.model, self._request.selection
+        capacity = counter_limit_for(model) if model.counting else None
+        encodings = [(True, capacity)] if any(links.order is Order.FIFO for links in model.networks.values()) else []
+        for has_sets, limit in [*encodings, *([(False, capacity)] if capacity else [])]:
+            try:
+                yield subject_of(model, chosen.states, _formulas(model, chosen), has_sets, limit)
+            except Unsupported as problem:
+                self._notes.append(f"links are not taken for sets: {problem}")
+            except ModelMistake:  # the encoding may not fit; an invalid model raises again below
+                continue
+        yield subject_of(model, chosen.states, _formulas(model, chosen), False, None)
+
+    def _accept(self, verdict: Verdict, prover: BddProver) -> None:
+        self._verdicts[verdict.property] = replace(verdict, seconds=self._request.deadline.elapsed)
+        prover.open = [name for name in prover.open if name != verdict.property]
+        if verdict.outcome is Outcome.MODEL_ERROR and verdict.property == NO_MODEL_ERROR.name:
+            prover.stop(STOPPED_AT_ERROR.reason)
+        if self._request.on_verdict is not None:
+            self._request.on_verdict(verdict)
+
+    def _on_search(self, has_sets: bool, is_compact: bool, nodes: int) -> None:
+        self._report_progress(f"decision diagrams, {'links as sets' if has_sets else 'exact'}", is_compact, nodes)
+
+    def _report_progress(self, phase: str, is_promising: bool, nodes: int) -> None:
+        request, seconds = self._request, self._request.deadline.elapsed
+        if request.on_progress and (phase != self._phase or seconds > self._reported_at + _PROGRESS_SECONDS):
+            self._phase, self._reported_at, memory = phase, seconds, nodes * BYTES_PER_NODE
+            progress = Progress(request.title, 0, 0, 0, 0, memory, request.memory, 0, seconds, activity=phase)
+            request.on_progress(replace(progress, left_out=self._left_out, is_promising=is_promising))
+
+    def _violation(self, refutation: Refuted) -> Verdict:
+        trace = replay(self._model, refutation.initial, refutation.steps)
+        builder = replace(self._builder, extent=Extent(Method.SYMBOLIC, details=("by decision diagrams",)))
+        if trace.fault is not None:
+            return builder.model_error(NO_MODEL_ERROR, trace.fault, trace)
+        prop = self._properties.get(refutation.name)
+        if not isinstance(prop, Property) or prop is NO_MODEL_ERROR:
+            raise ReplayError(f"{BDD} reports a model error; the interpreter does not")
+        return confirm_violation(builder, prop, trace)
+
+    def _proof_verdicts(self, proved: Proved, prover: BddProver) -> list[Verdict]:
+        subject = proved.subject
+        names = [p.name for p in self._errors if p.name in prover.open and not subject.may_overflow]
+        names += proved.proof.arguments
+        self._report_progress("Z3 confirms a proof", True, 0)
+        self._audit.confirm((), self._request.deadline.elapsed)  # its random runs come first: Z3 may use up the time
+        limits = self._confirmation_limits(prover, names)
+        script = None if self._certificate is None else ConfirmationScript(subject, proved.proof)
+        try:
+            with deadline_scope(limits):
+                script = script or ConfirmationScript(subject, proved.proof)
+                check = script.confirm(limits, self._request.threads)
+        except GaveUp as problem:
+            check = Confirmation(0, 0, stopped=problem)
+        if check.refuted:
+            reason = f"a proof was found, but it fails when it is checked: {check.refuted}"
+            prover.reasons |= dict.fromkeys(names, reason)
+            return []
+        self._audit.confirm(names, self._request.deadline.elapsed)
+        horizon = " and ".join(subject.system.horizon) if proved.meets_horizon else ""
+        method = _describe_method(subject, check)
+        extent = Extent(Method.SYMBOLIC, is_confirmed=check.stopped is None, details=(method,))
+        builder = replace(self._builder, extent=extent, horizon=horizon)
+        self._notes.append(f"{', '.join(names)}: {method}")
+        if check.stopped is not None:
+            total = check.count or "the"  # the time may end before the obligations are built
+            self._notes.append(f"Z3 has confirmed {check.proved} of {plural(total, 'obligation')}: {check.stopped}")
+        if self._certificate is not None and script is not None:
+            settings = tuple(f"{name}={value}" for name, value in shown_parameters(self._request.model).items())
+            origin = CertificateSubject(self._request.name, settings, names[0])
+            save_certificate(self._certificate, script.certificate(origin))
+            self._notes.append(f"the certificate is in {self._certificate}")
+        holds = partial(builder.build, outcome=Outcome.HOLDS, certificate=self._certificate)
+        return [holds(self._properties[name], vacuous=self._vacuity_reason(proved, name)) for name in names]
+
+    def _confirmation_limits(self, prover: BddProver, names: list[str]) -> Limits:
+        """Return Z3's limits, which leave time to report the proof of ``names`` and to find the other proofs."""
+        remaining, seconds = self._request.deadline.remaining, CONFIRM_SECONDS
+        if remaining is not None:
+            is_last = set(prover.open) <= {*names, *prover.given_up()}
+            seconds = max(remaining / 2, min(0.9 * remaining, remaining - _REPORT_SECONDS) if is_last else 0)
+        # A worker process is killed when it exceeds its memory, which would lose the proof.
+        megabytes = (self._request.memory - prover.nodes * BYTES_PER_NODE) * 3 // 4 >> 20
+        return Limits(seconds, memory=max(1, megabytes))
+
+    def _vacuity_reason(self, proved: Proved, name: str) -> str | None:
+        prop = self._properties[name]
+        if not isinstance(prop, Property) or prop is NO_MODEL_ERROR:
+            return None
+        if name in proved.vacuous and prop.scope is not Scope.ALWAYS:
+            return f"no {'quiescent' if prop.scope is Scope.QUIESCENT else 'terminal'} state is reachable"
+        is_trivial = next(p for p in proved.subject.system.predicates if p.name == name).is_always_true
+        return prop.lacking.missing if is_trivial and prop.lacking is not None else None
+
+
+def _describe_method(subject: ProofSubject, check: Confirmation) -> str:
+    sets = " with links as sets, which have no capacity" if subject.has_sets else ""
+    return f"by decision diagrams{sets}, {'confirmed' if check.stopped is None else 'not wholly confirmed'} by Z3"
+
+
+def _formulas(model: Model, chosen: PropertySelection) -> dict[str, Formula]:
+    formulas = {}
+    for prop, formula in chosen.temporal:
+        with formula_errors(prop):
+            formulas[prop.name] = resolve_atoms(model, formula)
+    return formulas
+
+
+def check_bdd_certificate(text: str, model: Model, origin: CertificateSubject, limits: Limits) -> CertificateCheck:
+    """Check that a certificate of the BDD engine proves its property of ``model``."""
+    try:
+        proof, capacity, sizes = read_proof(text)
+        model = resized(model, sizes) if sizes else model
+        chosen = select_properties(model, [origin.property])
+        if chosen.left_out or not all(prop.is_plain for prop in chosen.states):
+            return CertificateCheck(False, f"{origin.property} is not proved so of this configuration")
+        try:
+            subject = subject_of(model, chosen.states, _formulas(model, chosen), bool(proof.alphabets), capacity)
+        except ModelMistake:  # the model is invalid (then this raises again), or an unbounded count does not fit
+            subject_of(model, chosen.states, _formulas(model, chosen), False, capacity)
+            raise Unsupported(COUNTING_UNSUPPORTED) from None
+    except (NotSmtLib, Unsupported) as problem:
+        return CertificateCheck(False, f"the certificate cannot be read: {problem}")
+    if subject.refused or (chosen.errors and subject.may_overflow):
+        return CertificateCheck(False, f"such a proof does not show {origin.property}")
+    with interruptible(limits):
+        return verify(text, subject, proof, limits)

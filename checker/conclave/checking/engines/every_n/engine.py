@@ -1,0 +1,195 @@
+"""The engine ``every-n``: parameterized verification, which proves a property for every number of nodes."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from conclave.base.deadline import Cause, GaveUp, interruptible
+from conclave.base.errors import ConclaveError, ModelMistake, UsageError
+from conclave.checking.engine import EVERY_N, Engine, timed_run
+from conclave.checking.engines.every_n.small_instances import small_counterexamples, small_violations
+from conclave.checking.engines.every_n.termination import TerminationVerdicts
+from conclave.checking.engines.symbolic.engine import CERTIFICATE
+from conclave.checking.verdicts.certificates import parameters_except_n, write_every_n_certificate
+from conclave.checking.verdicts.unknown import stopped_by
+from conclave.language.coordination import FILES
+from conclave.language.data.sizes import open_sizes
+from conclave.language.formulas.formula import Formula, is_ctl
+from conclave.language.lemmas import check_lemma_targets
+from conclave.language.model import Model
+from conclave.language.properties import Property, Scope, TemporalProperty
+from conclave.runs.property_selection import state_properties, temporal_properties
+from conclave.runs.request import Request
+from conclave.runs.scope_text import Extent, Method
+from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
+
+if TYPE_CHECKING:
+    from conclave.every_n.prover import InvariantProver
+
+BUG_NOTICE = "This is a bug in Conclave: please report it"
+
+
+class EveryNEngine(Engine):
+    """Proves properties. One without a proof is "violated" if a small instance violates it, and else "unknown"."""
+
+    name = EVERY_N
+    summary = "proofs for every number of nodes (ignores n=)"
+    options = (CERTIFICATE,)
+
+    def supports(self, formula: Formula | None) -> bool:
+        return formula is None
+
+    def check(self, request: Request) -> Run:
+        from conclave.every_n.prover import InvariantProver, with_all_obstacles
+        from conclave.smt.solvers import session
+
+        states = [prop for prop in request.selection.states if prop.is_plain]
+        invariants = [prop for prop in states if prop.scope is Scope.ALWAYS]
+        liveness: list[Property | TemporalProperty] = [prop for prop in states if prop not in invariants]
+        liveness += [prop for prop, formula in request.selection.temporal if not is_ctl(formula)]
+        if request.option(CERTIFICATE) is not None and len([*invariants, *liveness]) != 1:
+            raise UsageError("--certificate is about one property: name it with --property, such as uniqueness")
+        names = [prop.name for prop in state_properties(request.model)]
+        names += [prop.name for prop in temporal_properties(request.model)]
+        check_lemma_targets(request.model, names)
+        builder = VerdictBuilder(self.name, request.model, proof_extent(request.model))
+        verdicts: list[Verdict] = []
+        notes: list[str] = []
+        interrupted = False
+        try:
+            with interruptible(request.deadline), session():
+                prover = InvariantProver(request.model) if invariants else None
+                for invariant in invariants:
+                    assert prover is not None
+                    verdict, proof_notes = _prove_invariant(prover, invariant, builder, request)
+                    verdicts.append(verdict)
+                    notes += proof_notes
+                termination = TerminationVerdicts(request, builder, BUG_NOTICE)
+                for prop in liveness:
+                    verdict, proof_notes = termination.decide(prop)
+                    verdicts.append(verdict)
+                    notes += proof_notes
+        except ModelMistake as mistake:
+            _check_predicates(request)
+            with session():
+                raise with_all_obstacles(mistake, request.model, [prop.function for prop in invariants]) from None
+        except GaveUp as problem:
+            stop = stopped_by(problem, request.deadline)
+            interrupted = stop.cause is Cause.INTERRUPT
+            undecided = [*invariants, *liveness][len(verdicts) :]
+            verdicts += [builder.unknown(prop, stop) for prop in undecided]
+        if any(verdict.cause is Cause.INCONCLUSIVE for verdict in verdicts):
+            _check_predicates(request)
+        if not interrupted:
+            verdicts = _refute_unproved(request, verdicts)
+        verdicts = _test_proofs(request, verdicts)
+        given = request.model.parameters.get("n")
+        if given != getattr(request.model.declared_parameters.get("n"), "default", given):
+            notes.append(f"n={given} is ignored: the proof is for every n")
+        left_out = request.selection.left_out
+        result = timed_run(request, request.model, verdicts, notes, interrupted=interrupted, left_out=left_out)
+        return replace(result, parameters=parameters_except_n(request.model))
+
+
+def translation_error(model: Model) -> str | None:
+    """Return why the model's rules cannot be translated for every number of nodes, or None if they can."""
+    from conclave.every_n.translation.transitions import translate_rules
+    from conclave.smt.solvers import session
+
+    try:
+        with session():
+            translate_rules(model)
+    except ConclaveError as problem:
+        return str(problem).partition("\n")[0]
+    return None
+
+
+def proof_extent(model: Model) -> Extent:
+    files = " in which no client has a second file" if FILES in open_sizes(model) else ""
+    return Extent(Method.EVERY_N, details=(f"runs without a model error{files}",))
+
+
+def _check_predicates(request: Request) -> None:
+    """Raise the compiler's error if a predicate has no truth value, since that explains a failed proof."""
+    from conclave.compiler.compile import compile_model
+    from conclave.compiler.truth_tests import NoTruthValue
+
+    model = request.model
+    try:
+        with interruptible(request.deadline):
+            small = type(model)(**{**model.parameters, "n": 3}) if model.parameters.get("n", 0) > 3 else model
+            compile_model(small, [prop for prop in request.selection.states if prop.is_plain])
+    except (GaveUp, ConclaveError) as problem:  # any other error may be due to this number of nodes
+        if isinstance(problem, NoTruthValue):
+            raise
+
+
+def _test_proofs(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
+    """Downgrade to "unknown" the proofs that a small instance refutes. May raise ``AuditError``."""
+    from conclave.audit.random_runs import RandomRunAudit
+
+    proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS]
+    violated = small_violations(request.model, proved) if proved else {}
+    if unrefuted := [name for name in proved if name not in violated]:
+        states = [prop for prop in request.selection.states if prop.name in unrefuted]
+        RandomRunAudit(request.model, states).confirm(unrefuted, request.deadline.elapsed)
+
+    def refuted(verdict: Verdict) -> Verdict:
+        problem = f"the proof failed its test: {verdict.property} is violated with n={violated[verdict.property]}"
+        return replace(verdict, outcome=Outcome.UNKNOWN, certificate=None, reason=f"{problem}. {BUG_NOTICE}")
+
+    return [refuted(v) if v.property in violated else v for v in verdicts]
+
+
+def _refute_unproved(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
+    """Replace "unknown" by the counterexample of a small instance, since no lemma or measure helps a false claim."""
+    unproved = [v.property for v in verdicts if v.outcome is Outcome.UNKNOWN]
+    refuted = _counterexamples(request, unproved)
+
+    return [refuted.get(verdict.property, verdict) for verdict in verdicts]
+
+
+def _counterexamples(request: Request, names: list[str]) -> dict[str, Verdict]:
+    found = small_counterexamples(request, names)
+    return {name: replace(verdict, engine=EVERY_N) for name, verdict in found.items()}
+
+
+def _prove_invariant(
+    prover: InvariantProver, prop: Property, builder: VerdictBuilder, request: Request
+) -> tuple[Verdict, list[str]]:
+    """Return the verdict on an invariant, and notes on the lemmas that its proof uses."""
+    from conclave.every_n.invariants.proof import ProofGap
+    from conclave.every_n.prover import LemmasNeeded
+    from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
+
+    started, path = time.perf_counter(), request.option(CERTIFICATE)
+    try:
+        proof = prover.prove(prop.function)
+    except LemmasNeeded:
+        if refuted := _counterexamples(request, [prop.name]):
+            return refuted[prop.name], []
+        raise
+    evidence: dict[str, Any] = {"seconds": time.perf_counter() - started}
+    if isinstance(proof, ProofGap):
+        subject = f'the lemma "{proof.lemma.description}"' if proof.lemma.description else prop.name
+        reason = f"no proof found: step {proof.step.name} may violate {subject}, and no lemma rules this out"
+        if state := prover.describe_cti(prop.function, proof):
+            reason += f". Before the step: {state}; all else as it begins. If no run gets there, say why in a @lemma"
+        if position := prover.inexact_position(proof):
+            reason += f". {position} depends on a count, of which a proof knows only if it is 0, 1 or a majority"
+        return builder.build(prop, Outcome.UNKNOWN, reason, **evidence), []
+    try:
+        validated = prover.validate(prop.function, proof)
+    except NotCovered as problem:
+        reason = f"the proof is not validated: {problem}"
+        return builder.build(prop, Outcome.UNKNOWN, reason, position=problem.position, **evidence), []
+    except TranslationMismatch as problem:
+        reason = f"the proof failed its test: {problem}. {BUG_NOTICE}"
+        return builder.build(prop, Outcome.UNKNOWN, reason, position=problem.position, **evidence), []
+    notes = [f"the proof of {prop.name} uses the lemma: {lemma}" for lemma in prover.describe_lemmas(proof)]
+    notes.append(f"for {prop.name}, {validated}")
+    notes += write_every_n_certificate(path, request, prop.name, partial(prover.certificate, proof))
+    return builder.build(prop, Outcome.HOLDS, certificate=path, **evidence), notes

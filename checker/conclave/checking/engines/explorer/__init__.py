@@ -1,0 +1,1 @@
+"""The engine ``explorer``. The packages ``conclave.search`` and ``conclave.liveness`` do its work."""

@@ -1,0 +1,179 @@
+"""The engine ``explorer``: explicit-state model checking. It decides all properties if the states can be enumerated."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from conclave.base.deadline import Cause, GaveUp, NoProcessor, cancel_alarm, uninterrupted
+from conclave.base.errors import UsageError
+from conclave.checking.engine import EXPLORER, Engine
+from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
+from conclave.language.tables import has_tables
+from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space
+from conclave.runs.request import Option, Request
+from conclave.runs.verdict import Run
+from conclave.search.persistence import CHECKPOINT_SECONDS, Persistence, SourceInfo
+
+if TYPE_CHECKING:
+    from conclave.liveness.run_graph import RunGraph
+    from conclave.runs.probabilistic_results import Chances
+    from conclave.search.exploration import Exploration
+    from conclave.search.persistence import OnCluster
+
+EXHAUSTIVE = Option("exhaustive", False, "explore all states, even if the result is known earlier")
+NO_SYMMETRY = Option("no_symmetry", False, "turn off symmetry reduction")
+BOUNDS = Option(
+    "bounds", False, "count the minimum and maximum of messages and steps until a leader is agreed on, over all runs"
+)
+CHANCES = Option(
+    "chances", False, "for models with random choices: compute how likely and how soon a leader is agreed on"
+)
+UNTIL = Option("until", "", "with --chances: a method of the model to use as the goal instead", "NAME", str)
+UMB = Option[Path | None](
+    "umb", None, "with --chances: write the states and their probabilities for Storm and others", "FILE.umb", Path
+)
+DISK = Option[Path | None](
+    "disk", None, "when memory is full, continue in files in DIR, which are removed at the end", "DIR", Path
+)
+CHECKPOINT = Option[Path | None](
+    "checkpoint",
+    None,
+    "save the search in DIR, and continue there when memory is full; to resume, run the same command again",
+    "DIR",
+    Path,
+)
+CHECKPOINT_EVERY = Option[float | None](
+    "checkpoint_every",
+    None,
+    f"approximate seconds between two saves (default: {CHECKPOINT_SECONDS:g})",
+    "S",
+    float,
+    least=0,
+)
+CLUSTER = Option("cluster", "", "search on all machines of a Ray cluster: auto, local, or its address", "ADDRESS", str)
+
+
+class ExplorerEngine(Engine):
+    """Explores the reachable states, then checks temporal properties on the state graph."""
+
+    name = EXPLORER
+    summary = "explicit-state model checking: all states and all fair runs"
+    options = (EXHAUSTIVE, NO_SYMMETRY, BOUNDS, CHANCES, UNTIL, UMB, DISK, CHECKPOINT, CHECKPOINT_EVERY, CLUSTER)
+
+    def check(self, request: Request) -> Run:
+        from conclave.checking.hints.common_mistakes import violation_hints, warn_if_trivial
+        from conclave.checking.verdicts.states import violation_verdict
+        from conclave.frontend.class_body import unchecked_predicates
+        from conclave.search.exploration import explore
+
+        chosen, bounds, chances = request.selection, request.option(BOUNDS), request.option(CHANCES)
+        if not chances and (request.option(UNTIL) or request.option(UMB)):
+            raise UsageError("--until NAME and --umb FILE go with --chances")
+        needs_all = bool(request.option(EXHAUSTIVE) or bounds or chances or chosen.errors or chosen.temporal)
+        if not request.option(CLUSTER):
+            request = replace(request, memory=fit_address_space(request.memory, SEARCH_FACTOR))
+        on_verdict = request.on_verdict
+        try:
+            exploration = explore(
+                request,
+                chosen.states,
+                not needs_all,
+                _persistence(request),
+                None if on_verdict is None else lambda search, k: on_verdict(violation_verdict(search, k)),
+                may_reduce=not (request.option(NO_SYMMETRY) or bounds or chances or has_tables(request.model)),
+                for_graph=bool(chosen.temporal or bounds or chances),
+            )
+        except NoProcessor as problem:
+            return all_unknown(request, self.name, stop_with_remedy(Cause.TIME, problem, "leave --cluster out"))
+        except GaveUp as problem:
+            return compilation_stopped(request, self.name, problem)
+        except MemoryError as problem:
+            text, remedy = f"out of memory before the search could begin: {problem}", "go on with --disk DIR"
+            return all_unknown(request, self.name, stop_with_remedy(Cause.MEMORY, text, f"{remedy}, or {SMALLER}"))
+        from conclave.audit.by_coverage import audit_search
+
+        is_done = False
+        try:
+            result = _state_results(exploration)
+            if exploration.is_complete and not has_tables(request.model):  # the steps of actors are not compiled
+                result = replace(result, unreached=audit_search(exploration))
+            stands = not has_tables(request.model) if exploration.is_complete else not exploration.is_over
+            if stands and request.on_partial_result is not None:
+                request.on_partial_result(replace(result, left_out={**result.left_out, **chosen.left_out}))
+            if chosen.temporal or bounds or chances:
+                from conclave.checking.engines.explorer.graph_analysis import analyze_graph
+
+                result = analyze_graph(exploration, result, bounds, _probability_query(request) if chances else None)
+            warn_if_trivial(exploration)
+            is_done = exploration.is_over and not result.interrupted
+        finally:
+            if exploration.persistent is not None:
+                exploration.persistent.close(is_done)
+        assert result.figures is not None
+        unchecked = {} if request.properties else unchecked_predicates(type(request.model))
+        return replace(
+            result,
+            figures=replace(result.figures, total=request.deadline.elapsed),
+            notes=(*result.notes, *violation_hints(result), *_persistence_notes(exploration)),
+            left_out={**result.left_out, **chosen.left_out, **unchecked},
+        )
+
+
+def _probability_query(request: Request) -> Callable[[RunGraph], Chances]:
+    from conclave.checking.quantitative.probabilities import compute_chances
+
+    return partial(compute_chances, until=request.option(UNTIL), umb=request.option(UMB))
+
+
+def _persistence(request: Request) -> Persistence | OnCluster | None:
+    """Return where the search stores its states, if not only in local memory. Raise ``UsageError`` on a conflict."""
+    disk, checkpoint = request.option(DISK), request.option(CHECKPOINT)
+    every = request.option(CHECKPOINT_EVERY)
+    source = SourceInfo()
+    if checkpoint is not None:
+        from conclave.checking.loading.dependencies import source_fingerprint
+
+        source = source_fingerprint(type(request.model))
+    if request.option(CLUSTER):
+        if disk is not None:
+            raise UsageError("a cluster keeps states in memory: leave --disk out")
+        from conclave.search.persistence import OnCluster
+
+        return OnCluster(request.option(CLUSTER), checkpoint, OnCluster.every if every is None else every, source)
+    if disk is None and checkpoint is None:
+        if every is not None:
+            raise UsageError("--checkpoint-every goes with --checkpoint DIR")
+        return None
+    if disk is not None and checkpoint is not None:
+        raise UsageError("a checkpoint holds all files itself: give --checkpoint or --disk, not both")
+    return Persistence(disk, checkpoint, CHECKPOINT_SECONDS if every is None else every, source)
+
+
+def _state_results(exploration: Exploration) -> Run:
+    """Return the verdicts on state properties. Ctrl-C only skips the choice of the clearest counterexample."""
+    from conclave.checking.verdicts.states import exploration_result
+
+    try:
+        result = exploration_result(exploration)
+        if not result.violated:
+            return result
+        from conclave.counterexamples.minimization import minimize_counterexamples
+
+        return minimize_counterexamples(exploration, result)
+    except KeyboardInterrupt:
+        if exploration.is_out_of_time:
+            cancel_alarm()
+        with uninterrupted():
+            return replace(exploration_result(exploration), interrupted=True)
+
+
+def _persistence_notes(exploration: Exploration) -> list[str]:
+    long = exploration.persistent
+    if long is None:
+        return []
+    unsaved = [f"a checkpoint could not be written, and the search went on without: {long.save_error}"]
+    return [*long.notes, *(unsaved if long.save_error else [])]

@@ -1,0 +1,1 @@
+"""The engine ``por``. The package ``conclave.confluence`` proves its reduction."""

@@ -1,0 +1,109 @@
+"""Temporal properties on the graph of a search with partial-order reduction.
+
+If that graph has no cycle, all runs of the model are finite, and each ends in a stored state. These states decide an
+LTL formula such as "eventually always p". For ``AG (p -> EF q)``, every state reaches a stored one, in which p is still
+true.
+"""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+from functools import reduce
+
+import numpy as np
+
+from conclave.audit.by_coverage import audit_atoms
+from conclave.checking.verdicts.horizon import downgrade_without_progress
+from conclave.checking.verdicts.temporal import confirm_violation, decide, evaluate_all, valuation_of, witness_of
+from conclave.counterexamples.confirm import premise_of, reachability_goal
+from conclave.language.formulas.final_conditions import final_condition
+from conclave.language.formulas.formula import TRUE, Atom, Formula, Implies, atoms_of, is_ctl
+from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
+from conclave.language.properties import TemporalProperty
+from conclave.liveness.decide import find_vacuity
+from conclave.liveness.graph.csr import BoolArray, Int64Array
+from conclave.liveness.graph.stuttering import idle_states
+from conclave.liveness.graph.valuation import initially_met_goal
+from conclave.liveness.resolve import resolve_atoms
+from conclave.liveness.run_graph import RunGraph
+from conclave.liveness.symmetry.quotient_graph import QuotientGraph
+from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph
+from conclave.runs.replay import ReplayError, replay
+from conclave.runs.verdict import TRUE_INITIALLY, Outcome, Verdict, VerdictBuilder
+from conclave.search.exploration import Exploration
+
+_MAX_SUSPECTS = 20
+"""The runs to so many final states are tried as counterexamples."""
+
+
+def temporal_verdicts(exploration: Exploration, builder: VerdictBuilder) -> Iterator[Verdict]:
+    """Yield the verdicts on those requested temporal properties that the stored states decide."""
+    temporal = exploration.request.selection.temporal
+    with suppress(NeedsFullGraph, MemoryError):
+        runs = QuotientGraph(exploration) if exploration.is_reduced else RunGraph(exploration)
+        evaluate_all(runs, temporal)
+        audit_atoms(exploration)
+        for prop, formula in temporal:
+            with suppress(NeedsFullGraph):
+                yield _verdict(runs, prop, resolve_atoms(exploration.model, formula), builder)
+
+
+def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
+    """Raise ``NeedsFullGraph`` unless there is a counterexample, or the property holds and not just vacuously."""
+    graph, valuation = runs.graph, valuation_of(runs, formula)
+    if any(runs.values(atom).error_state >= 0 for atom in atoms_of(formula).values()):
+        raise NeedsFullGraph
+    holds, ends = builder.build(prop, Outcome.HOLDS), np.flatnonzero(graph.terminal)
+    if (met := initially_met_goal(graph, formula, valuation)) is not None and _is_symmetric(runs, formula):
+        return replace(holds, vacuous=f"{met} {TRUE_INITIALLY}")  # initial states are stored as they are
+    if is_ctl(formula):
+        goal, premise = reachability_goal(formula), premise_of(formula)
+        if goal is None or (premise is None and isinstance(formula.parts[0], Implies)):
+            raise NeedsFullGraph
+        suspects = ends[~valuation.states(Implies(TRUE if premise is None else premise, goal), graph.states)[ends]]
+        is_proved = not suspects.size and decide(runs, formula).holds
+    else:
+        ends = np.union1d(ends, idle_states(graph.offsets, graph.labels, runs.fairness.group_of_label))
+        suspects = ends[~_values(runs, final_condition(to_nnf(formula)))[ends]]
+        is_proved = runs.is_acyclic and ends.size > 0 and not suspects.size and _is_symmetric(runs, formula)
+    for state in suspects[:_MAX_SUSPECTS].tolist():
+        initial, steps = runs.exploration.path(state)
+        trace = replay(runs.exploration.model, initial, steps, None if is_ctl(formula) else len(steps))
+        with suppress(ReplayError):  # an earlier state of the run satisfies the formula
+            return confirm_violation(holds, trace, prop, formula)
+    if not is_proved or _may_be_vacuous(runs, prop, formula, ends):
+        raise NeedsFullGraph
+    if downgrade_without_progress(runs, formula, valuation, holds) is not holds:
+        raise NeedsFullGraph
+    return holds
+
+
+def _values(runs: RunGraph, condition: Nnf) -> BoolArray:
+    """Evaluate a propositional formula in all states."""
+    match condition:
+        case Literal(Atom() as atom, positive):
+            return np.equal(runs.values(atom).holds, positive)
+        case NnfAnd(parts) | NnfOr(parts):
+            combine = np.logical_and if isinstance(condition, NnfAnd) else np.logical_or
+            return reduce(combine, (_values(runs, part) for part in parts))
+    assert isinstance(condition, NnfConstant)
+    return np.full(runs.graph.states, condition.value)
+
+
+def _is_symmetric(runs: RunGraph, formula: Formula) -> bool:
+    if isinstance(runs, QuotientGraph):
+        runs.formulas.register(formula)
+        return runs.formulas.is_invariant(formula)
+    return True
+
+
+def _may_be_vacuous(runs: RunGraph, prop: TemporalProperty, formula: Formula, ends: Int64Array) -> bool:
+    witness = witness_of(runs, prop)
+    if witness is not None and not runs.holds_somewhere(witness, valuation_of(runs, witness)):
+        return True
+
+    def holds(never: Formula) -> bool:
+        is_refuted = not is_ctl(never) and _values(runs, final_condition(to_nnf(~never)))[ends].any()
+        return not is_refuted and decide(runs, never).holds
+
+    return find_vacuity(formula, holds) is not None

@@ -1,0 +1,321 @@
+"""Verdicts of a search with partial-order reduction. The package ``confluence`` says what such a search preserves."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+
+from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
+from conclave.base.errors import ModelMistake
+from conclave.base.numerals import plural
+from conclave.base.waiting import await_result, start_in_thread
+from conclave.bdd.encoding import links_of
+from conclave.bdd.queues import INDEXING_UNSUPPORTED
+from conclave.bdd.subject import OpenLinkTerms, subject_of
+from conclave.bdd.variables import Unsupported
+from conclave.checking.engine import EXPLORER, POR
+from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped, stopped_by
+from conclave.confluence.abstract_steps import LENGTH_UNSUPPORTED
+from conclave.confluence.reduction import find_reduction
+from conclave.language.data.sizes import open_sizes
+from conclave.language.formulas.formula import atoms_of
+from conclave.language.formulas.negation_normal_form import to_nnf
+from conclave.language.network import fifo_networks
+from conclave.language.parameter_text import shown_parameters
+from conclave.language.properties import NO_MODEL_ERROR, Scope
+from conclave.language.tables import has_tables
+from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.progress import Progress
+from conclave.runs.refutation import confirm_violation
+from conclave.runs.request import Request
+from conclave.runs.scope_text import Extent, Method
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.search.exploration import Exploration, explore
+from conclave.search.search import NoConcreteRun, SearchStatus
+from conclave.transitions.expr import Expr
+from conclave.transitions.state_formulas import StateFormulas
+from conclave.transitions.system import Condition, Reduction, TransitionSystem
+
+_FULL_LINK = Stop(
+    Cause.UNSUPPORTED,
+    "the reduction can hide a full link, and there is no other model error; "
+    f"leave capacity= out, or check it with --engine {EXPLORER}",
+)
+_GRAPH_BYTES = 16
+"""Memory for the search for a cycle, for each state and each transition."""
+
+
+def left_to_explorer(reason: str) -> Stop:
+    return Stop(Cause.UNSUPPORTED, f"{reason}; use --engine {EXPLORER}")
+
+
+class ReducedCheck:
+    """One reduced search. What it cannot decide is unknown, with the cause ``UNSUPPORTED``.
+
+    is_alone: no explorer follows, as in a worker of the default engine, which forwards only reports of an activity.
+    """
+
+    def __init__(self, request: Request, may_use_symmetry: bool, is_alone: bool) -> None:
+        self._request, self._may_use_symmetry, self._is_alone = request, may_use_symmetry, is_alone
+        model = request.model
+        self._has_open_links = any(size.name in fifo_networks(model) for size in open_sizes(model))
+        self._states = [prop for prop in request.selection.states if prop.is_plain or not self._has_open_links]
+        self._hides_full_link = False
+        self._reduction: Reduction | None = None
+        self._reported: set[str] = set()
+        self.obstacle: str | None = None
+        """Why there is no reduction, if ``check`` has found none."""
+
+    def check(self) -> Run:
+        with suppress(NoConcreteRun):
+            return self._check()
+        self._may_use_symmetry = False
+        return self._check()
+
+    def _check(self) -> Run:
+        request = self._request
+        try:
+            exploration = self._explore()
+            if exploration.is_complete and _may_ignore_steps(exploration):
+                assert exploration.system.reduction is not None
+                self._reduction = exploration.system.reduction._replace(stubborn={})
+                del exploration  # frees its memory
+                exploration = self._explore()
+        except (Unsupported, MemoryError) as problem:
+            why = "its proof grows too large" if isinstance(problem, MemoryError) else problem
+            self.obstacle = f"there is no reduction, since {why}"
+            return all_unknown(request, POR, left_to_explorer(self.obstacle))
+        except GaveUp as problem:
+            return compilation_stopped(request, POR, problem)
+        exploration.request = replace(request, on_progress=None) if self._is_alone else request
+        if exploration.is_out_of_time:
+            cancel_alarm()  # what is decided must get out
+        result = self._state_results(exploration)
+        if exploration.is_complete and request.on_partial_result is not None:
+            request.on_partial_result(result)
+        if self._is_alone and exploration.is_complete and (stats := result.figures) is not None:
+            progress = Progress(request.title, stats.states, stats.transitions, 0, 0, 0, request.memory, 0, stats.total)
+            self._on_progress(replace(progress, left_out=frozenset(result.left_out), is_promising=True))
+        result = self._with_temporal_results(exploration, result)
+        assert result.figures is not None
+        return replace(result, figures=replace(result.figures, total=request.deadline.elapsed))
+
+    def _explore(self) -> Exploration:
+        request, chosen = self._request, self._request.selection
+        return explore(
+            replace(request, on_progress=self._on_progress),
+            self._states,
+            not (chosen.errors or chosen.temporal),
+            on_violation=lambda search, k: self._report(self._violation(search, k)),
+            may_reduce=self._may_use_symmetry and not has_tables(request.model),
+            for_graph=True,
+            transform=self._with_reduction,
+        )
+
+    def _on_progress(self, progress: Progress) -> None:
+        if self._request.on_progress is not None:
+            activity = f"partial-order reduction, {plural(progress.transitions, 'transition')}"
+            self._request.on_progress(replace(progress, activity=progress.activity or activity * self._is_alone))
+
+    def _report(self, verdict: Verdict) -> Verdict:
+        if self._request.on_verdict is not None and verdict.is_final and verdict.property not in self._reported:
+            self._reported.add(verdict.property)
+            self._request.on_verdict(verdict)
+        return verdict
+
+    # The transformation
+
+    def _with_reduction(self, system: TransitionSystem) -> TransitionSystem:
+        """Raise ``Unsupported`` if nothing can be reduced."""
+        self._reduction = reduction = self._reduction or self._prove(system)
+        if not any(reduction):
+            raise Unsupported("its proof finds no step that the search may take at once or put off")
+        return replace(system, reduction=reduction)
+
+    def _prove(self, system: TransitionSystem) -> Reduction:
+        proved, open_links = system, frozenset[int]()
+        if self._has_open_links:
+            try:
+                subject = subject_of(self._request.model, self._states, {}, True, None)
+            except ModelMistake:  # an unbounded length does not fit into a type
+                raise Unsupported(LENGTH_UNSUPPORTED) from None
+            proved, open_links = subject.system, subject.open_links
+            if len(proved.cells) != len(system.cells):  # it has resized those links, too
+                raise Unsupported("some links without a capacity keep their order, and others do not")
+            if _forgotten_counters(proved) != _forgotten_counters(system):  # they would be normalized differently
+                raise Unsupported("the model may read a counter of a crashed node if a link grows longer")
+        visible, observed = self._questions(proved)
+        if isinstance(proved.terms, OpenLinkTerms) and proved.terms.is_indexed:
+            raise Unsupported(INDEXING_UNSUPPORTED)
+        prove = partial(find_reduction, proved, visible, observed, open_links, self._request.memory)
+        # An operation on BDDs cannot be interrupted; the handlers of actors must run in this thread.
+        reduction = prove() if has_tables(system.model) else await_result(start_in_thread(prove))
+        # The search may have fewer steps and more constants than the proof.
+        indices = {(instance.rule, instance.arguments): k for k, instance in enumerate(system.instances)}
+
+        def is_stored(condition: Condition) -> bool:
+            return all(decision.cell not in system.constants for decision in condition)
+
+        kept = {
+            k: indices[key]
+            for k, condition in reduction.eager.items()
+            if (key := (proved.instances[k].rule, proved.instances[k].arguments)) in indices and is_stored(condition)
+        }
+        eager = {index: reduction.eager[k] for k, index in kept.items()}
+        initially_eager = frozenset(kept[k] for k in reduction.initially_eager & kept.keys())
+        resets = [
+            (condition, {cell: value for cell, value in values.items() if cell not in system.constants})
+            for condition, values in reduction.resets
+            if is_stored(condition)
+        ]
+        stubborn = {process: condition for process, condition in reduction.stubborn.items() if is_stored(condition)}
+        self._hides_full_link = not open_links.issuperset(links_of(proved))
+        return Reduction(eager, resets, initially_eager, stubborn)
+
+    def _questions(self, system: TransitionSystem) -> tuple[list[Expr], list[Expr]]:
+        """Return the conditions that an eager step must not make false, and all that is asked of a state."""
+        formulas, visible = StateFormulas(system), list[Expr]()
+        for prop, predicate in zip(self._states, system.predicates, strict=True):
+            if prop.scope is Scope.ALWAYS:
+                visible.append(formulas.terms.or_(predicate.error, formulas.terms.not_(predicate.value)))
+        for temporal, formula in self._request.selection.temporal:
+            from conclave.checking.verdicts.temporal import formula_errors
+            from conclave.counterexamples.confirm import premise_of
+
+            with formula_errors(temporal):
+                parts = [part for part in (formula, temporal.witness(system.model)) if part is not None]
+                parts = [resolve_atoms(system.model, part) for part in parts]
+            for atom in (atom for part in parts for atom in atoms_of(part).values()):
+                formulas.value(to_nnf(atom))
+            if (premise := premise_of(parts[0])) is not None:
+                visible.append(formulas.value(to_nnf(premise)))
+        predicates = [*system.predicates, *formulas.predicates.values()]
+        errors = [predicate.error for predicate in predicates]
+        return [*visible, *errors], [*errors, *(predicate.value for predicate in predicates)]
+
+    # Verdicts
+
+    def _builder(self, exploration: Exploration) -> VerdictBuilder:
+        search, system = exploration.search, exploration.system
+        stored = search.representatives or search.states
+        details = ["with partial-order reduction" + " and symmetry" * exploration.is_reduced, "counting stored states"]
+        details += ["in runs without a full link"] * self._hides_full_link
+        coverage = Method.EXHAUSTIVE if exploration.is_complete else Method.PARTIAL
+        extent = Extent(coverage, stored, details=tuple(details))
+        return VerdictBuilder(POR, system.model, extent, finds_shortest=False, horizon=" and ".join(system.horizon))
+
+    def _violation(self, exploration: Exploration, k: int | None) -> Verdict:
+        """Return the shortened counterexample of the k-th state property, or for None that of the model error."""
+        from conclave.search.eager_runs import with_eager_steps
+        from conclave.search.shrinking import replay_labels, shrink
+
+        search, native, builder = exploration.search, exploration.native, self._builder(exploration)
+        prop = NO_MODEL_ERROR if k is None else self._states[k]
+        states, labels = search.path(search.error_state if k is None else search.first_violation[k])
+        cells = [native.layout.unpack(state) for state in states]
+        labels = shrink(native, self._states, prop, states[0], with_eager_steps(native, cells, labels)[1])
+        trace = replay_labels(native.system, native.system.decode(cells[0]), labels, k is None)
+        if trace.fault is not None:
+            return builder.model_error(prop, trace.fault, trace)
+        return confirm_violation(builder, prop, trace)
+
+    def _state_results(self, exploration: Exploration) -> Run:
+        from conclave.audit.by_coverage import audit_search
+        from conclave.audit.random_runs import RandomRunAudit
+        from conclave.checking.verdicts.states import (
+            inapplicable_properties,
+            search_statistics,
+            stop_reason,
+            vacuity_reason,
+        )
+
+        request, search, builder = self._request, exploration.search, self._builder(exploration)
+        stopped, left_out = stop_reason(exploration), inapplicable_properties(self._states, exploration.system)
+        is_audited = stopped is None and not has_tables(request.model)  # the steps of actors are not compiled
+        if is_audited:
+            audit_search(exploration)
+        verdicts = []
+        if search.status is SearchStatus.MODEL_ERROR:
+            verdicts.append(self._violation(exploration, None))
+        elif stopped or (self._hides_full_link and request.selection.errors):
+            verdicts.append(builder.unknown(NO_MODEL_ERROR, stopped or _FULL_LINK))
+        elif not self._hides_full_link:
+            verdicts.append(builder.build(NO_MODEL_ERROR, Outcome.HOLDS))
+        for prop in (prop for prop in request.selection.states if prop.name not in left_out):
+            k = self._states.index(prop) if prop in self._states else None
+            if k is not None and search.first_violation[k] >= 0:
+                verdicts.append(self._violation(exploration, k))
+            elif stopped:
+                verdicts.append(builder.unknown(prop, stopped))
+            elif k is None or (prop.is_witness and builder.horizon):
+                verdicts.append(builder.unknown(prop, left_to_explorer("the reduction does not decide this property")))
+            else:
+                verdicts.append(builder.build(prop, Outcome.HOLDS, vacuous=vacuity_reason(exploration, k, prop)))
+        if is_audited:  # the proof also rests on compiled steps in states that the search skips
+            proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS and not v.has_witness]
+            RandomRunAudit(exploration.system, self._states).confirm(proved, exploration.seconds)
+        figures = replace(search_statistics(exploration), states=search.representatives or search.states)
+        return Run(
+            exploration.model,
+            request.name,
+            shown_parameters(exploration.model),
+            tuple(map(self._report, verdicts)),
+            figures,
+            notes=tuple(_reset_notes(exploration.system)),
+            interrupted=exploration.interrupted,
+            left_out={**left_out, **request.selection.left_out},
+        )
+
+    def _with_temporal_results(self, exploration: Exploration, result: Run) -> Run:
+        from conclave.checking.verdicts.states import stop_reason
+
+        request, builder = self._request, self._builder(exploration)
+        temporal, stopped, verdicts = request.selection.temporal, stop_reason(exploration), dict[str, Verdict]()
+        if temporal and stopped is None:
+            from conclave.checking.engines.por.temporal import temporal_verdicts
+
+            try:
+                with interruptible(request.deadline):
+                    for verdict in temporal_verdicts(exploration, builder):
+                        verdicts[verdict.property] = self._report(verdict)
+            except GaveUp as problem:
+                cancel_alarm()
+                stopped = stopped_by(problem, request.deadline)
+        stopped = stopped or left_to_explorer("the states of the reduced search do not decide this property")
+        ordered = (verdicts[p.name] if p.name in verdicts else builder.unknown(p, stopped) for p, _ in temporal)
+        is_interrupted = result.interrupted or stopped.cause is Cause.INTERRUPT
+        return replace(result, verdicts=(*result.verdicts, *ordered), interrupted=is_interrupted)
+
+
+def _forgotten_counters(system: TransitionSystem) -> set[str]:
+    """Return the variables whose counters do not hold back normalization once their node is permanently down."""
+    return {variable.name for variable in system.model.counting if variable.ignores_dead}
+
+
+def _may_ignore_steps(exploration: Exploration) -> bool:
+    """Return whether partial states form a cycle, on which other processes might be put off forever."""
+    import numpy as np
+
+    from conclave.liveness.graph.scc import has_cycle
+    from conclave.search.memory.state_graph import build_graph, evaluate
+
+    request, search, reduction = exploration.request, exploration.search.all_in_memory, exploration.system.reduction
+    if reduction is None or not reduction.stubborn:
+        return False
+    if search.memory + _GRAPH_BYTES * (search.states + search.transitions) > request.memory:
+        return True
+    is_partial = evaluate(search, exploration.native.address("stubborn_process"), request.threads) != 0
+    if not is_partial.any():
+        return False
+    graph = build_graph(search, request.threads, keeps_log=bool(request.selection.temporal))
+    return has_cycle(graph.offsets, graph.targets, np.where(is_partial, 0, -1).astype(np.int32))
+
+
+def _reset_notes(system: TransitionSystem) -> Iterator[str]:
+    assert system.reduction is not None
+    cells = sorted(cell for _, values in system.reduction.resets for cell in values)
+    if cells:
+        names = ", ".join(dict.fromkeys(system.cells[cell].variable for cell in cells))
+        yield f"the search forgets these variables where they are never read again: {names}"

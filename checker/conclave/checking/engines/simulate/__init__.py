@@ -1,0 +1,1 @@
+"""The engine ``simulate``: random runs."""

@@ -1,0 +1,354 @@
+"""The engines ``bmc``, ``pdr`` and ``induction``. A SAT or SMT solver decides; the interpreter replays its runs."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import ExitStack, suppress
+from dataclasses import dataclass, replace
+from functools import lru_cache, partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, ClassVar
+
+from conclave.base.deadline import Cause, GaveUp, OutOfTime, interruptible
+from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
+from conclave.checking.engine import EXPLORER, Engine, PortfolioRole, timed_run
+from conclave.checking.verdicts.states import inapplicable_properties
+from conclave.checking.verdicts.unknown import compilation_stopped
+from conclave.compiler.compile import compile_model
+from conclave.compiler.size_limits import compile_limits
+from conclave.language.formulas.formula import is_ctl
+from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
+from conclave.runs.refutation import confirm_violation
+from conclave.runs.replay import ReplayError, replay
+from conclave.runs.request import Option, Request
+from conclave.runs.scope_text import Extent, Method
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort
+
+if TYPE_CHECKING:
+    from conclave.checking.engines.symbolic.growing_counters import GrowingCounters
+    from conclave.language.formulas.formula import Formula
+    from conclave.language.model import Model
+    from conclave.smt.goal import SymbolicResult
+    from conclave.smt.symbolic_engines import SymbolicEngines
+    from conclave.transitions.system import TransitionSystem
+
+DEPTH = Option(
+    "depth",
+    20,
+    "bmc covers all runs of up to K steps, and some longer ones; induction tries k up to K (default: 20)",
+    "K",
+    int,
+    0,
+)
+NO_LEMMAS = Option("no_lemmas", False, "prove by plain k-induction, or by the end of all runs")
+TRY_PROOFS = Option("try_proofs", False, "with bmc: also try --engine induction, briefly at first, as auto does")
+CERTIFICATE = Option[Path | None](
+    "certificate",
+    None,
+    "write the invariant that proves the property, for any solver (see conclave verify-certificate)",
+    "FILE.smt2",
+    Path,
+)
+
+
+@dataclass(frozen=True)
+class SymbolicQuery:
+    """The state properties of a model, a method, and its solvers. For ``growing``, see ``growing_counters.py``."""
+
+    model: Model
+    states: tuple[Property, ...]
+    method: str
+    engines: SymbolicEngines
+    growing: GrowingCounters | None
+
+    @property
+    def system(self) -> TransitionSystem:
+        """The system that is searched first."""
+        return (self.engines if self.growing is None else self.growing.engines).system
+
+    def model_of(self, result: SymbolicResult) -> Model:
+        return self.model if result.is_normalized else self.engines.system.model
+
+
+FIRST_DEPTHS = (3, 6)
+"""All properties are searched to these depths before any is searched deeper."""
+
+
+class SymbolicEngine(Engine):
+    """Base class of the solver engines; ``name`` selects the method.
+
+    The properties are checked in turn and share the remaining time. Bounded model checking also searches for lassos
+    that violate LTL properties. Other temporal properties are left to the explorer.
+    """
+
+    options: ClassVar[tuple[Option[Any], ...]] = (DEPTH, CERTIFICATE)
+    is_cross_checker = True
+
+    def supports(self, formula: Formula | None) -> bool:
+        return formula is None or (self.name == BOUNDED and not is_ctl(formula))
+
+    def check(self, request: Request) -> Run:
+        from conclave.smt.solvers import session
+
+        with session(), ExitStack() as solvers:
+            return self._check(request, solvers)
+
+    def prepare(self, request: Request) -> SymbolicQuery:
+        """Compile the model. Raises ``UsageError`` if that would take too long, and ``GaveUp``."""
+        states = _state_properties(request)
+        trial = partial(compile_model, properties=list(states))
+        with interruptible(request.deadline), compile_limits(request.model, trial, request.deadline):
+            growing = _growing_counters(request.model, states) if self.name == BOUNDED else None
+            engines = _engines_for(request.model, states)
+            query = SymbolicQuery(request.model, states, self.name, engines, growing)
+            _ = query.system
+        return query
+
+    def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
+        """Return the sequence of methods, with their effort, that is tried on each undecided property."""
+        return [(self.name, full)]
+
+    def _check(self, request: Request, solvers: ExitStack) -> Run:
+        from conclave.audit.random_runs import RandomRunAudit
+
+        chosen, certificate, states = request.selection, request.option(CERTIFICATE), _state_properties(request)
+        if certificate is not None and (len(states) != 1 or chosen.temporal):
+            names = ", ".join(prop.name for prop in states)
+            raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
+        try:
+            query = self.prepare(request)
+        except GaveUp as problem:
+            return compilation_stopped(request, self.name, problem)
+        engines, growing, system = query.engines, query.growing, query.system
+        for used in (engines, *([] if growing is None else [growing.engines])):
+            solvers.callback(used.release)
+        formulas = {prop: formula for prop, formula in chosen.temporal if self.supports(formula)}
+        left_out = {**chosen.left_out, **inapplicable_properties(states, system)}
+        props: list[Property | TemporalProperty] = [*states, *formulas]
+        by_name = {prop.name: prop for prop in props if prop.name not in left_out}
+        builder = VerdictBuilder(self.name, request.model)
+        verdicts = {name: builder.unknown(prop, Stop(Cause.INTERRUPT, "interrupted")) for name, prop in by_name.items()}
+        notes: list[str] = []
+        audit = RandomRunAudit(system, states)
+        stages = self.stages(request, _full_effort(request))
+        for name, method, effort in _schedule(request, stages, verdicts, {p.name for p in states}):
+            prop = by_name[name]
+            if isinstance(prop, Property):
+                staged = replace(query, method=method, growing=growing if method == BOUNDED else None)
+                verdict, result = state_verdict(staged, states.index(prop), effort)
+                if method != self.name and verdict.outcome is Outcome.UNKNOWN and not result.interrupted:
+                    continue  # report how far the engine's own method got
+            else:
+                verdict, result = lasso_verdict(query, prop, formulas[prop], effort)
+            if result.outcome is Outcome.HOLDS:
+                audit.confirm([name], request.deadline.elapsed)
+            if verdict.cause is Cause.TIME or (result.interrupted and request.deadline.remaining == 0):
+                searched = "within" if isinstance(prop, Property) else "by a lasso of up to"
+                so_far = "" if result.depth is None else f", no violation {searched} {plural(result.depth, 'step')}"
+                verdict = replace(verdict, cause=Cause.TIME, reason=f"{OutOfTime.after(request.deadline)}{so_far}")
+            if certificate is not None and isinstance(prop, Property):
+                verdict, note = _attach_certificate(certificate, request, engines, prop, verdict, result)
+                notes.append(note)
+            verdicts[name] = verdict
+            if request.on_verdict is not None and verdict.outcome is not Outcome.UNKNOWN:
+                request.on_verdict(verdict)
+            if result.interrupted and request.deadline.remaining != 0:
+                break
+        model = engines.system.model if engines.is_compiled else request.model
+        interrupted = any(verdict.cause is Cause.INTERRUPT for verdict in verdicts.values())
+        return timed_run(request, model, verdicts.values(), notes, interrupted=interrupted, left_out=left_out)
+
+
+def _state_properties(request: Request) -> tuple[Property, ...]:
+    chosen = request.selection
+    return (NO_MODEL_ERROR, *chosen.states) if chosen.errors else chosen.states
+
+
+def _full_effort(request: Request) -> Effort:
+    known, depth = request.known_depth, request.option(DEPTH)
+    return Effort(
+        depth if known is None else max(known, depth),
+        memory=request.memory >> 20,
+        known_depth=known,
+        use_lemmas=not request.option(NO_LEMMAS),
+        wants_invariant=request.option(CERTIFICATE) is not None,
+    )
+
+
+def _schedule(
+    request: Request, stages: Sequence[tuple[str, Effort]], verdicts: Mapping[str, Verdict], safety: Collection[str]
+) -> Iterator[tuple[str, str, Effort]]:
+    """Yield (property, method, effort) for each stage and undecided property. ``safety`` names the state properties.
+
+    Time is reserved for later stages of bounded model checking. Other methods get only what those leave unused.
+    """
+    for number, (method, effort) in enumerate(stages, 1):
+        unknown = (name for name, v in verdicts.items() if v.outcome is Outcome.UNKNOWN)
+        waiting = [name for name in unknown if method == BOUNDED or name in safety]
+        later = len(waiting) * sum(m == BOUNDED for m, _ in stages[number:])
+        for k, name in enumerate(waiting):
+            budget = request.deadline.remaining
+            yield name, method, replace(effort, seconds=None if budget is None else budget / (len(waiting) - k + later))
+
+
+@lru_cache(maxsize=1)
+def _engines_for(model: Model, states: tuple[Property, ...]) -> SymbolicEngines:
+    """Return the solvers for a model. They are cached because several engines often check the same model in turn."""
+    from conclave.smt.symbolic_engines import SymbolicEngines
+
+    return SymbolicEngines(partial(compile_model, model, list(states)))
+
+
+@lru_cache(maxsize=1)
+def _growing_counters(model: Model, states: tuple[Property, ...]) -> GrowingCounters | None:
+    from conclave.checking.engines.symbolic.growing_counters import GrowingCounters
+
+    return GrowingCounters(model, states) if model.counting else None
+
+
+def _check_state_property(query: SymbolicQuery, k: int, effort: Effort) -> tuple[SymbolicResult, str]:
+    """Check property ``k``, first with growing counters. Return the result and the horizon that limits it."""
+    from conclave.smt.goal import SymbolicResult
+
+    engines, prop = query.engines, query.states[k]
+    if query.growing is not None:
+        started = time.perf_counter()
+        result = query.growing.check(k, prop, effort, lambda: engines.goal(engines.system.predicates[k], prop.scope))
+        if effort.rounds_only and result is None:
+            result = SymbolicResult(Outcome.UNKNOWN, "runs come to the bounds of counters that grow")
+        if result is not None and (result.outcome is not Outcome.UNKNOWN or result.interrupted or effort.rounds_only):
+            return result, " and ".join(engines.system.horizon) if result.listed else ""
+        remaining = None if effort.seconds is None else max(0.0, effort.seconds - (time.perf_counter() - started))
+        effort = replace(effort, seconds=remaining)
+    result = engines.check(engines.system.predicates[k], prop.scope, query.method, effort)
+    return result, " and ".join(engines.system.horizon)
+
+
+def state_verdict(query: SymbolicQuery, k: int, effort: Effort) -> tuple[Verdict, SymbolicResult]:
+    """Decide state property ``k``. The interpreter confirms a counterexample."""
+    started, model, prop, method = time.perf_counter(), query.model, query.states[k], query.method
+    result, horizon = _check_state_property(query, k, effort)
+    by_method = f"by Z3 and a list of {plural(result.listed, 'state')}" if result.listed else "by Z3"
+    if result.method and not result.listed and result.outcome is not Outcome.UNKNOWN:
+        by_method = f"by {result.method}"
+    builder = VerdictBuilder(method, model, Extent(Method.SYMBOLIC, details=(by_method,)), result.is_shortest, horizon)
+    is_trivial = result.outcome is Outcome.HOLDS and query.engines.system.predicates[k].is_always_true
+    vacuous = prop.lacking.missing if is_trivial and prop.lacking is not None else None
+    verdict = builder.build(prop, result.outcome, result.reason, vacuous=vacuous, cause=result.cause)
+    if result.initial is not None:
+        trace = replay(query.model_of(result), result.initial, result.steps)
+        if trace.fault is not None:
+            verdict = builder.model_error(prop, trace.fault, trace)
+        else:
+            verdict = confirm_violation(builder, prop, trace)
+            if result.outcome is Outcome.MODEL_ERROR and verdict.outcome is not Outcome.MODEL_ERROR:
+                raise ReplayError(f"{method} reports a model error of {prop.name}; the interpreter does not")
+    return replace(verdict, depth=result.depth, seconds=time.perf_counter() - started), result
+
+
+def lasso_verdict(
+    query: SymbolicQuery, prop: TemporalProperty, formula: Formula, effort: Effort
+) -> tuple[Verdict, SymbolicResult]:
+    """Decide an LTL property by bounded model checking. The interpreter confirms a lasso.
+
+    The formula is first checked on the states in which runs may end; then comes the search for a lasso. Raise
+    ``ModelMistake`` if the formula cannot be decided.
+    """
+    from conclave.checking.engines.symbolic.finite_runs import FinalStateCheck
+    from conclave.checking.verdicts.temporal import confirm_violation as confirm_lasso
+    from conclave.checking.verdicts.temporal import formula_errors
+    from conclave.liveness.graph.step_names import matches_step_name
+    from conclave.liveness.horizon.formulas import away_from_horizon
+    from conclave.liveness.resolve import resolve_atoms
+
+    started, model, engines = time.perf_counter(), query.model, query.engines
+    with formula_errors(prop):
+        formula = resolve_atoms(model, formula)
+        half = effort if effort.seconds is None else replace(effort, seconds=effort.seconds / 2)
+        if query.growing is not None:
+            by_ends = query.growing.decide_by_ends(formula, half)
+        else:
+            by_ends = engines.decide_by_final_states(FinalStateCheck(engines.system, formula).predicate, half)
+    cut = " and ".join(engines.system.horizon) if query.growing is None or (by_ends and by_ends.listed) else ""
+    builder = VerdictBuilder(BOUNDED, model, Extent(Method.SYMBOLIC, details=("by Z3",)), horizon=cut)
+
+    def verdict_of(result: SymbolicResult) -> tuple[Verdict, SymbolicResult]:
+        verdict = builder.build(prop, result.outcome, result.reason, cause=result.cause)
+        if result.initial is not None:
+            trace = replay(query.model_of(result), result.initial, result.steps, result.loop_start)
+            verdict = confirm_lasso(verdict, trace, prop, formula)
+        return replace(verdict, depth=result.depth, seconds=time.perf_counter() - started), result
+
+    if by_ends is not None and by_ends.outcome is Outcome.HOLDS and cut and not _holds_at_horizon(query, formula, half):
+        reason = f"runs may get to the horizon without what is owed; use --engine {EXPLORER}"
+        return verdict_of(replace(by_ends, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason))
+    if by_ends is not None and (by_ends.outcome in (Outcome.HOLDS, Outcome.VIOLATED) or by_ends.interrupted):
+        with suppress(ReplayError):  # the run may have satisfied the formula before its final state
+            return verdict_of(by_ends)
+    if by_ends is not None and effort.rounds_only:
+        return verdict_of(replace(by_ends, outcome=Outcome.UNKNOWN, initial=None))
+    if effort.known_depth is not None:  # a lasso may visit every state once in its prefix and once in its loop
+        effort = replace(effort, depth=2 * effort.depth + 2)
+    with formula_errors(prop):
+        guarded = away_from_horizon(formula) if engines.system.horizon else formula
+        result = engines.find_lasso(guarded, partial(matches_step_name, model), replace(effort, seconds=half.seconds))
+    builder = replace(builder, horizon=" and ".join(engines.system.horizon))
+    return verdict_of(result)
+
+
+def _holds_at_horizon(query: SymbolicQuery, formula: Formula, effort: Effort) -> bool:
+    """Return whether the formula also holds for runs cut off by the horizon, if they stutter there forever."""
+    from conclave.checking.engines.symbolic.finite_runs import FinalStateCheck
+    from conclave.liveness.horizon.obligations import progress_obligations
+
+    if not progress_obligations(formula):
+        return True
+    ends_well = FinalStateCheck(query.engines.system, formula, ends_at_horizon=True).predicate
+    return query.engines.decide_by_final_states(ends_well, effort).outcome is Outcome.HOLDS
+
+
+def _attach_certificate(
+    path: Path, request: Request, engines: SymbolicEngines, prop: Property, verdict: Verdict, result: SymbolicResult
+) -> tuple[Verdict, str]:
+    """Write the certificate if there is one. Return the updated verdict and a note for the user."""
+    from conclave.checking.verdicts.certificates import write_certificate
+
+    goal = partial(engines.goal, engines.system.predicates[0], prop.scope)
+    missing = write_certificate(path, request.name, request.model, prop, goal, result)
+    return (verdict, missing) if missing else (replace(verdict, certificate=path), f"the certificate is in {path}")
+
+
+class BoundedSearchEngine(SymbolicEngine):
+    """Bounded model checking in rounds of steps. It finds deep violations, and proofs if all runs end."""
+
+    name = BOUNDED
+    summary = "bounded model checking up to --depth, with Z3 or CaDiCaL"
+    options = (*SymbolicEngine.options, TRY_PROOFS)
+    role = PortfolioRole(trial_seconds=15, memory_share=0.25, options={TRY_PROOFS.name: True})
+
+    def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
+        """Start with small depths, so that a hard property does not delay the others."""
+        depths = [k for k in FIRST_DEPTHS if k < full.depth and not full.wants_invariant]
+        stages = [*((BOUNDED, replace(full, depth=k, rounds_only=True)) for k in depths), (BOUNDED, full)]
+        if request.option(TRY_PROOFS):
+            stages.insert(1, (INDUCTION, replace(full, is_quick=True)))
+            stages.append((INDUCTION, full))
+        return stages
+
+
+class PdrEngine(SymbolicEngine):
+    """Property-directed reachability, alternating with other methods (``smt/portfolio.py``)."""
+
+    name = REACHABILITY
+    summary = "IC3/PDR with Z3's Spacer: an invariant, or a violation"
+
+
+class InductionEngine(SymbolicEngine):
+    """k-induction, alternating with other methods (``smt/portfolio.py``)."""
+
+    name = INDUCTION
+    summary = "k-induction with Z3 and the model's lemmas, up to --depth"
+    options = (*SymbolicEngine.options, NO_LEMMAS)

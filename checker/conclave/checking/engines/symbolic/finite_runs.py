@@ -1,0 +1,36 @@
+"""Reduces an LTL formula to a state property, for systems in which all runs end.
+
+A run may end, and stutter forever, in a state in which no fair step is enabled. That final state decides most formulas,
+such as "eventually always p".
+"""
+
+from functools import cached_property
+
+from conclave.language.formulas.final_conditions import final_condition
+from conclave.language.formulas.formula import Formula
+from conclave.language.formulas.negation_normal_form import to_nnf
+from conclave.runs.horizon import HORIZONS
+from conclave.transitions.state_formulas import StateFormulas
+from conclave.transitions.system import Predicate, TransitionSystem
+
+
+class FinalStateCheck:
+    """The state property "if a run may end here, it satisfies the formula".
+
+    ends_at_horizon: whether a run also ends if its only fair steps would cross the horizon.
+    """
+
+    def __init__(self, system: TransitionSystem, formula: Formula, ends_at_horizon: bool = False) -> None:
+        self._ignored = HORIZONS if ends_at_horizon else ()
+        self._system = system
+        self._formula = to_nnf(formula)
+
+    @cached_property
+    def predicate(self) -> Predicate:
+        """True if no run may end in the state or the state implies the formula. Sufficient, but not necessary."""
+        formulas, rules = StateFormulas(self._system), self._system.rules
+        steps = [step for step in self._system.instances if rules[step.rule] not in self._ignored]
+        fair_guards = [step.guard for step in steps if rules[step.rule].is_fair]
+        value = formulas.terms.or_(*fair_guards, formulas.value(final_condition(self._formula)))
+        checks = tuple(check for predicate in formulas.predicates.values() for check in predicate.checks)
+        return Predicate("ends well", value, checks, formulas.error)

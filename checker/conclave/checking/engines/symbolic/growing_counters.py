@@ -1,0 +1,89 @@
+"""Bounded model checking without normalizing the counters.
+
+A normalized state stores only the differences between counters, so any step may shift all of them, which makes all
+steps interfere. Runs of bounded length can keep absolute values up to a limit instead. A result is used only if it
+carries over to the original model.
+"""
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from typing import Any
+
+from conclave.checking.engines.symbolic.finite_runs import FinalStateCheck
+from conclave.compiler.compile import compile_model
+from conclave.language.data.counters import counter_minima, counter_types
+from conclave.language.formulas.formula import Formula
+from conclave.language.model import Model
+from conclave.language.properties import Property
+from conclave.language.steps import Step
+from conclave.runs.absolute_counters import absolute_model, shift_step
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.replay import ReplayError, replay
+from conclave.runs.trace import TraceStep
+from conclave.runs.verdict import Outcome
+from conclave.smt.effort import Effort
+from conclave.smt.goal import SafetyGoal, SymbolicResult
+from conclave.smt.symbolic_engines import SymbolicEngines
+
+
+class GrowingCounters:
+    """A variant of a model with absolute counters, which have as many bits as the differences need, or one more."""
+
+    def __init__(self, model: Model, states: Sequence[Property]) -> None:
+        self._model = model
+        spread = max(kind.spread for kind in counter_types(model))
+        self._max_value = (1 << (spread + 1).bit_length()) - 1
+        self.engines = SymbolicEngines(compile_model(absolute_model(model, self._max_value), list(states)))
+        self._may_prove = (
+            not hasattr(model, "never_returns")
+            or self.engines.system.compile_predicate("nobody is lost", _all_may_return).is_always_true
+        )
+
+    def check(
+        self, k: int, prop: Property, effort: Effort, original_goal: Callable[[], SafetyGoal]
+    ) -> SymbolicResult | None:
+        """Check property ``k``. Return None if the result does not carry over to the original model.
+
+        original_goal: the property in the original model, whose states are enumerated if that may help.
+        """
+        goal = self.engines.goal(self.engines.system.predicates[k], prop.scope)
+        return self._carry_over(self.engines.search(goal, effort, original_goal), effort)
+
+    def decide_by_ends(self, formula: Formula, effort: Effort) -> SymbolicResult | None:
+        """Like ``check``, for an LTL formula; see ``verdicts/finite_runs.py``."""
+        ends_well = FinalStateCheck(self.engines.system, formula).predicate
+        return self._carry_over(self.engines.decide_by_final_states(ends_well, effort), effort)
+
+    def _carry_over(self, result: SymbolicResult, effort: Effort) -> SymbolicResult | None:
+        if result.listed or result.interrupted:
+            return result
+        if result.initial is not None:
+            return self._normalize_run(result)
+        if self._may_prove and self.engines.stays_within_bounds(effort):
+            return result
+        return None if result.outcome is Outcome.HOLDS else replace(result, depth=None)
+
+    def _normalize_run(self, result: SymbolicResult) -> SymbolicResult | None:
+        """Translate a counterexample to the original model. Return None if it crosses that model's horizon."""
+        model, steps = self._model, []
+        assert result.initial is not None
+        for taken in replay(self.engines.system.model, result.initial, result.steps):
+            model.load(taken.before)
+            offsets = {replace(kind, spread=self._max_value): -low for kind, low in counter_minima(model).items()}
+            steps.append(shift_step(taken.step, offsets))
+        try:
+            trace = replay(model, result.initial, steps)
+        except ReplayError:
+            return None
+        return replace(result, steps=tuple(_original_step(Interpreter(model), t) for t in trace), is_normalized=True)
+
+
+def _original_step(interpreter: Interpreter, taken: TraceStep) -> Step:
+    """Return the original model's step with the same argument values. Only the counters' types differ."""
+    values = [arg.value for arg in taken.step.arguments]
+    candidates = interpreter.steps(taken.before, [taken.rule])
+    return next(step for step in candidates if [arg.value for arg in step.arguments] == values)
+
+
+def _all_may_return(m: Any) -> bool:
+    return not any(m.never_returns(i) for i in m.Node)

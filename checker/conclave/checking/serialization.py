@@ -1,0 +1,80 @@
+"""Serializes results, for transfer between processes and for the result cache.
+
+The data refers to none of the user's classes, which the reader may be unable to import. Values are encoded as the
+leaves of their types. The reader binds the model again and replays the traces.
+"""
+
+import io
+import pickle
+from collections.abc import Callable
+from dataclasses import replace
+from functools import cache
+from typing import Any
+
+from conclave.base.errors import Position
+from conclave.base.sent_files import restore_paths
+from conclave.language.data.counters import ignoring_dead_counters
+from conclave.language.data.sizes import resized, size_overrides
+from conclave.language.model import Model
+from conclave.language.steps import Argument, Step
+from conclave.runs.replay import replay, rule_signature
+from conclave.runs.trace import Trace
+from conclave.runs.verdict import Verdict
+from conclave.suites.compare import SuiteResult
+
+
+def to_bytes(checked: SuiteResult | Verdict) -> bytes:
+    target = io.BytesIO()
+    _Writer(target).dump(checked)
+    return target.getvalue()
+
+
+def from_bytes(data: bytes, make_model: Callable[[], Model]) -> SuiteResult:
+    """Deserialize a result. ``make_model`` returns its model with the parameters bound."""
+    result: SuiteResult = _Reader(io.BytesIO(data), make_model).load()
+    return result
+
+
+_ModelKey = tuple[tuple[tuple[str, int], ...], tuple[str, ...]]
+"""A model's enlarged sizes, and the variables in which it ignores the counters of permanently crashed nodes."""
+
+
+class _Writer(pickle.Pickler):
+    def persistent_id(self, obj: Any) -> _ModelKey | None:
+        if not isinstance(obj, Model):
+            return None
+        return tuple(size_overrides(obj).items()), tuple(part.name for part in obj.counting if part.ignores_dead)
+
+    def reducer_override(self, obj: Any) -> Any:
+        if isinstance(obj, Position):
+            return Position, (restore_paths(obj.file), obj.line, obj.column)
+        if not isinstance(obj, Trace):
+            return NotImplemented
+        types = obj.model.variables.values()
+        initial = [t.split(value) for t, value in zip(types, obj.initial, strict=True)]
+        steps = [(s.step.rule, [a.type.split(a.value) for a in s.step.arguments]) for s in obj]
+        return _rebuild_trace, (obj.model, initial, steps, obj.loop_start, obj.remark)
+
+
+class _Reader(pickle.Unpickler):
+    def __init__(self, source: io.BytesIO, make_model: Callable[[], Model]) -> None:
+        super().__init__(source)
+        self._model_for = cache(lambda sizes, dead: ignoring_dead_counters(_with_sizes(make_model(), sizes), dead))
+
+    def persistent_load(self, key: _ModelKey) -> Model:
+        return self._model_for(*key)
+
+
+def _with_sizes(model: Model, sizes: tuple[tuple[str, int], ...]) -> Model:
+    return model if dict(sizes) == size_overrides(model) else resized(model, dict(sizes))
+
+
+def _rebuild_trace(model: Model, initial: list[Any], steps: list[Any], loop_start: int | None, remark: str) -> Trace:
+    state = tuple(t.join(leaves) for t, leaves in zip(model.variables.values(), initial, strict=True))
+    rules = {rule.name: rule for rule in model.rules}
+    decoded = [
+        Step(name, tuple(Argument(arg, t, t.join(leaves)) for (arg, t), leaves in zip(params, values, strict=True)))
+        for name, values in steps
+        for params in [rule_signature(model, rules[name])]
+    ]
+    return replace(replay(model, state, decoded, loop_start), remark=remark)

@@ -1,0 +1,72 @@
+"""Writes certificates to files, together with the name and parameters that identify the model."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from conclave.base.errors import UsageError
+from conclave.base.replace_file import replace_file
+from conclave.language.data.sizes import size_overrides
+from conclave.language.model import Model
+from conclave.language.parameter_text import shown_parameters
+from conclave.language.properties import Property
+from conclave.runs.request import Request
+
+if TYPE_CHECKING:
+    from conclave.smt.certificate import CertificateSubject
+    from conclave.smt.goal import SafetyGoal, SymbolicResult
+
+SIZE_PREFIX = "size:"
+"""Marks an open size among the parameters of a certificate."""
+
+
+def write_certificate(
+    path: Path, name: str, model: Model, prop: Property, goal: Callable[[], SafetyGoal], result: SymbolicResult
+) -> str:
+    """Write the certificate of a proof. Return "", or the reason why there is no certificate.
+
+    name: the name under which the model can be loaded.
+    goal: builds the proof goal. That may be slow, so it is called only if there is a certificate.
+    """
+    from conclave.runs.verdict import Outcome
+    from conclave.smt.certificate import CertificateSubject, certificate
+
+    if result.outcome is not Outcome.HOLDS:
+        return f"no certificate is written: {prop.name} is not proved"
+    if result.invariant is None:
+        return f"no certificate is written: the proof of {prop.name} is not an inductive invariant"
+    settings = tuple(f"{parameter}={value}" for parameter, value in shown_parameters(model).items())
+    settings += tuple(f"{SIZE_PREFIX}{size}={value}" for size, value in size_overrides(model).items())
+    save_certificate(path, certificate(goal(), result.invariant, CertificateSubject(name, settings, prop.name)))
+    return ""
+
+
+def parameters_except_n(model: Model) -> dict[str, str]:
+    """Return the parameters that stay fixed in a proof for every number of nodes."""
+    return {name: value for name, value in shown_parameters(model).items() if name != "n"}
+
+
+def write_every_n_certificate(
+    path: Path | None, request: Request, subject: str, render: Callable[[CertificateSubject], str]
+) -> list[str]:
+    """Write the certificate of an every-n proof, unless ``path`` is None. Return notes for the user."""
+    from conclave.smt.certificate import CertificateSubject
+    from conclave.smt.smtlib import NotSmtLib
+
+    if path is None:
+        return []
+    settings = (f"{name}={value}" for name, value in parameters_except_n(request.model).items())
+    try:
+        save_certificate(path, render(CertificateSubject(request.name, tuple(settings), subject)))
+    except NotSmtLib as problem:
+        return [f"no certificate is written: {problem}"]
+    return [f"the certificate is in {path}"]
+
+
+def save_certificate(path: Path, text: str) -> None:
+    try:
+        replace_file(path, text)
+    except OSError as problem:
+        raise UsageError(f"{path} cannot be written: {problem.strerror}") from None

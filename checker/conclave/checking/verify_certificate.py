@@ -1,0 +1,94 @@
+"""Verifies a certificate file against the model that it names."""
+
+from pathlib import Path
+
+from conclave.base.errors import UsageError
+from conclave.bdd.proof import TITLE as DIAGRAMS
+from conclave.checking.engines.bdd.engine import require_bdd_library
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.verdicts.certificates import SIZE_PREFIX
+from conclave.compiler.compile import compile_model
+from conclave.every_n.certificate import FORM_2_TITLE, TERMINATION_TITLE, TITLE
+from conclave.every_n.prover import InvariantProver
+from conclave.every_n.termination.prover import TerminationProver
+from conclave.language.data.sizes import open_sizes, resized
+from conclave.language.model import Model
+from conclave.language.parameter_text import instantiate, parse_parameters
+from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
+from conclave.runs.property_selection import select_properties
+from conclave.smt.certificate import TITLE as INVARIANT
+from conclave.smt.certificate import CertificateSubject, parse_subject
+from conclave.smt.certificate_check import verify
+from conclave.smt.encoding import Encoding
+from conclave.smt.goal import SafetyGoal
+from conclave.smt.limits import Limits
+from conclave.smt.script import CertificateCheck
+from conclave.smt.solvers import session
+
+
+def check_certificate(
+    path: Path, name: str | None = None, seconds: float | None = None
+) -> tuple[CertificateSubject, CertificateCheck]:
+    """Return the origin of a certificate and whether it is accepted.
+
+    name: where to find the model; by default, the name in the certificate.
+    seconds: the time limit of the solvers.
+
+    Raise ``UsageError`` if the file or its model cannot be found, and ``ModelMistake`` if the model is invalid.
+    """
+    try:
+        text = path.read_text(encoding="utf-8")
+    except (OSError, UnicodeDecodeError) as problem:
+        raise UsageError(f"cannot read {path}: {problem}") from None
+    title = next(
+        (title for title in (TITLE, FORM_2_TITLE, TERMINATION_TITLE, DIAGRAMS) if text.startswith(title)), INVARIANT
+    )
+    origin = parse_subject(text, title)
+    model = _rebuild_model(origin, name or origin.model)
+    if title == INVARIANT:
+        return origin, verify(text, _goal(origin, model), Limits(seconds))
+    if title == DIAGRAMS:
+        require_bdd_library()
+        from conclave.checking.engines.bdd.verdicts import check_bdd_certificate
+
+        return origin, check_bdd_certificate(text, model, origin, Limits(seconds))
+    with session():
+        if title == TERMINATION_TITLE:
+            prop = _termination_property(origin, model)
+            return origin, TerminationProver(model).check(text, prop, Limits(seconds))
+        invariant = _state_property(origin, model)
+        if invariant is NO_MODEL_ERROR or invariant.scope is not Scope.ALWAYS or not invariant.is_plain:
+            raise UsageError(f"no certificate for every number of nodes is about {invariant.name}")
+        return origin, InvariantProver(model).check(text, invariant.function, Limits(seconds))
+
+
+def _rebuild_model(origin: CertificateSubject, name: str) -> Model:
+    cls = find_model(name)
+    model = instantiate(
+        cls, parse_parameters(cls, [arg for arg in origin.parameters if not arg.startswith(SIZE_PREFIX)])
+    )
+    settings = dict(arg.partition("=")[::2] for arg in origin.parameters)
+    sizes = {size.name: settings.get(f"{SIZE_PREFIX}{size.name}", "") for size in open_sizes(model)}
+    recorded = {size: int(value) for size, value in sizes.items() if value.isdecimal()}
+    return resized(model, recorded) if recorded else model
+
+
+def _state_property(origin: CertificateSubject, model: Model) -> Property:
+    chosen = select_properties(model, [origin.property])
+    if not chosen.errors and not chosen.states:
+        raise UsageError(f"the certificate is about {origin.property}, which is no property of states")
+    return NO_MODEL_ERROR if chosen.errors else chosen.states[0]
+
+
+def _termination_property(origin: CertificateSubject, model: Model) -> Property | TemporalProperty:
+    chosen = select_properties(model, [origin.property])
+    plain = [state_property for state_property in chosen.states if state_property.is_plain]
+    if not plain and not chosen.temporal:
+        raise UsageError(f"the certificate is about {origin.property}, which is no property of runs")
+    return plain[0] if plain else chosen.temporal[0][0]
+
+
+def _goal(origin: CertificateSubject, model: Model) -> SafetyGoal:
+    state_property = _state_property(origin, model)
+    system = compile_model(model, [state_property])
+    return SafetyGoal(Encoding(system), system.predicates[0], state_property.scope)

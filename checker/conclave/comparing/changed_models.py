@@ -1,0 +1,166 @@
+"""Finds the models whose behavior may have changed since a Git revision, and pairs each with its old version."""
+
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, suppress
+from dataclasses import dataclass
+from enum import Enum
+from functools import cached_property
+from os.path import relpath
+from pathlib import Path
+
+from conclave.base.errors import ConclaveError
+from conclave.base.sent_files import PACKAGE
+from conclave.checking.loading.dependencies import dependencies_of
+from conclave.checking.loading.find_model import models_in_file
+from conclave.comparing.model_files import model_files
+from conclave.comparing.old_tree import (
+    ModelVersion,
+    OldTree,
+    changed_since,
+    files_in,
+    old_tree,
+    root_of_repository,
+)
+from conclave.language.model import Model
+from conclave.suites.suite import Suite, is_suite, read_suite
+
+
+class SkipReason(Enum):
+    NEW = "new"
+    REMOVED = "REMOVED"
+    UNKNOWN = "unknown"
+    """The old version is invalid."""
+    MISTAKE = "ERROR"
+    LEFT_OUT = "left out"
+    """Both versions are invalid, like a draft or a base class, and no suite names the model."""
+
+
+@dataclass(frozen=True)
+class NotCompared:
+    """A model or file that does not have two valid versions."""
+
+    reason: SkipReason
+    name: str
+    detail: str = ""
+
+
+def suites_of_repository(root: Path) -> list[Suite]:
+    """Return all readable suites. ``conclave check`` reports the unreadable ones."""
+    suites = []
+    for path in filter(is_suite, files_in(root, "*.toml")):
+        with suppress(ConclaveError):
+            suites.append(read_suite(path))
+    return suites
+
+
+class ChangedModels:
+    """Iterates over the changed models that lie below the working directory or are named by a suite there.
+
+    A model counts as changed if one of its source files or suites has changed. If it may depend on anything else, such
+    as a data file, every change counts. ``stack`` keeps the checkout of the old revision alive.
+    """
+
+    def __init__(self, revision: str, stack: ExitStack) -> None:
+        self._revision, self._stack = revision, stack
+        self.root = root_of_repository()
+        self._changed = changed_since(self.root, revision)
+        self.suites = suites_of_repository(self.root) if self._changed else []
+
+    def __iter__(self) -> Iterator[tuple[ModelVersion, ModelVersion] | NotCompared]:
+        if not self._changed:
+            return
+        cwd = Path.cwd().resolve()
+        for path in self._changed:
+            if path.is_relative_to(cwd) and path.suffix == ".toml" and path.is_file() and is_suite(path):
+                read_suite(path)  # raises if the suite is invalid
+        named = [_model_file(suite) for suite in self.suites if suite.path.is_relative_to(cwd)]
+        candidates = [path for path in model_files(files_in(self.root, "*.py")) if _is_user_file_in(cwd, path)]
+        files = [path for path in candidates if path in self._changed or not self._is_test(path)]
+        removed = self._removed_models(cwd)
+        for file in dict.fromkeys([*files, *filter(None, named)]):
+            yield from self._versions_in_file(file, removed)
+        yield from (NotCompared(SkipReason.REMOVED, f"{relpath(file)}:{name}") for file, name in removed)
+
+    def has_suite(self, file: Path) -> bool:
+        return any(_model_file(suite) == file.resolve() for suite in self.suites)
+
+    @cached_property
+    def _tree(self) -> OldTree:
+        return self._stack.enter_context(old_tree(self._revision))
+
+    def _versions_in_file(
+        self, file: Path, removed: dict[tuple[Path, str], type[Model]]
+    ) -> Iterator[tuple[ModelVersion, ModelVersion] | NotCompared]:
+        try:
+            models = models_in_file(file)
+        except ConclaveError as mistake:
+            was_valid = isinstance(self._old_models(file), dict)
+            is_left_out = not (was_valid or file in self._changed or self.has_suite(file))
+            yield NotCompared(SkipReason.LEFT_OUT if is_left_out else SkipReason.MISTAKE, relpath(file), str(mistake))
+            return
+        has_new_suite = any(suite.path in self._changed and _model_file(suite) == file for suite in self.suites)
+        for model in models if has_new_suite else filter(self._may_have_changed, models):
+            name, old = model.__name__, self._old_models(file)
+            if isinstance(old, str):
+                yield NotCompared(SkipReason.UNKNOWN, f"{relpath(file)}:{name}", old)
+                continue
+            # A new model that matches exactly one removed model was moved or renamed.
+            matches = [key for key in removed if key[1] == name] or [key for key in removed if key[0] == file]
+            if name in old:
+                place, before = (file, name), old[name]
+            elif len(matches) == 1:
+                place, before = matches[0], removed.pop(matches[0])
+            else:
+                yield NotCompared(SkipReason.NEW, f"{relpath(file)}:{name}")
+                continue
+            old_name = f"{self._revision}:{relpath(place[0])}:{place[1]}"
+            yield ModelVersion(old_name, before, self._tree), ModelVersion(f"{relpath(file)}:{name}", model)
+
+    def _may_have_changed(self, model: type[Model]) -> bool:
+        dependencies = dependencies_of(model)
+        paths = {p for path in dependencies.files for p in (path, path.resolve(), *path.resolve().parents)}
+        # A deleted module or a redirected symlink does not show up among the loaded modules.
+        is_moved = any(path.is_symlink() or (path.suffix == ".py" and not path.exists()) for path in self._changed)
+        return not dependencies.is_complete or is_moved or not self._changed.isdisjoint(paths)
+
+    def _removed_models(self, cwd: Path) -> dict[tuple[Path, str], type[Model]]:
+        """Return the models that changed files no longer define, keyed by file and name."""
+        changed = [path for path in sorted(self._changed) if path.suffix == ".py" and _is_user_file_in(cwd, path)]
+        if not changed:
+            return {}
+        old_files = {*model_files(path for path in self._tree.folder.rglob("*.py") if path.is_file())}
+        removed: dict[tuple[Path, str], type[Model]] = {}
+        for file in (file for file in changed if self._tree.old_path(file) in old_files):
+            old = self._old_models(file)
+            try:
+                names = {model.__name__ for model in models_in_file(file)} if file.is_file() else set()
+            except ConclaveError:  # reported by ``_versions_in_file``
+                continue
+            if isinstance(old, dict):
+                removed |= {(file, name): model for name, model in old.items() if name not in names}
+        return removed
+
+    def _old_models(self, file: Path) -> dict[str, type[Model]] | str:
+        """Return the models in the old version of ``file`` by name, or the error message if it does not load."""
+        old = self._tree.old_path(file)
+        if old is None or not old.is_file():
+            return {}
+        try:
+            with self._tree.entered():
+                return {model.__name__: model for model in models_in_file(old)}
+        except ConclaveError as mistake:
+            return str(mistake)
+
+    def _is_test(self, file: Path) -> bool:
+        """Return whether ``file`` is a test. Models in tests are often deliberately wrong, or huge by default."""
+        folders: Sequence[str] = file.relative_to(Path.cwd().resolve()).parts[:-1]
+        return file.name.startswith("test_") or not {"test", "tests"}.isdisjoint(folders)
+
+
+def _is_user_file_in(folder: Path, file: Path) -> bool:
+    return file.is_relative_to(folder) and not file.is_relative_to(PACKAGE.resolve())
+
+
+def _model_file(suite: Suite) -> Path | None:
+    path = Path(suite.model if suite.model.endswith(".py") else suite.model.rpartition(":")[0])
+    return path.resolve() if path.suffix == ".py" else None

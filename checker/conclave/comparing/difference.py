@@ -1,0 +1,224 @@
+"""The difference between two versions of a model: in verdicts, in costs, and in the runs that can be observed."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager, nullcontext
+from dataclasses import dataclass, replace
+from itertools import groupby, pairwise
+
+import numpy as np
+
+from conclave.audit.by_coverage import audit_search
+from conclave.base.deadline import GaveUp, interruptible
+from conclave.base.errors import ModelFault
+from conclave.checking.run_engine import run_engine
+from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.comparing.observations import (
+    MESSAGES,
+    PROPERTIES,
+    QUIESCENT,
+    TERMINAL,
+    ValueTable,
+    columns_of,
+    describe_change,
+    observation_ids,
+    temporal_titles,
+)
+from conclave.comparing.trace_inclusion import ObservedGraph, bisimulation_classes, find_unmatched_run
+from conclave.language.tables import has_tables
+from conclave.liveness.run_graph import RunGraph
+from conclave.runs.replay import replay
+from conclave.runs.request import Request
+from conclave.runs.trace import Trace
+from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.search.exploration import explore
+
+DEFAULT_OBSERVED = (MESSAGES, PROPERTIES)
+
+EnterTree = Callable[[], AbstractContextManager[None]]
+"""Enters the source tree of a version; see ``ModelVersion.entered``."""
+
+
+@dataclass(frozen=True)
+class DistinguishingRun:
+    """A shortest run that the other version cannot match. ``last`` describes the observable effect of its last step."""
+
+    trace: Trace
+    last: str
+
+
+@dataclass(frozen=True)
+class BehaviorDifference:
+    """The outcome of checking trace inclusion in both directions.
+
+    only_old, only_new: a run that only this version has, if there is one.
+    unknown: why the comparison is incomplete, or "".
+    """
+
+    only_old: DistinguishingRun | None = None
+    only_new: DistinguishingRun | None = None
+    unknown: str = ""
+
+    @property
+    def is_none(self) -> bool:
+        return self.only_old is None and self.only_new is None and not self.unknown
+
+
+class _ExploredVersion:
+    """A version with its complete state graph and the observations of each state."""
+
+    def __init__(self, request: Request, shared: set[str], observed: Sequence[str], table: ValueTable) -> None:
+        exploration = explore(request)
+        if not exploration.is_complete:
+            if exploration.search.error_state >= 0:
+                raise ModelFault(f"{request.name} has a model error: fix it first")
+            raise GaveUp(f"{request.name} has too many states for the time and memory given")
+        self.runs = RunGraph(exploration)
+        graph = self.runs.graph
+        self._columns, self._names = list(columns_of(self.runs, observed, table, shared)), table
+        if not has_tables(request.model):
+            audit_search(exploration)
+        self.behavior = ObservedGraph(
+            np.asarray(graph.offsets, np.int64),
+            np.asarray(graph.targets, np.int64),
+            np.asarray(graph.initial, np.int64),
+            observation_ids(graph.states, self._columns, table),
+        )
+        columns = [column for column in self._columns if column[0] not in (TERMINAL, QUIESCENT)]
+        self._without_ending = observation_ids(graph.states, columns, table)
+        """The observation of each state, ignoring whether a run may end there."""
+
+    def distinguishing_run(
+        self, states: Sequence[int] | None, counterpart: _ExploredVersion
+    ) -> DistinguishingRun | None:
+        """Replay the path through ``states``, if any, and describe how it departs from ``counterpart``."""
+        if states is None:
+            return None
+        graph = self.runs.graph
+        steps = []
+        for state, target in pairwise(states):
+            start, end = int(graph.offsets[state]), int(graph.offsets[state + 1])
+            edge = start + int(np.flatnonzero(graph.targets[start:end] == target)[0])
+            steps.append((int(graph.labels[edge]), int(target)))
+        trace = replay(self.runs.exploration.model, *self.runs.decode_path(int(states[0]), tuple(steps)))
+        before = self.observe(states[-2]) if steps else counterpart.observe(int(counterpart.behavior.initial[0]))
+        after = self.observe(states[-1])
+        text = describe_change(before, after, self._names)
+        if not after.get(TERMINAL) and not after.get(QUIESCENT) and self._may_end_in(states, counterpart):
+            text += f"{text and '; '}the run goes on, where it may end in the other version"
+        return DistinguishingRun(trace, text)
+
+    def _may_end_in(self, states: Sequence[int], counterpart: _ExploredVersion) -> bool:
+        """Return whether ``counterpart`` has a run with the same observations, which differs in that it may end."""
+        wanted = [key for key, _ in groupby(self._without_ending[states].tolist())]
+        behavior, observations = counterpart.behavior, counterpart._without_ending
+        sources = np.repeat(np.arange(len(observations)), np.diff(behavior.offsets))
+        reached = np.zeros(len(observations), np.bool_)
+        reached[behavior.initial] = True
+        for k, observation in enumerate(wanted):
+            if k:
+                reached[behavior.targets[reached[sources]]] = True
+            reached &= observations == observation
+            size = -1
+            while size != reached.sum():
+                size = reached.sum()
+                reached[behavior.targets[reached[sources]]] = True  # close under unobservable steps
+                reached &= observations == observation
+        return bool(reached.any())
+
+    def observe(self, state: int) -> dict[str, int]:
+        return {title: int(values[state]) for title, values in self._columns}
+
+
+def behavior_difference(
+    old: Request,
+    new: Request,
+    observed: Sequence[str] = DEFAULT_OBSERVED,
+    in_old: EnterTree = nullcontext,
+    in_new: EnterTree = nullcontext,
+) -> BehaviorDifference:
+    """Check trace inclusion in both directions between two versions with the same parameters.
+
+    ``observed`` selects what is compared; see ``observations.py``. Like the explorer, this may raise ``ModelMistake``
+    and ``UsageError``.
+    """
+    table = ValueTable()
+    try:
+        with interruptible(old.deadline):
+            with in_new():
+                new_titles = temporal_titles(new.model)
+            with in_old():
+                shared = new_titles & temporal_titles(old.model)
+                before = _ExploredVersion(old, shared, observed, table)
+            with in_new():
+                after = _ExploredVersion(new, shared, observed, table)
+            old_classes, new_classes = bisimulation_classes(before.behavior, after.behavior)
+            only_old = find_unmatched_run(before.behavior, after.behavior, old_classes, new_classes)
+            only_new = find_unmatched_run(after.behavior, before.behavior, new_classes, old_classes)
+    except (GaveUp, MemoryError, ModelFault) as problem:
+        return BehaviorDifference(unknown=str(problem))
+    with in_old():
+        old_run = before.distinguishing_run(only_old, after)
+    with in_new():
+        return BehaviorDifference(old_run, after.distinguishing_run(only_new, before))
+
+
+@dataclass(frozen=True)
+class VersionChange:
+    """The results of two versions, and their difference. A trace must be read inside ``in_old`` or ``in_new``."""
+
+    title: str
+    old: Run
+    new: Run
+    difference: BehaviorDifference
+    in_old: EnterTree
+    in_new: EnterTree
+
+    @property
+    def is_none(self) -> bool:
+        return self.difference.is_none and not list(self.verdicts())
+
+    @property
+    def is_unknown(self) -> bool:
+        pairs = (pair for _, *pair in self.verdicts())
+        decided = any(all(v is None or v.outcome is not Outcome.UNKNOWN for v in pair) for pair in pairs)
+        return not (self.is_none or decided or self.difference.only_old or self.difference.only_new)
+
+    def verdicts(self) -> Iterator[tuple[str, Verdict | None, Verdict | None]]:
+        """Yield (name, old, new) for each property whose outcome, vacuity or counterexample length has changed."""
+        old, new = ({verdict.property: verdict for verdict in result.verdicts} for result in (self.old, self.new))
+        for name in dict.fromkeys([*old, *new]):
+            before, after = old.get(name), new.get(name)
+            if before is None or after is None or _comparison_key(before) != _comparison_key(after):
+                yield name, before, after
+
+    def costs(self) -> Iterator[tuple[str, str, str]]:
+        """Yield (name, old, new) for the size of the state graph and the ranges of messages and steps per run."""
+        if self.old.figures is not None and self.new.figures is not None:
+            for size in ("states", "transitions"):
+                yield size, str(getattr(self.old.figures, size)), str(getattr(self.new.figures, size))
+        new = {cost.what: cost for cost in self.new.costs}
+        for cost in self.old.costs:
+            if cost.what in new:
+                new_cost = new[cost.what]
+                yield cost.what, f"{cost.fewest} to {cost.most}", f"{new_cost.fewest} to {new_cost.most}"
+
+
+def _comparison_key(verdict: Verdict) -> tuple[Outcome, int | None, bool]:
+    length = None if verdict.trace is None or verdict.trace.loop_start is not None else len(verdict.trace)
+    return verdict.outcome, length, verdict.vacuous is not None
+
+
+def compare_versions(
+    title: str, old: Request, new: Request, visible: Sequence[str], in_old: EnterTree, in_new: EnterTree
+) -> VersionChange:
+    """Check both versions and compare their ``visible`` behavior. Raises the errors of ``behavior_difference``."""
+    before, after = _check_in_tree(old, in_old), _check_in_tree(new, in_new)
+    old, new = replace(old, model=before.model), replace(new, model=after.model)  # with the sizes that were found
+    return VersionChange(title, before, after, behavior_difference(old, new, visible, in_old, in_new), in_old, in_new)
+
+
+def _check_in_tree(request: Request, in_tree: EnterTree) -> Run:
+    with in_tree():
+        return simplify_traces(run_engine(replace(request, options={"exhaustive": True, "bounds": True})))

@@ -1,0 +1,207 @@
+"""Generates mutants of a model. Each mutant imitates a typical mistake by changing one place in the source.
+
+Only rules are mutated. Mutating a property would not show whether the properties catch mistakes.
+"""
+
+import ast
+import linecache
+import sys
+from collections.abc import Iterator
+from contextlib import redirect_stdout
+from dataclasses import dataclass
+from itertools import accumulate
+from pathlib import Path
+from types import ModuleType
+
+from conclave.base.errors import Position, UsageError
+from conclave.checking.loading.sibling_modules import package_of, sibling_imports
+from conclave.comparing.model_files import names_in
+from conclave.language.election import Election
+from conclave.language.model import Model
+
+_OBSERVER_METHODS = {name for name, value in vars(Election).items() if callable(value)}
+_OBSERVER_METHODS |= {"is_alive", "check_parameters"}
+"""Methods that properties call or that no step runs. They are never mutated."""
+
+
+Mutation = tuple[ast.stmt | ast.expr, str, str]
+"""A node, the description of its mutation, and the text that replaces it."""
+
+
+_COMPARISONS: dict[type[ast.cmpop], tuple[tuple[str, ast.cmpop], ...]] = {
+    ast.Eq: (("a comparison is turned", ast.NotEq()),),
+    ast.NotEq: (("a comparison is turned", ast.Eq()),),
+    ast.Is: (("a comparison is turned", ast.IsNot()),),
+    ast.IsNot: (("a comparison is turned", ast.Is()),),
+    ast.In: (("a comparison is turned", ast.NotIn()),),
+    ast.NotIn: (("a comparison is turned", ast.In()),),
+    ast.Lt: (("a comparison is turned", ast.Gt()), ("a comparison is off by one", ast.LtE())),
+    ast.Gt: (("a comparison is turned", ast.Lt()), ("a comparison is off by one", ast.GtE())),
+    ast.LtE: (("a comparison is turned", ast.GtE()), ("a comparison is off by one", ast.Lt())),
+    ast.GtE: (("a comparison is turned", ast.LtE()), ("a comparison is off by one", ast.Gt())),
+}
+
+_OPPOSITES = {"min": "max", "max": "min", "any": "all", "all": "any"}
+
+
+_PRECEDENCE: tuple[type[ast.expr], ...] = (ast.IfExp, ast.BoolOp, ast.Compare, ast.BinOp, ast.UnaryOp)
+"""Kinds of operators in order of increasing precedence."""
+
+
+@dataclass(frozen=True)
+class Mutant:
+    """A model in whose file the bytes ``start:end`` are replaced by ``text``. ``kind`` describes the mutation."""
+
+    file: Path
+    class_name: str
+    kind: str
+    start: int
+    end: int
+    text: str
+
+    @property
+    def position(self) -> Position:
+        before = self.file.read_bytes()[: self.start]
+        return Position(str(self.file), before.count(b"\n") + 1, self.start - before.rfind(b"\n"))
+
+    @property
+    def source(self) -> str:
+        source = self.file.read_bytes()
+        return (source[: self.start] + self.text.encode() + source[self.end :]).decode()
+
+    @property
+    def lines(self) -> tuple[str, str]:
+        """The affected line before and after the mutation."""
+        index = self.position.line - 1
+        return self.file.read_text().splitlines()[index].strip(), self.source.splitlines()[index].strip()
+
+    def load(self) -> type[Model]:
+        """Execute the mutated file and return the model's class. Exceptions of the file propagate."""
+        package, home = package_of(self.file)
+        name = f"{package}.mutant_{self.start}_{abs(hash(self))}".lstrip(".")
+        file = f"<{self.file.name} with a mistake in line {self.position.line}: {name}>"
+        linecache.cache[file] = (len(self.source), None, self.source.splitlines(keepends=True), file)
+        module = sys.modules[name] = ModuleType(name)
+        module.__file__, module.__package__ = str(self.file), package
+        with sibling_imports(self.file.parent, home), redirect_stdout(sys.stderr):
+            exec(compile(self.source, file, "exec", dont_inherit=True), module.__dict__)
+        model_class: type[Model] = getattr(module, self.class_name)
+        return model_class
+
+
+def mutants_of(model: type[Model]) -> list[Mutant]:
+    """Return the mutants of a model's rules in source order, including rules of base classes in the same file.
+
+    Raise ``UsageError`` if the class is not defined in a file.
+    """
+    file = Path(getattr(sys.modules.get(model.__module__), "__file__", None) or "")
+    if not file.is_file():
+        raise UsageError(f"{model.__name__} is not defined in a file: mutants are changes in the source of a model")
+    source = file.read_bytes()
+    starts = list(accumulate(map(len, source.splitlines(keepends=True)), initial=0))
+    mutants = []
+    functions = _functions(model, model.__module__, ast.parse(source))
+    targets = _step_only_functions(model)
+    for function in (function for name, defs in functions.items() if name in targets for function in defs):
+        for node, kind, text in mutations_in(function):
+            assert node.end_lineno is not None and node.end_col_offset is not None
+            start, end = starts[node.lineno - 1] + node.col_offset, starts[node.end_lineno - 1] + node.end_col_offset
+            if source[start - 1 : start] + source[end : end + 1] == b"()" and text.startswith("("):
+                text = text[1:-1]
+            mutants.append(Mutant(file, model.__name__, kind, start, end, text))
+    return sorted(dict.fromkeys(mutants), key=lambda mutant: (mutant.start, mutant.end))
+
+
+Functions = dict[str, list[ast.FunctionDef]]
+
+
+def _functions(model: type[Model], module: str, tree: ast.Module) -> Functions:
+    """Return a module's top-level functions and the methods that it contributes to ``model``."""
+    functions: Functions = {}
+    for body in (tree.body, *_class_bodies(model, module, tree)):
+        for node in body:
+            if isinstance(node, ast.FunctionDef):
+                functions.setdefault(node.name, []).append(node)
+    return functions
+
+
+def _class_bodies(model: type[Model], module: str, tree: ast.Module) -> list[list[ast.stmt]]:
+    names = {base.__name__ for base in model.__mro__ if base.__module__ == module}
+    return [node.body for node in tree.body if isinstance(node, ast.ClassDef) and node.name in names]
+
+
+def _step_only_functions(model: type[Model]) -> set[str]:
+    """Return the names of the functions, in any file, that rules call but declarations and properties do not."""
+    functions: Functions = {}
+    declared: list[ast.stmt] = []
+    for module in dict.fromkeys(base.__module__ for base in model.__mro__ if base not in Model.__mro__):
+        tree = ast.parse(Path(sys.modules[module].__file__ or "").read_bytes())
+        for name, definitions in _functions(model, module, tree).items():
+            functions.setdefault(name, []).extend(definitions)
+        for body in _class_bodies(model, module, tree):
+            declared += [node for node in body if not isinstance(node, ast.FunctionDef)]
+    observers = {*_OBSERVER_METHODS, *model.invariant_names, *model.temporal_names, *names_in(declared)}
+    return _call_closure(functions, {*model.rule_names}) - _call_closure(functions, observers)
+
+
+def _call_closure(functions: Functions, names: set[str]) -> set[str]:
+    """Return the functions in ``names`` and all that they call transitively."""
+    reached: set[str] = set()
+    while names := (names & functions.keys()) - reached:
+        reached |= names
+        names = names_in(statement for name in names for function in functions[name] for statement in function.body)
+    return reached
+
+
+# Mutation operators.
+
+
+def mutations_in(function: ast.FunctionDef) -> Iterator[Mutation]:
+    for outer in (node for statement in function.body for node in ast.walk(statement)):
+        if isinstance(outer, ast.stmt):
+            yield from _mutate_statement(outer)
+        for node in (child for child in ast.iter_child_nodes(outer) if isinstance(child, ast.expr)):
+            for kind, mutated in _mutate_expression(node):
+                text = ast.unparse(mutated)
+                yield node, kind, f"({text})" if _needs_parentheses(mutated, outer) else text
+
+
+def _needs_parentheses(inner: ast.AST, outer: ast.AST) -> bool:
+    kinds = (type(inner), type(outer))
+    return all(kind in _PRECEDENCE for kind in kinds) and _PRECEDENCE.index(kinds[0]) <= _PRECEDENCE.index(kinds[1])
+
+
+def _mutate_statement(node: ast.stmt) -> Iterator[Mutation]:
+    match node:
+        case ast.Expr(ast.Call(ast.Name("when"))):
+            yield node, "a guard is dropped", "pass"
+        case ast.Expr(ast.Call(ast.Attribute(attr="send"))):
+            yield node, "a message is not sent", "pass"
+            yield node, "a message is sent twice", f"{ast.unparse(node)}; {ast.unparse(node)}"
+        case ast.Expr(ast.Call()):
+            yield node, "a call is dropped", "pass"
+        case ast.Assign([ast.Attribute() | ast.Subscript() | ast.Tuple()]) | ast.AugAssign():
+            yield node, "a variable is not set", "pass"
+
+
+def _mutate_expression(node: ast.expr) -> Iterator[tuple[str, ast.expr]]:
+    match node:
+        case ast.Compare(left, [operator], right):
+            for kind, second in _COMPARISONS[type(operator)]:
+                yield kind, ast.Compare(left, [second], right)
+        case ast.BoolOp(operator, values):
+            dual, description = (ast.Or(), "and is or") if isinstance(operator, ast.And) else (ast.And(), "or is and")
+            yield description, ast.BoolOp(dual, values)
+            for k in range(len(values)):
+                rest = [*values[:k], *values[k + 1 :]]
+                yield "a condition is dropped", ast.BoolOp(operator, rest) if len(rest) > 1 else rest[0]
+        case ast.UnaryOp(ast.Not(), operand):
+            yield "not is dropped", operand
+        case ast.BinOp(left, ast.Add() | ast.Sub() as operator, right):
+            inverse = ast.Sub() if isinstance(operator, ast.Add) else ast.Add()
+            yield "plus and minus are mixed up", ast.BinOp(left, inverse, right)
+        case ast.Call(ast.Name(name), arguments, keywords) if name in _OPPOSITES:
+            yield f"{name} is {_OPPOSITES[name]}", ast.Call(ast.Name(_OPPOSITES[name]), arguments, keywords)
+        case ast.Call(ast.Attribute(attr=name), [ast.Name() as a, ast.Name() as b, *others]) if a.id != b.id:
+            swapped = ast.Call(node.func, [b, a, *others], node.keywords)
+            yield "the wrong peer" if name == "send" else "two arguments are mixed up", swapped

@@ -1,0 +1,240 @@
+"""Mutation testing: finds the configuration and the property that distinguish each mutant from the original."""
+
+import hashlib
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from concurrent.futures import ProcessPoolExecutor
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from enum import Enum
+from pathlib import Path
+from random import Random
+from typing import Any
+
+import numpy as np
+
+from conclave.base.cores import usable_cores
+from conclave.base.deadline import Deadline, GaveUp, NoProcessor, time_limit, uninterrupted
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.ray_cluster import RayCluster, open_cluster
+from conclave.base.sent_files import local_path
+from conclave.base.waiting import await_result
+from conclave.checking.loading.find_model import files_read, find_model
+from conclave.checking.run_engine import run_engine
+from conclave.checking.sizes.sizing import fit_sizes
+from conclave.comparing.difference import BehaviorDifference, behavior_difference
+from conclave.comparing.mutants import Mutant
+from conclave.comparing.observations import packed_states
+from conclave.language.model import Model
+from conclave.language.parameter_text import instantiate, parameters_from_table
+from conclave.liveness.run_graph import RunGraph
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
+from conclave.search.exploration import explore
+from conclave.suites.check_suites import process_pool
+from conclave.suites.compare import compare, dead_rules
+from conclave.suites.suite import Configuration
+
+EXTRA_FAULTS: tuple[Mapping[str, Any], ...] = (
+    {"crashes": 1},
+    {"crashes": 1, "restarts": 1},
+    {"losses": 1},
+    {"duplicates": 1},
+    {"wrong_suspicions": 1},
+    {"order": "any"},
+    {"partitions": 1},
+    {"broken_links": 1},
+)
+"""Fault settings to try in addition, in case the suite omits them."""
+
+
+SEARCH_BYTES = 1 << 27
+"""Memory per search, enough for a million states. A mutant may have infinitely many."""
+
+
+class MutantStatus(Enum):
+    CAUGHT = "caught by a property"
+    NOTICED = "noticed by what is recorded alone"
+    SURVIVED = "survived"
+    EQUIVALENT = "does the same"
+    INVALID = "is no model"
+    LEFT_OUT = "left out"
+
+
+@dataclass(frozen=True)
+class MutantResult:
+    """The status of a mutant, with the configuration and the evidence that distinguish it from the original."""
+
+    mutant: Mutant
+    status: MutantStatus
+    configuration: str = ""
+    evidence: str = ""
+    is_outside_suite: bool = False
+    """Whether a property is violated, but in a configuration that no suite has."""
+
+
+@dataclass(frozen=True)
+class Baseline:
+    """A configuration to test mutants in, with the original's ``fingerprint``. ``is_new``: no suite has it."""
+
+    configuration: Configuration
+    fingerprint: str
+    is_new: bool = False
+
+
+def run_mutants(
+    name: str,
+    mutants: Sequence[Mutant],
+    configurations: Sequence[Configuration],
+    parameters: Mapping[str, Any],
+    seconds: float | None,
+    cluster: str = "",
+) -> Iterator[MutantResult]:
+    """Test the mutants and yield their results. The order is random, so that a time limit leaves a fair sample.
+
+    parameters: the configuration to use if there is no suite.
+    cluster: the address of a Ray cluster to run on, or "" for this machine.
+
+    Raise ``UsageError`` if the original model does not match its suite.
+    """
+    end_time = None if seconds is None else time.time() + seconds
+    settings = [parameters, *(config.parameters for config in configurations)]
+    omitted = [
+        faults
+        for faults in EXTRA_FAULTS
+        if faults.keys() <= find_model(name).declared_parameters.keys()
+        and not any(all(map(setting.get, faults)) for setting in settings)
+        and _accepts(name, {**parameters, **faults})
+    ]
+    with _worker_pool(cluster, seconds) as pool:  # compile nothing here: forking during compilation is unsafe
+        with uninterrupted():
+            listed = [pool.submit(baseline_from_suite, c) for c in configurations]
+            listed = listed or [pool.submit(baseline_from_original, name, parameters, False)]
+            extra = [pool.submit(baseline_from_original, name, {**parameters, **faults}, True) for faults in omitted]
+        bases = [await_result(job) for job in listed]
+        bases += [base for job in extra if (base := await_result(job)).fingerprint]  # fully explored ones only
+        shuffled = Random(0).sample(mutants, len(mutants))
+        futures = [pool.submit(run_mutant, mutant, name, bases, end_time) for mutant in shuffled]
+        yield from map(await_result, futures)
+
+
+def _accepts(name: str, parameters: Mapping[str, Any]) -> bool:
+    """Return whether the model accepts ``parameters``. It rejects faults that have no effect on it."""
+    model = find_model(name)
+    try:
+        instantiate(model, parameters_from_table(model, parameters))
+    except UsageError:
+        return False
+    return True
+
+
+@contextmanager
+def _worker_pool(cluster: str, seconds: float | None) -> Iterator[ProcessPoolExecutor | RayCluster]:
+    try:
+        workers = open_cluster(cluster, files_read(), Deadline(seconds)) if cluster else process_pool(usable_cores())
+        with workers as pool:
+            yield pool
+    except NoProcessor as problem:
+        raise UsageError(f"{problem}; give more with --seconds, or leave --cluster out") from None
+
+
+def baseline_from_suite(configuration: Configuration) -> Baseline:
+    """Return the baseline of a suite's configuration. Raise ``UsageError`` if the original does not match it."""
+    model, config = find_model(configuration.model), replace(configuration, bounds=None)
+    checked = compare(config, run_engine(_request(model, config)))
+    if not checked.as_expected:
+        place = f"{configuration.suite.name}: {configuration.name}"
+        remedy = "fix this first: mutants are detected by comparing with the expected results"
+        raise UsageError(f"{place}: {checked.differences[0]}; {remedy}")
+    return Baseline(config, fingerprint(_request(model, config)))
+
+
+def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: bool) -> Baseline:
+    """Return the baseline of a configuration outside the suite, taking the original's results as expected."""
+    model = find_model(name)
+    title = " ".join(f"{key}={value}" for key, value in parameters.items()) or "with its defaults"
+    blank = Configuration(Path(name), 0, name, title, dict(parameters), {}, {}, (), False, {}, {})
+    result = run_engine(_request(model, blank))
+    if not is_new and any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts):
+        raise UsageError(f"{result.title} has a model error: fix this first")
+    recorded = replace(
+        blank,
+        expect={verdict.property: verdict.outcome for verdict in result.verdicts},
+        never=tuple(dead_rules(result)),
+        vacuous=tuple(verdict.property for verdict in result.verdicts if verdict.vacuous),
+    )
+    return Baseline(recorded, fingerprint(_request(model, blank)), is_new)
+
+
+def run_mutant(mutant: Mutant, name: str, baselines: Sequence[Baseline], end_time: float | None) -> MutantResult:
+    """Test one mutant. ``end_time`` is the deadline on the clock of ``time.time``."""
+    deadline = Deadline(None if end_time is None else max(0.0, end_time - time.time()))
+    if deadline.remaining == 0:
+        return MutantResult(mutant, MutantStatus.LEFT_OUT)
+    try:
+        model = replace(mutant, file=local_path(mutant.file)).load()
+    except Exception:  # a mutated file may raise anything on import
+        return MutantResult(mutant, MutantStatus.INVALID)
+    try:
+        with time_limit(deadline):
+            return _classify(mutant, model, find_model(name), baselines, deadline)
+    except GaveUp:
+        return MutantResult(mutant, MutantStatus.LEFT_OUT)
+    except (ModelMistake, UsageError):
+        return MutantResult(mutant, MutantStatus.INVALID)
+
+
+def _classify(
+    mutant: Mutant, model: type[Model], original: type[Model], baselines: Sequence[Baseline], deadline: Deadline
+) -> MutantResult:
+    different, noticed = [], False
+    for base in baselines:
+        if base.fingerprint and fingerprint(_request(model, base.configuration, deadline)) == base.fingerprint:
+            continue
+        different.append(base.configuration)
+        result = run_engine(_request(model, base.configuration, deadline))
+        deadline.check_time()
+        differences = compare(base.configuration, result).differences
+        decided = {verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.UNKNOWN}
+        if failure := next((str(mismatch) for mismatch in differences if mismatch.subject in decided), ""):
+            end = MutantStatus.CAUGHT if not base.is_new else MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED
+            return MutantResult(mutant, end, base.configuration.name, failure, base.is_new)
+        noticed |= bool(differences) and not base.is_new
+    for config in different:
+        diff = behavior_difference(_request(original, config, deadline), _request(model, config, deadline))
+        deadline.check_time()
+        if not diff.is_none:
+            status = MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED
+            return MutantResult(mutant, status, config.name, _describe(diff))
+    return MutantResult(mutant, MutantStatus.EQUIVALENT)
+
+
+def _describe(diff: BehaviorDifference) -> str:
+    if diff.unknown:
+        return diff.unknown
+    witness, side = (diff.only_new, "only in the mutant") if diff.only_new else (diff.only_old, "only in the original")
+    assert witness is not None
+    when = f"in step {len(witness.trace)}" if len(witness.trace) else "at first"
+    return f"{side}, {when}: {witness.last}"
+
+
+def _request(model: type[Model], configuration: Configuration, deadline: Deadline | None = None) -> Request:
+    bound = fit_sizes(instantiate(model, parameters_from_table(model, configuration.parameters)))
+    deadline = deadline or Deadline()
+    return Request(bound, configuration.model, memory=SEARCH_BYTES, threads=1, deadline=deadline, has_company=True)
+
+
+def fingerprint(request: Request) -> str:
+    """Return a digest of the state graph in discovery order, or "" if the graph does not fit into memory."""
+    try:
+        exploration = explore(request)
+        if not exploration.is_complete:
+            return ""
+        graph = RunGraph(exploration).graph
+    except MemoryError:
+        return ""
+    places = exploration.native.layout.places
+    digest = hashlib.sha256(repr((exploration.system.constants, [(k, places[k].fields) for k in places])).encode())
+    for part in (packed_states(exploration), graph.offsets, graph.targets, graph.labels, graph.initial):
+        digest.update(np.ascontiguousarray(part).tobytes())
+    return digest.hexdigest()

@@ -1,0 +1,255 @@
+"""The observable part of a state: messages in transit, the predicates of properties, and selected variables.
+
+Versions of a model are compared by observations alone, so their variables, rules and layout may differ.
+"""
+
+import re
+from collections.abc import Hashable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+
+import numpy as np
+from numpy.typing import NDArray
+
+from conclave.base.errors import ModelFault, UsageError
+from conclave.language.data.types import MapType, Type
+from conclave.language.election import Election
+from conclave.language.formulas.formula import Atom, atoms_of, steps_of
+from conclave.language.model import Model
+from conclave.language.properties import LeftOut, Scope, temporal_of
+from conclave.liveness.resolve import resolve_atoms
+from conclave.liveness.run_graph import RunGraph
+from conclave.search.exploration import Exploration
+from conclave.search.handover import level_blocks
+
+MESSAGES, PROPERTIES = "messages", "properties"
+"""The default kinds of observations."""
+
+Column = tuple[str, NDArray[np.int64]]
+"""The title of an observation, and its value in each state as a number from ``ValueTable``."""
+
+
+TERMINAL, QUIESCENT = "nothing more can happen", "only faults can still happen"
+"""Titles for the states in which a run may end."""
+_ENABLED = "{} is possible"
+
+ABSENT = False
+"""The value of a false predicate or an empty link. It equals an observation that a version lacks."""
+
+
+@dataclass
+class ValueTable:
+    """Interns observed values for both versions. Number 0 is ``ABSENT``."""
+
+    numbers: dict[Hashable, int] = field(default_factory=lambda: {ABSENT: 0})
+    links: set[str] = field(default_factory=set)
+    """The titles that denote links."""
+
+    def intern(self, value: Hashable) -> int:
+        return self.numbers.setdefault(value, len(self.numbers))
+
+    def value(self, number: int) -> Hashable:
+        return next(value for value, index in self.numbers.items() if index == number)
+
+
+def observation_ids(states: int, columns: Sequence[Column], table: ValueTable) -> NDArray[np.int64]:
+    """Return one number per state. States of either version get the same number if they agree in all columns."""
+    first, group = _group_states(states, [values for _, values in columns])
+    titles = [title for title, _ in columns]
+    rows = zip(*(values[first].tolist() for _, values in columns), strict=True) if columns else [()] * len(first)
+    numbers = [table.intern(tuple(pair for pair in zip(titles, row, strict=True) if pair[1])) for row in rows]
+    return np.array(numbers, np.int64)[group]
+
+
+def _group_states(states: int, columns: Sequence[NDArray[np.int64]]) -> tuple[NDArray[np.int64], NDArray[np.int64]]:
+    """Group the states that agree in all columns. Return the first state of each group and the group of each state."""
+    keys, size = np.zeros(states, np.int64), 1
+    for values in columns:
+        distinct, group = np.unique(values, return_inverse=True)
+        if size * len(distinct) >= 1 << 62:
+            used, keys = np.unique(keys, return_inverse=True)
+            size = len(used)
+        keys, size = keys * len(distinct) + group, size * len(distinct)
+    _, first, group = np.unique(keys, return_index=True, return_inverse=True)
+    return first, group
+
+
+_CHANGES = (
+    (r"(\S+) is up", r"node \1 restarts", r"node \1 goes down"),
+    (r"(\S+) leads", r"node \1 becomes leader", r"node \1 stops leading"),
+    (r"(\S+) follows (\S+)", r"node \1 begins to follow \2", r"node \1 stops following \2"),
+    (r"(.+) is violated", r"\1 becomes violated", r"\1 holds again"),
+    (r"(.+) is possible", r"\1 becomes enabled", r"\1 becomes disabled"),
+    (TERMINAL, "no step is enabled", "a step is enabled"),
+    (QUIESCENT, "only faults are enabled", "a step other than a fault is enabled"),
+    (r"(.+)", r'"\1" becomes true', r'"\1" becomes false'),
+)
+"""For each Boolean observation: a pattern for its title, and the texts for becoming true and becoming false."""
+
+
+def describe_change(before: Mapping[str, int], after: Mapping[str, int], table: ValueTable) -> str:
+    """Describe how the observations of two states differ. Both are given as value numbers by title."""
+    parts = []
+    for title in dict.fromkeys([*before, *after]):
+        old, new = table.value(before.get(title, 0)), table.value(after.get(title, 0))
+        if old == new or (title == QUIESCENT and after.get(TERMINAL)):
+            continue
+        if True in (old, new):
+            pattern, begins, ends = next(row for row in _CHANGES if re.fullmatch(row[0], title))
+            parts.append(re.sub(pattern, begins if new else ends, title, count=1))
+        elif title in table.links and not (old and new):
+            parts.append(f"{title} gets {new}" if new else f"{title} is emptied of {old}")
+        else:
+            parts.append(f"{title} changes from {old or 'empty'} to {new or 'empty'}")
+    return "; ".join(parts)
+
+
+def temporal_atoms(model: Model) -> tuple[dict[str, Atom], set[str]]:
+    """Return the predicates (by name) and the step names that occur in the model's own temporal properties."""
+    atoms: dict[str, Atom] = {}
+    steps: set[str] = set()
+    for prop in temporal_of(model):
+        formula = prop.formula(model)
+        if not isinstance(formula, LeftOut):
+            atoms |= atoms_of(resolve_atoms(model, formula))
+            steps.update(steps_of(formula))
+    return atoms, steps
+
+
+def temporal_titles(model: Model) -> set[str]:
+    """Return the titles of the columns that come from the model's own temporal properties."""
+    atoms, steps = temporal_atoms(model)
+    return {*atoms, *map(_ENABLED.format, steps)}
+
+
+def columns_of(runs: RunGraph, observed: Sequence[str], table: ValueTable, shared: set[str]) -> Iterator[Column]:
+    """Yield all observations.
+
+    observed: any of ``messages``, ``properties`` and the names of variables.
+    shared: the ``temporal_titles`` common to both versions. Other temporal atoms are ignored.
+    """
+    exploration = runs.exploration
+    model, words = exploration.model, packed_states(exploration)
+    unknown = set(observed) - {MESSAGES, PROPERTIES, *model.variables}
+    if unknown:
+        listed = ", ".join([MESSAGES, PROPERTIES, *(name for name in model.variables if name not in model.networks)])
+        names = ", ".join(sorted(unknown))
+        raise UsageError(f"{type(model).__name__} has no variable {names}; what may be seen: {listed}")
+    if PROPERTIES in observed:
+        yield from _property_columns(runs, table, shared)
+        yield from _ending_columns(runs, table)
+    for name, (value_type, cells) in exploration.system.places.items():
+        if name in model.networks and MESSAGES in observed:
+            suffix = f" on network {list(model.networks).index(name) + 1}" if len(model.networks) > 1 else ""
+            for title, link, link_cells in _links(value_type, cells):
+                table.links.add(f"{title}{suffix}")
+                yield f"{title}{suffix}", _value_ids(exploration, words, link, link_cells, table)
+        elif name in observed:
+            yield name, _value_ids(exploration, words, value_type, cells, table)
+
+
+def _property_columns(runs: RunGraph, table: ValueTable, shared: set[str]) -> Iterator[Column]:
+    """Yield the columns for invariants, temporal atoms and, in an election, leaders and followers.
+
+    Raise ``ModelFault`` if evaluating one of them is a model error.
+    """
+    model = runs.exploration.model
+    invariants = [Atom(name, getattr(type(model), name)) for name in model.invariant_names]
+    temporal, steps = temporal_atoms(model)
+    atoms = list(_election_atoms(model)) if isinstance(model, Election) else []
+    atoms += [temporal[name] for name in temporal if name in shared]
+    runs.evaluate([*atoms, *invariants])
+    for atom in (*atoms, *invariants):
+        values = runs.values(atom)
+        if values.error_state >= 0:
+            raise ModelFault(f"there is a state in which it cannot be told whether {atom.name}")
+    for atom in atoms:
+        yield atom.name, np.where(runs.values(atom).holds, table.intern(True), 0)
+    for atom in invariants:
+        yield f"{atom.name} is violated", np.where(runs.values(atom).holds, 0, table.intern(True))
+    graph = runs.graph
+    for name in sorted(name for name in steps if _ENABLED.format(name) in shared):
+        sources = np.searchsorted(graph.offsets, np.flatnonzero(runs.step_mask(name)[graph.labels]), side="right") - 1
+        is_enabled = np.bincount(sources, minlength=graph.states) > 0
+        yield _ENABLED.format(name), np.where(is_enabled, table.intern(True), 0)
+
+
+def _ending_columns(runs: RunGraph, table: ValueTable) -> Iterator[Column]:
+    graph = runs.graph
+    sources = np.repeat(np.arange(graph.states), np.diff(graph.offsets))
+    quiescent, terminal = (
+        np.bincount(sources[~runs.labels.checked_while_enabled(scope)[graph.labels]], minlength=graph.states) == 0
+        for scope in (Scope.QUIESCENT, Scope.STUCK)
+    )
+    yield TERMINAL, np.where(terminal, table.intern(True), 0)
+    yield QUIESCENT, np.where(quiescent & ~terminal, table.intern(True), 0)
+
+
+def _links(network: Type, cells: Sequence[int]) -> Iterator[tuple[str, Type, Sequence[int]]]:
+    """Yield the title, type and cells of each link of a network."""
+    assert isinstance(network, MapType) and isinstance(network.element_type, MapType)
+    link, start = network.element_type.element_type, 0
+    size = len(cells) // (len(network.keys) * len(network.element_type.keys))
+    for source in network.keys:
+        for target in network.element_type.keys:
+            yield f"the link from {source} to {target}", link, cells[start : start + size]
+            start += size
+
+
+def packed_states(exploration: Exploration) -> NDArray[np.uint64]:
+    search = exploration.search.all_in_memory
+    return np.concatenate([block.copy() for level in range(search.depth + 1) for block in level_blocks(search, level)])
+
+
+def _value_ids(
+    exploration: Exploration, words: NDArray[np.uint64], value_type: Type, cells: Sequence[int], table: ValueTable
+) -> NDArray[np.int64]:
+    """Return the interned value of ``cells`` in each state. Each distinct value is decoded only once."""
+    layout, constants = exploration.native.layout, exploration.system.constants
+    fields = [place for cell in cells if cell in layout.places for place in layout.places[cell].fields]
+    parts = [(words[:, f.word] >> np.uint64(f.shift) & np.uint64(f.mask)).astype(np.int64) for f in fields]
+    first, group = _group_states(len(words), parts)
+    numbers = []
+    for row in np.stack([part[first] for part in parts], axis=1).tolist() if parts else [[]]:
+        raw = iter(row)
+        leaves = [
+            layout.places[cell].decode([next(raw) for _ in layout.places[cell].fields])
+            if cell in layout.places
+            else constants[cell]
+            for cell in cells
+        ]
+        value = value_type.join(leaves)
+        numbers.append(table.intern(value_type.show(value) if value != () else ABSENT))
+    return np.array(numbers, np.int64)[group]
+
+
+def _election_atoms(model: Election) -> Iterator[Atom]:
+    yield Atom("a leader can be elected", _can_elect)
+    nodes = list(model.Node)
+    for i in nodes:
+        yield Atom(f"{i} is up", _is_up, (i,))
+        yield Atom(f"{i} leads", _leads, (i,))
+        for j in nodes:
+            if type(model).leader_of is not Election.leader_of:
+                yield Atom(f"{i} follows {j}", _follows, (i, j))
+            if i < j:
+                yield Atom(f"{i} and {j} lead in one term", _lead_together, (i, j))
+
+
+def _can_elect(m: Election) -> bool:
+    return m.can_elect()
+
+
+def _is_up(m: Election, i: int) -> bool:
+    return m.is_alive(i)
+
+
+def _leads(m: Election, i: int) -> bool:
+    return m.is_alive(i) and m.is_leader(i)
+
+
+def _follows(m: Election, i: int, j: int) -> bool:
+    return m.is_alive(i) and m.leader_of(i) == j
+
+
+def _lead_together(m: Election, i: int, j: int) -> bool:
+    return m.is_alive(i) and m.is_alive(j) and m.is_leader(i) and m.is_leader(j) and m.term_of(i) == m.term_of(j)

@@ -1,0 +1,171 @@
+"""Binding gives a model's parameters their values, and resolves its declarations to types, rules and initial values."""
+
+from collections.abc import Mapping
+from functools import partial
+from typing import Any
+
+from conclave.base.errors import ModelMistake, Position, UsageError
+from conclave.language.additions import reject_unused_parameters
+from conclave.language.classes.bound_rules import Rule, bound_rules, tick_rule
+from conclave.language.classes.declarations import Declarations
+from conclave.language.classes.overriding import declaration_position
+from conclave.language.data.counters import CounterVariable, counter_variables
+from conclave.language.data.domains import Domain
+from conclave.language.data.initial_values import InitialValues, declared_values, initial_values
+from conclave.language.data.sizes import SIZES, Overflow
+from conclave.language.data.types import IntType, Type
+from conclave.language.diagnostics.mistakes import did_you_mean, map_all
+from conclave.language.diagnostics.source_positions import as_mistake, is_environment_file
+from conclave.language.diagnostics.warnings import init_warnings
+from conclave.language.faults.fault_bounds import with_budget
+from conclave.language.faults.party_crashes import crash_rules, party_variables
+from conclave.language.network import Links, Network
+from conclave.language.params import PerNodeParameter
+from conclave.language.party import all_parties_type
+from conclave.language.timers import TimerLeaf, tick, timers_of
+
+MAX_LEAVES = 100_000
+"""Maximum number of scalars and queues in a variable."""
+
+_Initializers = dict[str, tuple[Any, Position | None]]
+"""For each variable, its declaration or initial value, and the source position for error messages."""
+
+
+class BoundModel(Declarations):
+    """One configuration of a model, as the engines see it. ``bind`` sets all attributes."""
+
+    parameters: dict[str, Any]
+    variables: dict[str, Type]
+    networks: dict[str, Links]
+    counting: tuple[CounterVariable, ...]
+    rules: tuple[Rule, ...]
+    party_type: IntType | None
+    """The type of all external processes."""
+    initial_values: dict[str, InitialValues]
+    _timers: list[TimerLeaf]
+    __given__: tuple[str, ...]
+    """Names of the parameters that were passed explicitly, in order."""
+    _resolved: dict[int, Any]
+    """Cache of resolved types, by the ``id`` of the declaration."""
+
+    def check_parameters(self) -> None:
+        """Override this to constrain the parameters beyond their own bounds, by raising ``UsageError``."""
+
+    def _resolve(self, declaration: Domain[Any], name: str = "a type") -> Any:
+        resolved = self._resolved.get(id(declaration))
+        if resolved is None:
+            try:
+                resolved = declaration.resolve(self.parameters, self)
+            except Exception as error:
+                raise as_mistake(error, name, declaration.position) from None
+            self._resolved[id(declaration)] = resolved
+        return resolved
+
+
+def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) -> None:
+    """Set the attributes of a new model. Raise ``UsageError`` or ``ModelMistake`` if it cannot be bound.
+
+    given: parameter values.
+    sizes: values of the open sizes. They grow until the initial values fit.
+    """
+    # Assignments to a model go to its variables, so its own attributes are written to its dictionary.
+    attributes = vars(model)
+    while True:
+        attributes.clear()
+        init_warnings(model)
+        _bind_parameters(model, given, sizes)
+        initializers = _bind_variables(model)
+        _bind_rules(model)
+        try:
+            model.check_parameters()
+        except Exception as error:
+            raise as_mistake(error, "check_parameters", None) from None
+        try:
+            values = dict(map_all(partial(_initial_values, model, initializers), model.variables))
+            break
+        except Overflow as overflow:
+            sizes = {**sizes, overflow.size.name: 1 << overflow.needed.bit_length()}
+    attributes["initial_values"] = values
+    attributes["rules"] = tuple(with_budget(rule, model, values) for rule in model.rules)
+    reject_unused_parameters(model, [rule.bound for rule in model.rules])
+
+
+def parameter_values(cls: type[Declarations], given: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the value of every parameter; raise ``UsageError`` if a given one is unknown or invalid."""
+    declared = cls.declared_parameters
+    for name in given:
+        if name not in declared:
+            listed = ", ".join(declared) or "none"
+            raise UsageError(
+                f"{cls.__name__} has no parameter {name}{did_you_mean(name, declared)} (its parameters: {listed})"
+            )
+    return {name: parameter.accept(given.get(name, parameter.default)) for name, parameter in declared.items()}
+
+
+def _bind_parameters(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) -> None:
+    values = parameter_values(type(model), given) | ({SIZES: sizes} if sizes else {})
+    vars(model).update(parameters=values, __given__=tuple(given), __open__={}, _resolved={}, _sent=[])
+    for name, parameter in model.declared_parameters.items():
+        if isinstance(parameter, PerNodeParameter):
+            values[name] = parameter.expand(model)
+    vars(model)["party_type"] = all_parties_type(model)
+
+
+def _bind_variables(model: BoundModel) -> _Initializers:
+    """Resolve the declared variables, and add those that count the faults of networks and parties."""
+    variables: dict[str, Type] = {}
+    networks: dict[str, Links] = {}
+    initializers: _Initializers = {}
+    map_all(lambda name: model._resolve(model.declared_variables[name], name), model.declared_variables)
+    for name, declaration in model.declared_variables.items():
+        variables[name] = model._resolve(declaration, name)
+        if variables[name].width > MAX_LEAVES:
+            problem = f"{name} consists of {variables[name].width} values; at most {MAX_LEAVES} are possible"
+            if declaration.position is not None and is_environment_file(declaration.position.file):
+                raise UsageError(f"with so many nodes, the variable {problem}: choose a smaller n")
+            raise ModelMistake(problem, "use smaller domains", declaration.position)
+        initializers[name] = declaration, declaration.position
+        if isinstance(declaration, Network):
+            networks[name] = links = declaration.links(model.parameters, model)
+            for fault, bound in (("losses", links.losses), ("duplicates", links.duplicates)):
+                if bound > 0:
+                    counter = _fault_counter(type(model), name, fault)
+                    variables[counter], initializers[counter] = IntType(0, bound), (bound, declaration.position)
+    for name, variable_type, initial in party_variables(model):
+        variables[name], initializers[name] = variable_type, (initial, None)
+    attributes = vars(model)
+    attributes["variables"] = variables
+    attributes["counting"] = counter_variables(model, variables)
+    attributes["networks"] = networks
+    # The author's code may read variables before the initial values are known.
+    attributes["_state"] = {name: variable_type.first for name, variable_type in variables.items()}
+    attributes["_timers"] = timers_of(type(model), model.declared_variables, variables)
+    return initializers
+
+
+def _fault_counter(cls: type[Declarations], network: str, fault: str) -> str:
+    """Return the name of a network's fault counter; raise ``ModelMistake`` if the model already uses that name."""
+    counter = f"{network}_{fault}_left"
+    if counter in cls.declared_variables or hasattr(cls, counter):
+        problem = f"{counter} is what the {fault} of {network} are counted in"
+        raise ModelMistake(problem, "choose another name", declaration_position(getattr(cls, counter)))
+    return counter
+
+
+def _bind_rules(model: BoundModel) -> None:
+    rules = (*bound_rules(type(model), model.rule_names, model.networks, model._resolve, model), *crash_rules(model))
+    vars(model)["rules"] = (*rules, tick_rule(tick, model.rule_names)) if model._timers else rules
+
+
+def _initial_values(model: BoundModel, initializers: _Initializers, name: str) -> tuple[str, InitialValues]:
+    """Return a variable's name and initial values; raise ``Overflow`` if they need a larger open size."""
+    variable_type, (initial, position) = model.variables[name], initializers[name]
+    try:
+        return name, (declared_values if isinstance(initial, Domain) else initial_values)(variable_type, initial, model)
+    except Exception as error:
+        if isinstance(error, Overflow) and error.size.is_open:
+            raise
+        mistake = as_mistake(error, f"the initial value of {name}", position)
+        if isinstance(mistake, ModelMistake) and not mistake.remedy:
+            mistake = ModelMistake(mistake.problem, f"initial= takes values of {variable_type}", mistake.position)
+        raise mistake from None

@@ -1,0 +1,352 @@
+"""Rules with resolved parameter types, built from the decorated methods of a bound model."""
+
+import inspect
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from enum import Enum
+from fractions import Fraction
+from math import prod
+from typing import Any
+
+from conclave.base.errors import ModelMistake, Position
+from conclave.language.classes.marks import mark_value
+from conclave.language.data.counters import counters_in
+from conclave.language.data.domains import Domain, Uniform, as_domain, is_same_domain
+from conclave.language.data.types import EnumType, MapType, OptionalType, Plain, Type
+from conclave.language.data.weighted import Weighted
+from conclave.language.diagnostics.mistakes import map_all
+from conclave.language.diagnostics.source_positions import position_of
+from conclave.language.network import Links, Network
+from conclave.language.params import UNLIMITED
+from conclave.language.party import Parties
+from conclave.language.rules import DEFAULT_FAIRNESS, FIRST_NODE, Fairness, FairnessGroup, RuleKind, RuleMark, Timing
+from conclave.language.steps import Argument
+
+MAX_INSTANCES = 1_000_000
+"""Maximum number of instances of one rule."""
+
+
+class RuleAction(Enum):
+    """The effect of a rule: a method of the model, or a built-in link fault."""
+
+    METHOD = "method"
+    LOSE = "lose"
+    DUPLICATE = "duplicate"
+
+
+@dataclass(frozen=True)
+class RuleParameter:
+    """A rule parameter. Its value is chosen nondeterministically, or at random if ``is_random``."""
+
+    name: str
+    type: Type
+    is_random: bool
+    probabilities: tuple[tuple[Plain, Fraction], ...] = ()
+    """The distribution of a random parameter; empty if it is uniform."""
+
+    def values(self) -> Iterable[Plain]:
+        return [value for value, _ in self.probabilities] or self.type.values()
+
+
+@dataclass(frozen=True)
+class Rule:
+    """A guarded command of a bound model."""
+
+    name: str
+    kind: RuleKind
+    fairness: Fairness
+    parameters: tuple[RuleParameter, ...]
+    action: RuleAction = RuleAction.METHOD
+    function: Callable[..., Any] | None = None
+    network: str | None = None
+    message_names: tuple[str, str, str] = ("", "", "")
+    """For a rule on messages, the parameter names of the target, the source and the message."""
+    actor: int | None = None
+    """Index of the argument that is the acting (or faulty) node; None if the step belongs to no node."""
+    doc: str = ""
+    position: Position | None = None
+    receivers: frozenset[Plain] | None = None
+    """For a rule on messages, the processes that receive by this rule; None means all."""
+    is_delivery_optional: bool = False
+    """Whether the rule receives from a monotonic network, on which delivery is never guaranteed."""
+    timing: Timing = Timing.LATE
+    may_hang: bool = False
+    """Whether the step belongs to the part of a node that can hang."""
+    first_node: int | None = None
+    """Index of the first argument that is a node, which need not be the actor."""
+    bound: str | None = None
+    """For a fault, the parameter that limits its occurrences in a run."""
+    is_bounded: bool = False
+    """Whether the rule is a fault with a finite budget."""
+    counter: str | None = None
+    """The variable that a bounded fault decrements, whether or not its method does so itself."""
+    per: FairnessGroup = FairnessGroup.STEP
+    handler: Callable[..., Any] | None = None
+    """The ``Actor`` method that the rule wraps, which reports show as its source."""
+
+    def fairness_group(self, arguments: Sequence[Argument]) -> Hashable | None:
+        """Return a key shared by all steps under the same fairness constraint; None if the step has its own."""
+        if self.per is FairnessGroup.STEP:
+            return None
+        node = None if self.per is FairnessGroup.RULE or self.actor is None else arguments[self.actor].value
+        return self.per, self.fairness, "" if self.per is FairnessGroup.NODE else self.name, node
+
+    @property
+    def subject(self) -> int | None:
+        """Index of the argument that is the actor, or else the node that the step affects."""
+        return self.first_node if self.actor is None else self.actor
+
+    @property
+    def is_fair(self) -> bool:
+        """Whether the rule has fairness and is no fault, so that a run may not end while it is enabled."""
+        return self.fairness is not Fairness.NONE and self.kind is not RuleKind.FAULT
+
+    @property
+    def is_node_step(self) -> bool:
+        """Whether a node takes the step, which requires that the node is up."""
+        return self.actor is not None and self.kind is not RuleKind.FAULT
+
+
+def bound_rules(
+    cls: type,
+    names: tuple[str, ...],
+    networks: Mapping[str, Links],
+    resolve: Callable[[Domain[Any]], Type],
+    model: Any,
+) -> Iterator[Rule]:
+    """Yield the model's own rules, then its link faults. Raise ``ModelMistake`` if a decorator does not fit.
+
+    names: the methods that are rules.
+    resolve: maps a declaration to its concrete type.
+    """
+    nodes = _process_domains(cls) if names else []
+    rules = map_all(lambda name: _method_rule(cls, name, networks, resolve, model, nodes), names)
+    for rule in rules:
+        if rule.network is not None and rule.receivers is None:
+            claimed = [sibling.receivers or () for sibling in rules if sibling.network == rule.network]
+            if any(claimed):
+                yield replace(rule, receivers=frozenset(networks[rule.network].node).difference(*claimed))
+                continue
+        yield rule
+    taken = set(names)
+    for name, links in networks.items():
+        if links.is_monotonic:
+            continue  # Loss and duplication need no steps on a monotonic network.
+        for action, budget in ((RuleAction.LOSE, links.losses), (RuleAction.DUPLICATE, links.duplicates)):
+            if budget != 0:
+                short_name = action.value if len(networks) == 1 else f"{action.value}_{name}"
+                title = short_name if short_name not in taken else f"{action.value}_message_of_{name}"
+                yield _link_rule(title, action, name, is_bounded=budget != UNLIMITED)
+
+
+def tick_rule(tick: Callable[..., Any], taken: tuple[str, ...]) -> Rule:
+    """Return the rule that advances time. It has no actor and is strongly fair, even against prompt steps."""
+    name, doc = "tick" if "tick" not in taken else "time_passes", inspect.getdoc(tick) or ""
+    return Rule(name, RuleKind.RULE, Fairness.STRONG, (), function=tick, doc=doc, timing=Timing.TICK)
+
+
+def _method_rule(
+    cls: type,
+    name: str,
+    networks: Mapping[str, Links],
+    resolve: Callable[[Domain[Any]], Type],
+    model: Any,
+    nodes: list[Domain[Any]],
+) -> Rule:
+    mark: RuleMark = mark_value(cls, name)
+    function = getattr(cls, name)
+    pos = position_of(function)
+    code = function.__code__
+    arguments = list(code.co_varnames[: code.co_argcount])[1:]
+    if hasattr(function, "__wrapped__"):
+        raise ModelMistake(f"{name} has a decorator that changes it", "keep to the decorators of the language", pos)
+    if code.co_argcount == 0 or code.co_kwonlyargcount or code.co_flags & (inspect.CO_VARARGS | inspect.CO_VARKEYWORDS):
+        problem = f"{name} is no method with plain parameters"
+        raise ModelMistake(problem, f"write def {name}(self{''.join(f', {p}' for p in mark.parameters)}): ...", pos)
+    network, names, receivers = None, ("", "", ""), None
+    if mark.network is not None:
+        network = _network_of(cls, mark.network, networks, name, pos)
+        if len(arguments) < 3:
+            problem = f"{name} takes ({', '.join(['self', *arguments])}), too little for a @receive"
+            remedy = f"take the node, the sender and the message: def {name}(self, i, sender, message)"
+            raise ModelMistake(problem, remedy, pos)
+        names = (arguments[0], arguments[1], arguments[2])
+        if "sender" in (names[0], names[2]) or "message" in names[:2]:
+            problem = f"{name} takes ({', '.join(['self', *names])}), but is given the receiver first, then the sender"
+            raise ModelMistake(problem, f"write def {name}(self, i, sender, message)", pos)
+        arguments = arguments[3:]
+        receivers = _receivers(mark, networks[network], resolve, pos)
+    if set(arguments) != set(mark.parameters):
+        raise _signature_mismatch(mark, name, arguments, names if mark.network is not None else (), pos)
+    parameters = []
+    for argument in arguments:
+        declaration = mark.parameters[argument]
+        typ = resolve(declaration)
+        if typ.holds_queue:
+            remedy = "let it range over simple values, and look for the queue in the state"
+            raise ModelMistake(f"parameter {argument} of {name}: {typ} holds a Fifo", remedy, pos)
+        if counters_in(typ):
+            remedy = "choose a node, and take its number"
+            raise ModelMistake(f"parameter {argument} of {name} is an unbounded counter", remedy, pos)
+        distribution = declaration.probabilities(typ, model) if isinstance(declaration, Weighted) else ()
+        parameters.append(RuleParameter(argument, typ, isinstance(declaration, Uniform), distribution))
+    count = prod(parameter.type.size for parameter in parameters)
+    if count > MAX_INSTANCES:
+        has_map = any(isinstance(parameter.type, MapType) for parameter in parameters)
+        raise ModelMistake(
+            f"{name} has {count} instances for each state; at most {MAX_INSTANCES} are possible",
+            "give its parameters smaller types"
+            + (", or choose for one key at a time, in a rule of its own" if has_map else ""),
+            pos,
+        )
+    actor = 0 if mark.kind is RuleKind.RECEIVE else _actor(cls, name, mark, parameters, resolve, pos, nodes)
+    is_optional = network is not None and networks[network].is_monotonic
+    fairness, per = _fairness(cls, mark, function, actor)
+    if is_optional and mark.fairness is Fairness.STRONG:
+        raise ModelMistake(
+            f'{name} is fair="strong", but {network} loses, duplicates and reorders messages without bound: '
+            "how often one is sent is not known there",
+            "leave fair= away, or give duplicates= a number",
+            pos,
+        )
+    if is_optional and mark.timing is Timing.PROMPT:
+        raise ModelMistake(
+            f"{name} is prompt, but {network} loses, duplicates and reorders messages without bound: "
+            "each may arrive again at any later time",
+            "leave prompt=True away, or give duplicates= a number",
+            pos,
+        )
+    return Rule(
+        name,
+        mark.kind,
+        Fairness.NONE if is_optional else fairness,
+        tuple(parameters),
+        RuleAction.METHOD,
+        function,
+        network,
+        names,
+        actor,
+        inspect.getdoc(function) or "",
+        pos,
+        receivers,
+        is_optional,
+        mark.timing,
+        mark.may_hang,
+        _first_node(nodes, mark, [p.name for p in parameters]),
+        per=per,
+    )
+
+
+def _fairness(
+    cls: type, mark: RuleMark, function: Callable[..., Any], actor: int | None
+) -> tuple[Fairness, FairnessGroup]:
+    """Return the rule's fairness, or else the default of its class. Environment rules ignore that default."""
+    per_node = (FairnessGroup.NODE, FairnessGroup.RULE_AND_NODE)
+    stated = mark.fairness, mark.per
+    if mark.per in per_node and actor is None:
+        problem = f"{function.__name__} is fair per {mark.per.value}, but is no node's step"
+        remedy = f'name the node with by="i", or write fair="{mark.fairness.value} per rule"'
+        raise ModelMistake(problem, remedy, position_of(function))
+    if stated != (Fairness.WEAK, FairnessGroup.STEP) or function.__module__.startswith("conclave.language."):
+        return stated
+    fairness, per = getattr(cls, DEFAULT_FAIRNESS, stated)
+    if fairness is Fairness.NONE and mark.timing is Timing.PROMPT:
+        return stated
+    return fairness, FairnessGroup.RULE if per in per_node and actor is None else per
+
+
+def _receivers(
+    mark: RuleMark, links: Links, resolve: Callable[[Domain[Any]], Type], pos: Position
+) -> frozenset[Plain] | None:
+    """Return the processes that ``at=`` restricts a receiving rule to, or None without ``at=``."""
+    if mark.at is None:
+        return None
+    typ = resolve(mark.at)
+    receivers = frozenset(typ) if typ.is_scalar else frozenset()
+    if not receivers or not receivers <= frozenset(links.node):
+        raise ModelMistake(f"at={typ} is not connected to the network", "name one of the types that it connects", pos)
+    return receivers
+
+
+def _actor(
+    cls: type,
+    name: str,
+    mark: RuleMark,
+    parameters: list[RuleParameter],
+    resolve: Callable[[Domain[Any]], Type],
+    pos: Position,
+    nodes: list[Domain[Any]],
+) -> int | None:
+    """Return the index of the acting node's parameter; raise ``ModelMistake`` if it matters and is ambiguous."""
+    names = [parameter.name for parameter in parameters]
+    if mark.by is not FIRST_NODE:
+        return None if mark.by is None else names.index(str(mark.by))
+    first = _first_node(nodes, mark, names)
+    if mark.kind is RuleKind.RULE and hasattr(cls, "is_alive"):
+        kinds = [_type_family(resolve(node)) for node in nodes]
+        for parameter in parameters[:first]:
+            if (not kinds or _type_family(parameter.type) in kinds) and not (parameter.is_random and first is not None):
+                declared = ", ".join(f"{p}=..." for p in names)
+                raise ModelMistake(
+                    f"{name} does not say whose step it is: {parameter.name} may be a node, which takes no steps "
+                    "while it is down, or something else",
+                    f'write @rule({declared}, by="{parameter.name}"), or by=None if it is no node\'s step',
+                    pos,
+                )
+    return first
+
+
+def _first_node(nodes: list[Domain[Any]], mark: RuleMark, names: list[str]) -> int | None:
+    domains = (mark.parameters[name] for name in names)
+    return next((k for k, domain in enumerate(domains) if any(is_same_domain(domain, node) for node in nodes)), None)
+
+
+def _process_domains(cls: type) -> list[Domain[Any]]:
+    """Return the domains whose members can take steps: ``Node``, the parties, and the endpoints of networks."""
+    domains = []
+    for base in cls.__mro__:
+        domains += [as_domain(value) for name, value in vars(base).items() if name == "Node"]
+        domains += [value for value in vars(base).values() if isinstance(value, Parties)]
+        domains += [end for value in vars(base).values() if isinstance(value, Network) for end in value.ends]
+    return domains
+
+
+def _type_family(typ: Type) -> object:
+    """Return a key that is equal for two types if their values may overlap."""
+    typ = typ.element_type if isinstance(typ, OptionalType) else typ
+    return typ if isinstance(typ, EnumType) else type(typ)
+
+
+def _signature_mismatch(
+    mark: RuleMark, name: str, arguments: list[str], message: tuple[str, ...], pos: Position
+) -> ModelMistake:
+    start = "net" if mark.network is not None else ""
+    declared = ", ".join(part for part in (start, *(f"{p}=..." for p in arguments)) if part)
+    extra = [p for p in mark.parameters if p not in arguments]
+    missing = [a for a in arguments if a not in mark.parameters]
+    problems = []
+    if missing:
+        problems.append(f"its decorator gives no type for {', '.join(missing)}")
+    if extra:
+        problems.append(f"its decorator declares {', '.join(extra)}, which it does not take")
+    takes = ", ".join(["self", *message, *arguments])
+    remedy = f"declare each parameter once: @{mark.kind.value}{f'({declared})' if declared else ''}"
+    return ModelMistake(f"{name} takes ({takes}), but {' and '.join(problems)}", remedy, pos)
+
+
+def _network_of(cls: type, declared: Network[Any, Any], networks: Mapping[str, Links], rule: str, pos: Position) -> str:
+    """Return the variable that ``@receive(net)`` refers to, even if a subclass redeclares ``net``."""
+    for base in cls.__mro__:
+        for name, value in vars(base).items():
+            if value is declared and name in networks:
+                return name
+    problem = f"{rule} receives from a network that is no variable of the model"
+    raise ModelMistake(problem, "declare net = Network(...) in the class and write @receive(net)", pos)
+
+
+def _link_rule(title: str, action: RuleAction, network: str, *, is_bounded: bool) -> Rule:
+    doc = f"The network loses a message of {network}."
+    if action is RuleAction.DUPLICATE:
+        doc = f"The network delivers a message of {network} once more."
+    names = ("target", "source", "message")
+    return Rule(title, RuleKind.FAULT, Fairness.NONE, (), action, None, network, names, 0, doc, is_bounded=is_bounded)

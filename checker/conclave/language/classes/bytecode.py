@@ -1,0 +1,142 @@
+"""Bytecode analysis of a model's methods, which needs neither source text nor parameter values."""
+
+import dis
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from functools import lru_cache
+from itertools import pairwise
+from types import CodeType, FunctionType
+from typing import Any
+
+from conclave.base.annotations import own_members
+from conclave.language.classes.referenced_names import names_in
+from conclave.language.data.domains import Domain
+from conclave.language.data.expressions import Expression
+
+_ATTRIBUTE_OPS = ("LOAD_ATTR", "LOAD_METHOD", "LOAD_SUPER_ATTR", "STORE_ATTR")
+_IGNORED_OPS = ("PRECALL", "CALL", "COPY", "EXTENDED_ARG", "NOP", "PUSH_NULL", "RESUME")
+_TRUTH_TESTS = ("POP_JUMP", "JUMP_IF", "TO_BOOL", "UNARY_NOT")
+
+
+def is_environment_class(cls: type) -> bool:
+    """Return whether ``cls`` is ``Model`` or one of the built-in environment classes."""
+    return cls.__module__.startswith("conclave.language.")
+
+
+def is_user_class(cls: type) -> bool:
+    """Return whether ``cls`` is neither part of the environment nor a shipped model."""
+    return cls is not object and not cls.__module__.startswith("conclave.")
+
+
+def instructions_of(code: CodeType) -> Iterator[dis.Instruction]:
+    """Yield the instructions, with ``LOAD_CONST`` for each constant: Python 3.14 has two more ways to load one."""
+    for op in dis.get_instructions(code):
+        if op.opname == "LOAD_SMALL_INT":
+            yield op._replace(opname="LOAD_CONST")
+        elif op.opname == "LOAD_COMMON_CONSTANT":
+            yield op._replace(opname="LOAD_CONST", argval=vars(dis)["_common_constants"][op.arg])
+        else:
+            yield op
+
+
+@dataclass(frozen=True)
+class AttributeUse:
+    name: str
+    on_self: bool
+    on_base: bool
+    """Whether the receiver is ``super()`` or a class."""
+    is_assigned: bool
+    is_switch: bool
+    """Whether the value is only compared with a constant or tested for truth."""
+
+
+def uses_in(function: FunctionType) -> tuple[AttributeUse, ...]:
+    """Return the attribute accesses in a function, including those in nested generators and lambdas."""
+    code = function.__code__
+    return _uses(code, code.co_varnames[0] if code.co_argcount else None)
+
+
+@lru_cache(maxsize=1024)
+def _uses(code: CodeType, self_name: str | None) -> tuple[AttributeUse, ...]:
+    ops = [op for op in instructions_of(code) if op.opname not in _IGNORED_OPS]
+    uses = []
+    for k, op in enumerate(ops):
+        if op.opname not in _ATTRIBUTE_OPS:
+            continue
+        prev = ops[k - 1].argval
+        owner = prev[-1] if isinstance(prev, tuple) and prev else prev  # one instruction may load two names
+        is_super = op.opname == "LOAD_SUPER_ATTR" or owner == "super"
+        following = [*ops[k + 1 : k + 3], op, op]
+        is_switch = (
+            following[0].opname.startswith(_TRUTH_TESTS)
+            or (_is_constant(following[0]) and following[1].opname == "COMPARE_OP")
+            or (following[0].opname == "COMPARE_OP" and k >= 2 and _is_constant(ops[k - 2]))
+        )
+        on_base = is_super or (isinstance(owner, str) and owner[:1].isupper())
+        on_self, is_assigned = owner == self_name and not is_super, op.opname == "STORE_ATTR"
+        uses.append(AttributeUse(op.argval, on_self, on_base, is_assigned, is_switch))
+    nested = [use for const in code.co_consts if isinstance(const, CodeType) for use in _uses(const, self_name)]
+    return (*uses, *nested)
+
+
+def _is_constant(op: dis.Instruction) -> bool:
+    return op.opname == "LOAD_CONST" or op.argval == "UNLIMITED"
+
+
+def calls_base(function: object, name: str) -> bool:
+    """Return whether a function accesses ``name`` on ``super()`` or on a class."""
+    return isinstance(function, FunctionType) and any(use.on_base and use.name == name for use in uses_in(function))
+
+
+def returns_nothing(function: FunctionType) -> bool:
+    returned = [
+        op if op.opname == "RETURN_CONST" else previous
+        for previous, op in pairwise(instructions_of(function.__code__))
+        if op.opname in ("RETURN_CONST", "RETURN_VALUE")
+    ]
+    return bool(returned) and all(op.opname.endswith("_CONST") and op.argval is None for op in returned)
+
+
+def function_of(value: object) -> FunctionType | None:
+    """Return the function behind a method, property or static method."""
+    function = value.fget if isinstance(value, property) else getattr(value, "__func__", value)
+    return function if isinstance(function, FunctionType) else None
+
+
+def functions_of(classes: Iterable[type]) -> Iterator[FunctionType]:
+    """Yield the methods of the classes, and the functions of the same module that they refer to."""
+    for cls in classes:
+        for function in filter(None, map(function_of, own_members(cls).values())):
+            yield function
+            yield from _module_callees(function)
+
+
+def reachable_functions(cls: type, function: FunctionType) -> list[FunctionType]:
+    """Return a method and all user code that it may call."""
+    reached = [function]
+    for caller in reached:  # The list grows during the loop.
+        names = {use.name for use in uses_in(caller) if use.on_self or use.on_base}
+        members = [vars(base).get(name) for base in cls.__mro__ if is_user_class(base) for name in names]
+        called = [*filter(None, map(function_of, members)), *_module_callees(caller)]
+        reached += [callee for callee in dict.fromkeys(called) if callee not in reached]
+    return reached
+
+
+def _module_callees(function: FunctionType) -> Iterator[FunctionType]:
+    for name in names_in(function.__code__):
+        callee = function.__globals__.get(name)
+        if isinstance(callee, FunctionType) and callee.__globals__ is function.__globals__:
+            yield callee
+
+
+def declaration_dependencies(value: Any) -> set[str]:
+    """Return the names that a declaration, or an argument of one, depends on."""
+    if isinstance(value, Expression):
+        return set(re.findall(r"\w+", value.text))
+    if isinstance(value, FunctionType):
+        return {use.name for use in uses_in(value) if use.on_self}
+    if isinstance(value, Domain):
+        value = vars(value)
+    parts = value.values() if isinstance(value, dict) else value if isinstance(value, list | tuple) else ()
+    return {name for part in parts for name in declaration_dependencies(part)}

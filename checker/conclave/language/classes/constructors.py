@@ -1,0 +1,59 @@
+"""Suggests declarations to replace a constructor: an ``__init__``, ``init`` or ``setup`` that sets variables."""
+
+import ast
+import inspect
+import textwrap
+from typing import Any
+
+from conclave.language.data import domains
+
+_GENERIC_REMEDY = "declare variables in the body of the class: x = Var(Range(8), initial=3)"
+
+
+def constructor_remedy(method: Any, cls: type) -> str:
+    """Describe how to replace a constructor. The advice is exact if it only assigns to variables and map elements."""
+    try:
+        (tree,) = ast.parse(textwrap.dedent(inspect.getsource(method))).body
+    except (OSError, TypeError, SyntaxError, ValueError):
+        return _GENERIC_REMEDY
+    if not isinstance(tree, ast.FunctionDef) or tree.name in ("__getattr__", "__new__") or len(tree.args.args) != 1:
+        return _GENERIC_REMEDY
+    values: dict[str, str] = {}
+    elements: dict[str, list[str]] = {}
+    for statement in tree.body[ast.get_docstring(tree) is not None :]:
+        match statement:
+            case ast.Expr() if ast.unparse(statement) == "super().__init__()":
+                pass
+            case ast.Assign([ast.Attribute(ast.Name("self"), name)], value):
+                values[name] = ast.unparse(value)
+                elements.pop(name, None)
+            case ast.Assign([ast.Subscript(ast.Attribute(ast.Name("self"), name), key)], value):
+                elements.setdefault(name, []).append(f"{ast.unparse(key)}: {ast.unparse(value)}")
+            case _:
+                return _GENERIC_REMEDY
+    edits = []
+    for name in values | elements:
+        declared = getattr(cls, name, None)
+        initial = _map_initializer(declared, elements[name]) if name in elements else values[name]
+        if not isinstance(declared, domains.Domain) or initial is None or (name in values and name in elements):
+            return _GENERIC_REMEDY
+        edits.append(f"{name} with initial={'lambda self: ' * ('self.' in initial)}{initial}")
+    return f"remove {tree.name}" + (f", and declare {', and '.join(edits)}" if edits else "")
+
+
+def _map_initializer(declared: Any, elements: list[str]) -> str | None:
+    """Return source code for the declared map with ``elements`` overridden; None if there is no simple form."""
+    if not isinstance(declared, domains.Map) or declared.initial is not None or declared.domain.name is None:
+        return None
+    element = declared.of
+    if element is domains.Bool or element is domains.Integer:
+        default = "False" if element is domains.Bool else "0"
+    elif isinstance(element, domains.Range) and isinstance(element.low, int):
+        default = str(element.low)
+    elif isinstance(element, domains._EnumClass):
+        default = f"{element.of.__name__}.{next(iter(element.of)).name}"
+    elif isinstance(element, domains._OptionalOf):
+        default = "None"
+    else:
+        return None
+    return f"dict.fromkeys(self.{declared.domain.name}, {default}) | {{{', '.join(elements)}}}"

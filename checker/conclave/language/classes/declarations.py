@@ -1,0 +1,130 @@
+"""Collects the declarations in a model class: parameters, types, variables, parties, rules and properties."""
+
+from functools import cache, partial
+from types import FunctionType
+from typing import Any, ClassVar
+
+from conclave.base.annotations import own_annotations
+from conclave.base.errors import ModelMistake
+from conclave.language.additions import resolve_additions
+from conclave.language.classes.marks import (
+    INITIAL,
+    INVARIANT,
+    LEMMA,
+    MARK_KINDS,
+    MARKED,
+    RULE_MARK,
+    TEMPORAL,
+    is_withdrawn,
+    mark_of,
+)
+from conclave.language.classes.overriding import declaration_position
+from conclave.language.data import domains
+from conclave.language.data.domains import Domain
+from conclave.language.diagnostics.source_positions import mistake_here
+from conclave.language.faults.fault_bounds import budget_variables
+from conclave.language.network import Network
+from conclave.language.params import Parameter
+from conclave.language.party import Parties
+
+_VARIABLES = (domains.Variable, domains.Map, domains.Set, domains.Bag, domains.Fifo, Network)
+
+_OVERRIDABLE = ("check_parameters", "check_environment", "forget_party", "wake_party", "measure_names", "counted")
+
+
+class Declarations:
+    """The declarations of a model class and its bases, in order. They do not depend on parameter values."""
+
+    declared_parameters: ClassVar[dict[str, Parameter]] = {}
+    declared_variables: ClassVar[dict[str, Domain[Any]]] = {}
+    declared_parties: ClassVar[dict[str, Parties]] = {}
+    rule_names: ClassVar[tuple[str, ...]] = ()
+    invariant_names: ClassVar[tuple[str, ...]] = ()
+    initial_names: ClassVar[tuple[str, ...]] = ()
+    temporal_names: ClassVar[tuple[str, ...]] = ()
+    lemma_names: ClassVar[tuple[str, ...]] = ()
+
+
+def read_declarations(cls: type[Declarations], root: type) -> None:
+    """Fill in the ``Declarations`` of ``cls``, or raise ``ModelMistake``.
+
+    ``root`` is the class ``Model``. It and its bases declare nothing, and their names are reserved.
+    """
+    resolve_additions(cls)
+    parameters: dict[str, Parameter] = {}
+    variables: dict[str, Domain[Any]] = {}
+    parties: dict[str, Parties] = {}
+    marked: dict[str, dict[str, None]] = {kind: {} for kind in MARK_KINDS}
+    tables: tuple[dict[str, Any], ...] = (parameters, variables, parties, *marked.values())
+    mark_by_name, reserved = cache(partial(mark_of, cls)), _reserved_names(root)
+    for base in reversed(cls.__mro__):
+        if base in root.__mro__:
+            continue
+        for name, value in vars(base).items():
+            if is_withdrawn(cls, base, name):
+                continue
+            if name in reserved:
+                problem = f"{base.__name__}.{name}: this name belongs to Model"
+                raise ModelMistake(problem, "choose another", declaration_position(value))
+            if name in ("__init__", "__new__", "__getattr__", "__setattr__", "__getattribute__"):
+                from conclave.language.classes.constructors import constructor_remedy
+
+                problem = f"{base.__name__}.{name}: a model is set up by its declarations"
+                raise ModelMistake(problem, constructor_remedy(value, cls), declaration_position(value))
+            mark = mark_by_name(name)
+            if name.startswith("__"):
+                if mark is not None:
+                    problem = f"{name}: names with two underscores belong to Python"
+                    raise ModelMistake(problem, "choose another", declaration_position(value))
+                continue
+            if isinstance(value, Domain) and name in parameters and f"{name}_left" in variables:
+                problem = f"{name} is a parameter: how often this fault may happen in a run"
+                raise ModelMistake(problem, "choose another name for the variable", value.position)
+            for table in tables:
+                if name in table and (value is None or table in (parameters, variables, parties)):
+                    del table[name]
+            if isinstance(value, Parameter):
+                parameters[name] = value
+            elif isinstance(value, Parties):
+                value.check_name(name)
+                parties[name] = value
+            elif isinstance(value, Domain):
+                _declare(name, value, variables)
+            elif mark is not None and value is not None:
+                marked[mark.kind][name] = None
+            elif name == "is_alive" and not isinstance(value, FunctionType):
+                problem = "is_alive is no method, but the environment asks it as one"
+                raise mistake_here(problem, "write def is_alive(self, i): return self.alive[i]")
+    cls.declared_parameters = parameters
+    cls.declared_variables = variables | budget_variables(cls, tuple(marked[RULE_MARK]), parameters)
+    cls.declared_parties = parties
+    names = {kind: tuple(methods) for kind, methods in marked.items()}
+    setattr(cls, MARKED, names)
+    cls.rule_names, cls.invariant_names, cls.initial_names = names[RULE_MARK], names[INVARIANT], names[INITIAL]
+    cls.temporal_names, cls.lemma_names = names[TEMPORAL], names[LEMMA]
+
+
+@cache
+def _reserved_names(root: type) -> frozenset[str]:
+    names = {name for base in root.__mro__ for name in (*vars(base), *own_annotations(base))}
+    return frozenset(name for name in names if not name.startswith("__")) - {*_OVERRIDABLE, *vars(Declarations)}
+
+
+def _declare(name: str, value: Domain[Any], variables: dict[str, Domain[Any]]) -> None:
+    """Validate the declaration of a type or variable, and add it to ``variables`` if it is a variable."""
+    if name == "is_alive":
+        remedy = "name the variable alive and write def is_alive(self, i): return self.alive[i]"
+        raise ModelMistake("is_alive is a variable, but the environment asks it as a method", remedy, value.position)
+    if value.name not in (None, name) and not name[:1].isupper():
+        raise mistake_here(f"{name} is a second name for {value.name}", f"declare it anew: {name} = Var(...)")
+    if name.lstrip("_")[:1].isupper():
+        if isinstance(value, domains.Variable | Network):
+            problem = f"{name} is a variable with the name of a type"
+            raise ModelMistake(problem, f"names of variables start in lower case: {name.lower()} = ...", value.position)
+        return
+    if not isinstance(value, _VARIABLES):
+        shown = repr(value) if type(value).__repr__ is not object.__repr__ else "it"
+        problem = f"{name} is in lower case, so it should be a variable, but {shown} is only a type"
+        remedy = f"write {name} = Var(...) for a variable, or {name.capitalize()} = ... for a type"
+        raise ModelMistake(problem, remedy, value.position)
+    variables[name] = value

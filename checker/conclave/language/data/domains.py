@@ -1,0 +1,666 @@
+"""Type declarations such as ``Range(n)`` and ``Map(Node, Status)``, whose bounds can depend on parameters.
+
+A static type checker gives ``self.status`` the type of its declaration. The declaration classes therefore list the
+operations of their values, for type checkers only.
+"""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from enum import Enum, Flag
+from functools import lru_cache
+from itertools import combinations
+from types import UnionType
+from typing import TYPE_CHECKING, Annotated, Any, Generic, Literal, TypeVar, Union, cast, get_args, get_origin, overload
+
+from conclave.base.annotations import alias_value, is_alias, signature_of
+from conclave.base.errors import ModelFault, ModelMistake, Position
+from conclave.base.numerals import plural
+from conclave.language.data import data_types, types
+from conclave.language.data.data_types import annotations_of
+from conclave.language.data.expressions import Expression, evaluate
+from conclave.language.data.sizes import (
+    INITIAL_SIZE,
+    INT_SIZE,
+    NEGATIVE_INT_SIZE,
+    capacity_of,
+    nested_declarations,
+    open_size,
+)
+from conclave.language.data.values import RecordLiteral
+from conclave.language.diagnostics.source_positions import calling_model, current_position, mistake_here
+
+T = TypeVar("T")
+K = TypeVar("K")
+V = TypeVar("V")
+
+MAX_KEYS = 10_000
+"""Maximum size of a map's key type or a set's element type."""
+
+Bound = int | Expression | Callable[[Any], int]
+
+
+class Domain(Generic[T]):
+    """A declared type whose values have the static type ``T``."""
+
+    name: str | None = None
+    position: Position | None
+    """Source position of the declaration."""
+    keywords: frozenset[str]
+    """Names of the arguments that were passed by keyword."""
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        """Return the concrete type for the given parameter values."""
+        raise NotImplementedError
+
+    def __or__(self, other: None) -> Domain[T | None]:
+        """``Node | None`` is ``Optional(Node)``."""
+        if other is not None:
+            raise mistake_here("a type may be joined with None alone", "write Node | None, or one Enum for all values")
+        return Optional(self)
+
+    if TYPE_CHECKING:
+
+        def __iter__(self) -> Iterator[T]: ...
+        def __reversed__(self) -> Iterator[Any]: ...
+        def __len__(self) -> int: ...
+        def __contains__(self, value: object) -> bool: ...
+
+    else:
+
+        def __new__(cls, *arguments, **named):
+            try:
+                _signature(cls).bind(None, *arguments, **named)
+            except TypeError as error:
+                example = _EXAMPLES.get(cls.__name__, "it with the arguments that it has")
+                raise mistake_here(f"{cls.__name__}(...): {error}", f"write {example}") from None
+            self = super().__new__(cls)
+            self.position, self.keywords = current_position(), frozenset(named)
+            return self
+
+        def __ror__(self, other):
+            return self | other
+
+        def __set_name__(self, owner, name):
+            if self.name is None:
+                self.name = name
+
+        def __get__(self, model, owner):
+            return self if model is None else model.read_domain(self, self.name)
+
+        def __set__(self, model, value):
+            model.assign(self.name, value)
+
+
+@lru_cache
+def _signature(cls: type) -> inspect.Signature:
+    return signature_of(cls.__init__)  # type: ignore[misc]
+
+
+_EXAMPLES = {
+    "Range": "Range(8), or Range(1, 9)",
+    "Map": "Map(Node, Status), or Map(Node, Status, initial=Status.IDLE)",
+    "Set": "Set(Node)",
+    "Bag": "Bag(Node), or Bag(Node, most=4)",
+    "Fifo": "Fifo(Node), or Fifo(Node, capacity=4)",
+    "Network": "Network(Node, carries=Message)",
+    "Uniform": "Uniform(Range(6))",
+}
+
+TypeSpec = Domain[T] | type[T]
+
+
+def as_domain(spec: Any) -> Domain[Any]:
+    """Convert a type specification to a domain; raise ``ModelMistake`` if it is not a valid one."""
+    if isinstance(spec, Domain):
+        return spec
+    if isinstance(spec, type) and issubclass(spec, Enum):
+        return _EnumClass(spec)
+    if spec is bool:
+        return Bool
+    if spec is int:
+        return Integer
+    domain = _from_annotation(spec)
+    if domain is not None:
+        return domain
+    if isinstance(spec, Expression):
+        problem = f"{spec} is a number, not a type"
+        raise mistake_here(problem, f"numbers need bounds: Range({spec}) holds those below it")
+    remedy = "use Bool, int, Range(...), an Enum class, a dataclass, Optional, Record, Map, Set, Bag or Fifo"
+    if spec is str:
+        remedy = 'list the strings: Literal["follower", "leader"]'
+    if isinstance(spec, int):
+        remedy = "numbers need bounds: Range(low, high) holds low, ..., high - 1"
+    shown = spec.__name__ if isinstance(spec, type) else repr(spec)
+    raise mistake_here(f"{shown} is not a type of the language", remedy)
+
+
+def _from_annotation(annotation: Any) -> Domain[Any] | None:
+    """Convert a Python type annotation to a domain, or return None if it is unsupported."""
+    if is_alias(annotation):
+        return as_domain(_expand_alias(annotation))
+
+    origin, parts = get_origin(annotation), get_args(annotation)
+    if data_types.is_record_class(annotation):
+        return _class_record(annotation)
+    if origin is Annotated:
+        expanded = map(_expand_alias, parts)
+        return as_domain(next((part for part in expanded if isinstance(part, Domain)), parts[0]))
+    if origin is Literal:
+        strings = StringLiteral(tuple(part for part in parts if part is not None))
+        return _OptionalOf(strings) if None in parts else strings
+    if origin in (Union, UnionType):
+        parts = _union_members(annotation)
+        members = [part for part in parts if part is not type(None)]
+        domain = as_domain(members[0]) if len(members) == 1 else Variants(members)
+        return _OptionalOf(domain) if len(members) < len(parts) else domain
+    if origin in (set, frozenset):
+        return Set(parts[0])
+    if origin is list or (origin is tuple and parts[1:] == (...,)):
+        return Fifo(parts[0])
+    if origin is tuple:
+        return ClassRecord(tuple, {str(k): part for k, part in enumerate(parts)}, {})
+    return Map(*parts) if origin is dict else None
+
+
+def _expand_alias(annotation: Any, enclosing: tuple[Any, ...] = ()) -> Any:
+    """Return what an alias from a ``type`` statement stands for, and any other annotation as it is."""
+    if not is_alias(annotation):
+        return annotation
+
+    name = annotation.__name__
+    if annotation in enclosing:
+        raise mistake_here(f"{name} contains itself", "keep the parts in a Fifo or a Map")
+    try:
+        value = alias_value(annotation)
+    except NameError as error:
+        remedy = f"define {error.name} above the place where {name} is used"
+        raise mistake_here(f"the type {name}: {error}", remedy) from None
+
+    enclosing = (*enclosing, annotation)
+    parts = list(get_args(value))
+    for part in parts:  # The list grows during the loop.
+        _expand_alias(part, enclosing)  # as_domain would not end on a recursive alias
+        parts += get_args(part)
+    return _expand_alias(value, enclosing)
+
+
+def _union_members(annotation: Any) -> tuple[Any, ...]:
+    """Return the distinct members of a union. Python does not flatten a union that is behind an alias."""
+    annotation = _expand_alias(annotation)
+    if get_origin(annotation) not in (Union, UnionType):
+        return (annotation,)
+    return tuple(dict.fromkeys(member for part in get_args(annotation) for member in _union_members(part)))
+
+
+def _evaluate_bound(value: Any, known: Mapping[str, Any], model: Any, description: str) -> int:
+    number = evaluate(value, known, model)
+    if not isinstance(number, int) or isinstance(number, bool):
+        problem = f"{description} is {number!r}, not a whole number"
+        raise ModelMistake(problem, "give a number, or an expression over parameters")
+    return number
+
+
+class _Bool(Domain[bool]):
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        return types.BoolType()
+
+    def __repr__(self) -> str:
+        return "Bool"
+
+
+Bool: Domain[bool] = _Bool()
+"""False and True."""
+
+
+class _Integer(Domain[int]):
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        least = -open_size(model, NEGATIVE_INT_SIZE, 0)
+        return types.IntType(least, open_size(model, INT_SIZE, INITIAL_SIZE) - 1, is_open=True)
+
+    def __repr__(self) -> str:
+        return "int"
+
+
+Integer: Domain[int] = _Integer()
+"""The domain of ``int``: integers whose range Conclave infers. A variable starts at 0."""
+
+
+def is_unbounded(domain: Domain[Any]) -> bool:
+    """Return whether a domain has infinitely many values because it contains an open size."""
+    parts = (part for _, part in nested_declarations(domain))
+    return any(part is Integer or None in (getattr(part, "capacity", 0), getattr(part, "most", 0)) for part in parts)
+
+
+def finite_domain(spec: Any, description: str) -> Domain[Any]:
+    """Like ``as_domain``, but raise ``ModelMistake`` if the values cannot be enumerated."""
+    domain = as_domain(spec)
+    if is_unbounded(domain):
+        problem = f"{description} must have a list of values, but int and collections without a size have none"
+        raise mistake_here(problem, "numbers need bounds here: Range(low, high) holds low, ..., high - 1")
+    return domain
+
+
+def is_same_domain(a: object, b: object) -> bool:
+    return _unwrap_enum(a) is _unwrap_enum(b)
+
+
+def _unwrap_enum(domain: object) -> object:
+    return domain.of if isinstance(domain, _EnumClass) else domain
+
+
+class _EnumClass(Domain[Any]):
+    def __init__(self, of: type[Enum]) -> None:
+        if len(of) == 0:
+            raise mistake_here(f"{of.__name__} has no members", "give the enum at least one member")
+        if any(a == b for a, b in combinations(of, 2)):
+            raise mistake_here(f"{of.__name__} has members that are equal", "take __eq__ away")
+        if issubclass(of, Flag):
+            raise mistake_here(f"{of.__name__} is a Flag, whose members combine", "use a Set of an Enum")
+        self.of = of
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        return types.EnumType(self.of)
+
+
+class StringLiteral(Domain[str]):
+    def __init__(self, strings: tuple[Any, ...]) -> None:
+        if not strings or not all(type(string) is str for string in strings):
+            raise mistake_here("a Literal of something other than strings", "use a Range for numbers, or an Enum")
+        self.strings = strings
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        return data_types.LiteralType(self.strings)
+
+
+class Range(Domain[int]):
+    """The integers low, ..., high - 1, as in Python's ``range``; ``Range(n)`` starts at 0."""
+
+    def __init__(self, low_or_high: Bound, high: Bound | None = None) -> None:
+        self.low: Bound = 0 if high is None else low_or_high
+        self.high: Bound = low_or_high if high is None else high
+
+    def __repr__(self) -> str:
+        return f"Range({self.low}, {self.high})"
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        low = _evaluate_bound(self.low, known, model, "the lower bound of a Range")
+        high = _evaluate_bound(self.high, known, model, "the upper bound of a Range")
+        if high <= low:
+            raise ModelMistake(f"Range({low}, {high}) is empty", "the upper bound is not included: make it larger")
+        if max(abs(low), abs(high)) >= 2**31:
+            raise ModelMistake(f"Range({low}, {high}) reaches past 2^31", "use smaller bounds")
+        return types.IntType(low, high - 1)
+
+
+class _OptionalOf(Domain[Any]):
+    def __init__(self, of: Any) -> None:
+        self.of = as_domain(of)
+        if isinstance(self.of, _OptionalOf):
+            raise mistake_here("Optional(Optional(...)) has two kinds of None", "use an Enum or a Record")
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        return types.OptionalType(self.of.resolve(known, model))
+
+
+def Optional(of: TypeSpec[T]) -> Domain[T | None]:
+    """None, or a value of the type ``of``."""
+    return cast("Domain[T | None]", _OptionalOf(of))
+
+
+class Record(Domain["Record"]):
+    """A record with named fields: ``Message = Record(kind=Kind, who=Node)``.
+
+    ``self.Message(kind=..., who=...)`` creates a value. Fields are attributes, and those of a variable are assignable.
+    In annotations, ``Record`` (or its alias ``Fields``) stands for a value of any record type.
+    """
+
+    def __init__(self, **fields: Any) -> None:
+        if not fields:
+            raise mistake_here("a Record without fields", "name at least one: Record(kind=Kind)")
+        self.fields = {name: as_domain(spec) for name, spec in fields.items()}
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        return types.RecordType(tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items()))
+
+    def __call__(self, **fields: Any) -> Record:
+        """Create a value, in a step or for ``initial=``. Omitted fields take the first value of their type."""
+        if (model := calling_model()) is not None:
+            return cast(Record, model.read_domain(self, None)(**fields))
+        for name in fields:
+            if name not in self.fields:
+                raise ModelFault(f"a record has no field {name}; its fields are {', '.join(self.fields)}")
+        return cast(Record, RecordLiteral(fields))
+
+    if TYPE_CHECKING:
+
+        def __getattr__(self, name: str) -> Any: ...
+        def __setattr__(self, name: str, value: Any) -> None: ...
+
+
+Fields = Record
+"""Alias of ``Record`` for annotating values."""
+
+
+class ClassRecord(Record):
+    """The domain of a dataclass, a named tuple or ``tuple[...]``. ``defaults`` are the initial field values."""
+
+    def __init__(self, cls: type, fields: Mapping[str, Any], defaults: Mapping[str, Any], /) -> None:
+        self.fields = {name: as_domain(spec) for name, spec in fields.items()}
+        self.cls, self.annotations, self.defaults = cls, tuple(fields.values()), defaults
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> data_types.ClassType:
+        fields = tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items())
+        return data_types.ClassType(fields, self.cls)
+
+
+def _class_record(cls: type) -> ClassRecord:
+    if (feature := data_types.custom_behavior(cls)) is not None:
+        raise mistake_here(f"{cls.__name__} has {feature}, so it is more than its fields", f"remove {feature}")
+    cached = vars(cls).get("__conclave_record__")
+    if cached is _BEING_DECLARED:
+        raise mistake_here(f"{cls.__name__} contains itself", "keep the parts in a Fifo or a Map")
+    if isinstance(cached, tuple):  # Reuse the declaration, so that all uses share the inferred sizes.
+        return cast(ClassRecord, cached[0])
+    cls.__conclave_record__ = _BEING_DECLARED  # type: ignore[attr-defined]
+    try:
+        cached = (ClassRecord(cls, annotations_of(cls), data_types.field_defaults(cls)),)
+    finally:
+        cls.__conclave_record__ = cached  # type: ignore[attr-defined]
+    return cached[0]
+
+
+_BEING_DECLARED = object()
+
+
+class Variants(Record):
+    """The domain of a union such as ``RequestVote | Vote``. Fields with equal name and annotation share storage."""
+
+    def __init__(self, classes: list[Any], /) -> None:
+        if not all(map(data_types.is_record_class, classes)):
+            remedy = "write a frozen dataclass for each kind of value: Ping | Pong"
+            raise mistake_here("a union of types that are no dataclasses or named tuples", remedy)
+        if len({cls.__name__ for cls in classes}) < len(classes):
+            raise mistake_here("a union of two classes with the same name", "rename one of them")
+        self.fields = {"class": StringLiteral(tuple(cls.__name__ for cls in classes))}
+        self.variants = [_class_record(cls) for cls in classes]
+        self.field_indices: list[tuple[int, ...]] = []
+        annotations: dict[str, Any] = {}
+        for variant in self.variants:
+            names = []
+            for (name, domain), annotation in zip(variant.fields.items(), variant.annotations, strict=True):
+                is_shared = annotations.setdefault(name, annotation) == annotation
+                names.append(name if is_shared else f"{variant.cls.__name__}.{name}")
+                self.fields.setdefault(names[-1], domain)
+            self.field_indices.append(tuple(map(list(self.fields).index, names)))
+        self._unwrapped = tuple(self.fields.values())
+        for k, (name, domain) in enumerate(self.fields.items()):
+            # An absent node or counter must not be mistaken for node 0 or the value 0.
+            is_shared = all(k in places for places in self.field_indices)
+            if k and not is_shared and not isinstance(domain, _Bool | _OptionalOf):
+                self.fields[name] = _OptionalOf(domain)
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        fields = tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items())
+        unwrapped = [domain.resolve(known, model) for domain in self._unwrapped]
+        variants = tuple(
+            data_types.ClassType(tuple(zip(variant.fields, (unwrapped[k] for k in places), strict=True)), variant.cls)
+            for variant, places in zip(self.variants, self.field_indices, strict=True)
+        )
+        return data_types.UnionType(fields, variants, tuple(self.field_indices))
+
+
+class Map(Domain["Map[K, V]"], Generic[K, V]):
+    """A value for every element of ``domain``. It declares a variable, or a type if it is used as one.
+
+    ``initial`` is one value for all elements, a mapping or sequence of values, ``Permutations``, ``Anything``,
+    ``Among(...)``, or a function of the model that returns one of these.
+    """
+
+    def __init__(self, domain: TypeSpec[K], of: TypeSpec[V], initial: Any = None) -> None:
+        self.domain = finite_domain(domain, "the keys of a Map")
+        self.of = as_domain(of)
+        self.initial = initial
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        domain = self.domain.resolve(known, model)
+        if not domain.is_scalar:
+            problem = f"the domain of a Map is {domain}, which is not a simple type"
+            raise ModelMistake(problem, "use Bool, Range, an Enum or Optional of these; nest maps for several keys")
+        if domain.size > MAX_KEYS:
+            problem = f"a Map over {domain.size} keys; at most {MAX_KEYS} are possible"
+            raise ModelMistake(problem, "use a smaller domain")
+        return types.MapType(domain, self.of.resolve(known, model))
+
+    if TYPE_CHECKING:
+
+        def keys(self) -> Collection[K]: ...
+        def values(self) -> Collection[V]: ...
+        def items(self) -> Collection[tuple[K, V]]: ...
+        def get(self, key: object, default: Any = None) -> Any: ...
+        def copy(self) -> dict[K, V]: ...
+        def update(self, other: Mapping[K, V]) -> None: ...
+        def __getitem__(self, key: K) -> V: ...
+        @overload
+        def __setitem__(self: Map[K, Set[T]], key: K, value: Set[T] | set[T]) -> None: ...
+        @overload
+        def __setitem__(self: Map[K, Bag[T]], key: K, value: Bag[T] | tuple[T, ...]) -> None: ...
+        @overload
+        def __setitem__(self: Map[K, Fifo[T]], key: K, value: Fifo[T] | tuple[T, ...] | list[T]) -> None: ...
+        @overload
+        def __setitem__(self, key: K, value: V) -> None: ...
+        def __setitem__(self, key: Any, value: Any) -> None: ...
+
+
+class Set(Domain["Set[T]"], Generic[T]):
+    """A set of elements of a simple type, or of small records.
+
+    It supports ``in``, ``len``, ``|``, ``&``, ``-``, ``^``, ``add`` and ``discard``.
+    """
+
+    def __init__(self, of: TypeSpec[T], initial: Any = None) -> None:
+        self.of = as_domain(of)
+        self.initial = initial
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        element = self.of.resolve(known, model)
+        if not element.is_numbered:
+            problem = f"a Set of {element}, which is not a simple type"
+            raise ModelMistake(problem, "use a Set of a Range, an Enum or small records, or a Bag")
+        if element.size > MAX_KEYS:
+            problem = f"a Set over {element.size} possible elements; at most {MAX_KEYS} are possible"
+            raise ModelMistake(problem, "use a Bag, which has room for a few elements of a large type")
+        return data_types.WideSetType(element) if element.size > types.MAX_PACKED_BITS else types.SetType(element)
+
+    if TYPE_CHECKING:
+
+        def __get__(self, model: object, owner: object) -> Set[T]: ...
+        def __set__(self, model: object, value: Set[T] | set[T]) -> None: ...
+        def __iter__(self) -> Iterator[T]: ...  # type: ignore[override]
+        def __eq__(self, other: object) -> bool: ...
+        def __hash__(self) -> int: ...
+        def __or__(self, other: Set[T] | set[T]) -> Set[T]: ...  # type: ignore[override]
+        def __and__(self, other: Set[T] | set[T]) -> Set[T]: ...
+        def __sub__(self, other: Set[T] | set[T]) -> Set[T]: ...
+        def __xor__(self, other: Set[T] | set[T]) -> Set[T]: ...
+        def __ror__(self, other: set[T]) -> Set[T]: ...
+        def __rand__(self, other: set[T]) -> Set[T]: ...
+        def __rsub__(self, other: set[T]) -> Set[T]: ...
+        def __rxor__(self, other: set[T]) -> Set[T]: ...
+        def __le__(self, other: Set[T] | set[T]) -> bool: ...
+        def __lt__(self, other: Set[T] | set[T]) -> bool: ...
+        def __ge__(self, other: Set[T] | set[T]) -> bool: ...
+        def __gt__(self, other: Set[T] | set[T]) -> bool: ...
+        def add(self, element: T) -> None: ...
+        def discard(self, element: T) -> None: ...
+        def remove(self, element: T) -> None: ...
+        def pop(self) -> T: ...
+        def copy(self) -> Set[T]: ...
+        def union(self, *others: Iterable[T]) -> Set[T]: ...
+        def intersection(self, *others: Iterable[T]) -> Set[T]: ...
+        def difference(self, *others: Iterable[T]) -> Set[T]: ...
+        def symmetric_difference(self, other: Iterable[T]) -> Set[T]: ...
+        def update(self, *others: Iterable[T]) -> None: ...
+        def intersection_update(self, *others: Iterable[T]) -> None: ...
+        def difference_update(self, *others: Iterable[T]) -> None: ...
+        def symmetric_difference_update(self, other: Iterable[T]) -> None: ...
+        def issubset(self, other: Iterable[T]) -> bool: ...
+        def issuperset(self, other: Iterable[T]) -> bool: ...
+        def isdisjoint(self, other: Iterable[T]) -> bool: ...
+        def clear(self) -> None: ...
+
+
+class Bag(Domain["Bag[T]"], Generic[T]):
+    """A multiset of at most ``most`` elements: ``add``, ``remove``, ``count``, ``in``, ``len``, iteration.
+
+    The iteration order depends only on the elements, and is the same in Python and in every engine. A loop that stops
+    at the first match therefore always picks the same element of equal bags. If the algorithm may pick any element,
+    choose it with a rule parameter.
+    """
+
+    def __init__(self, of: TypeSpec[T], *, most: Bound | None = None, initial: Any = None) -> None:
+        self.of = as_domain(of)
+        self.most = most
+        self.initial = initial
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        given = None if self.most is None else _evaluate_bound(self.most, known, model, "the size of a Bag")
+        size, capacity = capacity_of(model, self, "most", given)
+        if capacity < 1:
+            raise ModelMistake(f"a Bag of at most {plural(capacity, 'element')}", "give it room for one at least")
+        return types.BagType(require_packable(self.of.resolve(known, model), in_bag=True), capacity, size)
+
+    if TYPE_CHECKING:
+
+        def __get__(self, model: object, owner: object) -> Bag[T]: ...
+        def __set__(self, model: object, value: Bag[T] | tuple[T, ...]) -> None: ...
+        def __iter__(self) -> Iterator[T]: ...  # type: ignore[override]
+        def __eq__(self, other: object) -> bool: ...
+        def __hash__(self) -> int: ...
+        def add(self, element: T) -> None: ...
+        def remove(self, element: T) -> None: ...
+        def count(self, element: T) -> int: ...
+        def clear(self) -> None: ...
+
+
+class Fifo(Domain["Fifo[T]"], Generic[T]):
+    """A queue of at most ``capacity`` elements: ``append``, ``popleft``, ``q[0]``, ``in``, ``len``, iteration.
+
+    ``remove`` and ``del q[1]`` delete from the middle. ``q[-1]``, ``q[:k]`` and ``del q[k:]`` work as for a list.
+    """
+
+    def __init__(self, of: TypeSpec[T], *, capacity: Bound | None = None, initial: Any = None) -> None:
+        self.of = as_domain(of)
+        self.capacity = capacity
+        self.initial = initial
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        given = (
+            None if self.capacity is None else _evaluate_bound(self.capacity, known, model, "the capacity of a Fifo")
+        )
+        size, capacity = capacity_of(model, self, "capacity", given)
+        if capacity < 1:
+            raise ModelMistake(f"a Fifo of capacity {capacity}", "give it room for one element at least")
+        return types.FifoType(require_packable(self.of.resolve(known, model), in_bag=False), capacity, size)
+
+    if TYPE_CHECKING:
+
+        def __get__(self, model: object, owner: object) -> Fifo[T]: ...
+        def __set__(self, model: object, value: Fifo[T] | tuple[T, ...] | list[T]) -> None: ...
+        def __iter__(self) -> Iterator[T]: ...  # type: ignore[override]
+        def __eq__(self, other: object) -> bool: ...
+        def __hash__(self) -> int: ...
+        def append(self, element: T) -> None: ...
+        def popleft(self) -> T: ...
+        def appendleft(self, element: T) -> None: ...
+        def extend(self, elements: Iterable[T]) -> None: ...
+        def insert(self, index: int, element: T) -> None: ...
+        def pop(self, index: int = -1) -> T: ...
+        def index(self, element: T) -> int: ...
+        def reverse(self) -> None: ...
+        def sort(self, *, key: Callable[[T], Any] | None = None, reverse: bool = False) -> None: ...
+        def copy(self) -> list[T]: ...
+        def __add__(self, other: Iterable[T]) -> list[T]: ...
+        def __reversed__(self) -> Iterator[T]: ...
+        def __setitem__(self, index: int | slice, value: Any) -> None: ...
+        def remove(self, element: T) -> None: ...
+        def count(self, element: T) -> int: ...
+        def clear(self) -> None: ...
+        @overload
+        def __getitem__(self, index: int) -> T: ...
+        @overload
+        def __getitem__(self, index: slice) -> Fifo[T]: ...
+        def __getitem__(self, index: Any) -> Any: ...
+        def __delitem__(self, index: int | slice) -> None: ...
+
+
+def require_packable(typ: types.Type, in_bag: bool) -> types.Type:
+    """Return the type if its values fit into one slot, or raise ``ModelMistake``. A bag slot can also be empty."""
+    limit = types.MAX_PACKED_BITS - in_bag
+    try:
+        bits = typ.bits
+    except ValueError as error:
+        raise ModelMistake(str(error), "carry less in each element or message") from None
+    if bits > limit:
+        raise ModelMistake(f"{typ} takes {bits} bits a value; at most {limit} fit here", "carry less in each element")
+    return typ
+
+
+class Variable(Domain[Any]):
+    """A scalar or record variable; see ``Var``."""
+
+    def __init__(self, of: Any, initial: Any) -> None:
+        self.of = as_domain(of)
+        self.initial = initial
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        return self.of.resolve(known, model)
+
+
+def Var(of: TypeSpec[T], initial: Any = None) -> T:
+    """Declare a variable of any type: ``round = Var(Range(8))``, ``leader = Var(Optional(Node))``.
+
+    ``initial`` is a value, ``Anything``, ``Among([...])``, or a function of the model that returns one of these. The
+    default is the first value of the type.
+    """
+    return cast(T, Variable(of, initial))
+
+
+class Initial:
+    """A set of initial values, each of which gives a separate initial state."""
+
+
+class _Permutations(Initial):
+    """As an initial value of a map: every assignment of distinct values to its keys."""
+
+    def __repr__(self) -> str:
+        return "Permutations"
+
+
+class _Anything(Initial):
+    """As an initial value: every value of the type."""
+
+    def __repr__(self) -> str:
+        return "Anything"
+
+
+Permutations: Initial = _Permutations()
+Anything: Initial = _Anything()
+
+
+class Among(Initial):
+    """As an initial value: any of the listed values."""
+
+    def __init__(self, values: Iterable[Any]) -> None:
+        self.values = list(values)
+
+
+class Uniform(Domain[T]):
+    """A rule parameter that is chosen uniformly at random."""
+
+    def __init__(self, of: TypeSpec[T]) -> None:
+        self.of = as_domain(of)
+
+    def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        return self.of.resolve(known, model)

@@ -1,0 +1,152 @@
+"""``Clocks``: a mix-in on top of ``Crashes`` that adds process pauses, partial hangs and clock drift."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from conclave.base.errors import UsageError
+from conclave.language.additions import added
+from conclave.language.classes.marks import RULE_MARK, put_mark
+from conclave.language.data.domains import Bool, Map, Range, Set, Var, as_domain
+from conclave.language.faults.crashes import Crashes
+from conclave.language.params import UNLIMITED, Param
+from conclave.language.rules import Fairness, RuleKind, RuleMark, Timing, fault, rule, when
+from conclave.language.timers import count_down, runs
+
+F = TypeVar("F", bound=Callable[..., Any])
+
+
+def _clock_fault(**parameters: Any) -> Callable[[F], F]:
+    """Like ``@fault``, for a step that advances time."""
+    domains = {name: as_domain(domain) for name, domain in parameters.items()}
+    mark = RuleMark(RuleKind.FAULT, Fairness.NONE, domains, timing=Timing.TICK)
+    return lambda function: put_mark(function, RULE_MARK, mark)
+
+
+def _pause_budget(model: Clocks) -> int:
+    if model.pauses and not (model._timers and any(rule.timing is Timing.PROMPT for rule in model.rules)):
+        raise UsageError(
+            f"pauses have no effect on {type(model).__name__}: they delay only steps with prompt=True in "
+            "models with timers; other steps take any time anyway"
+        )
+    return max(model.pauses, 0)
+
+
+def _hang_budget(model: Clocks) -> int:
+    is_overridden = type(model).hang is not Clocks.hang  # An override defines for itself what hangs.
+    if model.__has_hangs__ and model.hangs and not is_overridden and not any(rule.may_hang for rule in model.rules):
+        raise UsageError(
+            f"hangs have no effect on {type(model).__name__}: mark the steps of the thread that may hang with "
+            "@rule(i=Node, may_hang=True)"
+        )
+    return max(model.hangs, 0)
+
+
+def _drift_budget(model: Clocks) -> int:
+    if model.drift and not any(timer.clock is not None for timer in model._timers):
+        raise UsageError(
+            f"drift has no effect on {type(model).__name__}: none of its timers runs on a node's own "
+            "clock, as Timer(Node, most=3) does"
+        )
+    return max(model.drift, 0)
+
+
+class Clocks(Crashes):
+    """Paused nodes and drifting clocks, limited per run by the parameters.
+
+    pauses: a live node is suspended between two of its steps. It does not block time, its timers keep running, and
+        messages to it wait. It eventually resumes, unaware of the pause.
+    hangs: the same, but only for the node's steps that have ``may_hang=True``.
+    drift: the total number of ticks that the clocks of the nodes gain or miss.
+
+    A parameter that is zero adds no state bits and no rules.
+    """
+
+    __has_hangs__ = added("hangs", "hung", "hangs_left", "is_hung", "hang", "stop_hanging", keyword="may_hang")
+    __has_drifted__ = added("drifted")
+
+    hangs = Param(0, "times half of a node hangs in a run while its other half goes on", least=0, unlimited=True)
+    pauses = Param(0, "times a node is paused in a run while time passes", least=0, unlimited=True)
+    drift = Param(0, "ticks that the clocks of all nodes together gain or lose in a run", least=0, unlimited=True)
+
+    paused = Map(Crashes.Node, Bool)
+    hung = Map(Crashes.Node, Bool)
+    hangs_left = Var(Range(lambda m: max(m.hangs, 0) + 1), initial=_hang_budget)
+    pauses_left = Var(Range(lambda m: max(m.pauses, 0) + 1), initial=_pause_budget)
+    drift_left = Var(Range(lambda m: max(m.drift, 0) + 1), initial=_drift_budget)
+
+    def is_paused(self, i: int) -> bool:
+        """Return whether node ``i`` is paused."""
+        return i in self.Node and self.paused[i]
+
+    def is_hung(self, i: int) -> bool:
+        """Return whether the steps of node ``i`` that have ``may_hang=True`` are suspended."""
+        return i in self.Node and self.hung[i]
+
+    @fault(i=Crashes.Node)
+    def crash(self, i: int) -> None:
+        """A node goes down, and with it all that is on its way to it."""
+        super().crash(i)
+        self.paused[i] = False
+        if self.__has_hangs__:
+            self.hung[i] = False
+
+    @fault(i=Crashes.Node)
+    def hang(self, i: int) -> None:
+        """One thread of a node hangs, waiting for a disk or a lock. Its other threads and its clock continue."""
+        when(self.hangs != 0 and self.alive[i] and not self.hung[i])
+        if self.hangs != UNLIMITED:
+            when(self.hangs_left > 0)
+            self.hangs_left -= 1
+        self.hung[i] = True
+
+    @rule(i=Crashes.Node, by=None)
+    def stop_hanging(self, i: int) -> None:
+        """The hung thread continues where it stopped."""
+        when(self.hung[i])
+        self.hung[i] = False
+
+    @fault(i=Crashes.Node)
+    def pause(self, i: int) -> None:
+        """A node is paused while time passes, as by garbage collection or the migration of its machine."""
+        when(self.pauses != 0 and self.alive[i] and not self.paused[i])
+        if self.pauses != UNLIMITED:
+            when(self.pauses_left > 0)
+            self.pauses_left -= 1
+        self.paused[i] = True
+
+    @rule(i=Crashes.Node, by=None)
+    def resume(self, i: int) -> None:
+        """The paused node continues where it stopped."""
+        when(self.paused[i])
+        self.paused[i] = False
+
+    @_clock_fault(i=Crashes.Node)
+    def gain_tick(self, i: int) -> None:
+        """The clock of ``i`` runs fast: its timers go down by one, and no others."""
+        self.spend_drift(1)
+        when(runs(self, i))
+        count_down(self, i)
+
+    @_clock_fault(late=Set(Range(lambda m: m.n if m.drift else 1)))
+    def miss_tick(self, late: Set[int]) -> None:
+        """Time passes, and the clocks of ``late`` run slow: their timers stay as they are."""
+        self.spend_drift(len(late))
+        when(len(late) > 0 and all(i not in late or runs(self, i) for i in self.Node))
+        when(runs(self, None) or any(i not in late and runs(self, i) for i in self.Node))
+        count_down(self, None)
+        for i in self.Node:
+            if i not in late:
+                count_down(self, i)
+
+    def drifted(self) -> int:
+        """Return the number of ticks that clocks have gained or lost so far; 0 if drift is unlimited."""
+        return max(self.drift, 0) - self.drift_left
+
+    def spend_drift(self, ticks: int) -> None:
+        """Deduct ``ticks`` from the drift budget, or disable the step if too little is left."""
+        when(self.drift != 0)
+        if self.drift != UNLIMITED:
+            when(self.drift_left >= ticks)
+            self.drift_left -= ticks

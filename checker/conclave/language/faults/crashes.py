@@ -1,0 +1,66 @@
+"""``Crashes``: a mix-in that adds crashes and restarts to any model whose steps are taken by nodes."""
+
+from conclave.language.data.domains import Bool, Map, Range, Var
+from conclave.language.model import Model
+from conclave.language.params import UNLIMITED, Param
+from conclave.language.rules import fault, when
+
+
+class Crashes(Model):
+    """``n`` nodes that can crash and restart, as often per run as the parameters allow.
+
+    A crashed node takes no steps: neither ``@receive`` nor any rule that it is the actor of (see ``rule``). Messages in
+    transit to it, and those sent while it is down, are lost; messages that it sent earlier still arrive. ``restarts=0``
+    gives crash-stop, any other value crash-recovery.
+
+    ``forget`` resets a node's volatile state; all other variables are stable storage. ``wake`` is the node's first
+    action after a restart. With ``crashes=0``, the mix-in adds no state bits and no rules.
+    """
+
+    n = Param(3, "nodes", least=1)
+    crashes = Param(0, "crashes in a run", least=0, unlimited=True)
+    restarts = Param(0, "restarts in a run", least=0, unlimited=True)
+
+    Node = Range(n)
+    alive = Map(Node, Bool, initial=True)
+    crashes_left = Var(Range(lambda m: max(m.crashes, 0) + 1), initial=lambda m: max(m.crashes, 0))
+    restarts_left = Var(Range(lambda m: max(m.restarts, 0) + 1), initial=lambda m: max(m.restarts, 0))
+
+    def is_alive(self, i: int) -> bool:
+        """Return whether node ``i`` is up."""
+        return self.alive[i]
+
+    def never_returns(self, i: int) -> bool:
+        """Return whether node ``i`` is permanently down."""
+        return not self.alive[i] and self.restarts != UNLIMITED and self.restarts_left == 0
+
+    def forget(self, i: int) -> None:
+        """Called when node ``i`` crashes. Override it to reset the volatile variables."""
+
+    def wake(self, i: int) -> None:
+        """Called as part of the step that restarts node ``i``. Override it, for example, to start an election."""
+
+    @fault(i=Node)
+    def crash(self, i: int) -> None:
+        """A node goes down, and with it all that is on its way to it."""
+        when(self.alive[i])
+        if self.crashes != UNLIMITED:
+            when(self.crashes_left > 0)
+            self.crashes_left -= 1
+        self.alive[i] = False
+        self.disconnect(i)
+        self.__on_crash__(i)
+        self.forget(i)
+
+    def __on_crash__(self, i: int) -> None:
+        """Crash hook for the environment classes; ``forget`` is reserved for the model."""
+
+    @fault(i=Node)
+    def restart(self, i: int) -> None:
+        """A node comes back; it knows what ``forget`` left."""
+        when(not self.alive[i])
+        if self.restarts != UNLIMITED:
+            when(self.restarts_left > 0)
+            self.restarts_left -= 1
+        self.alive[i] = True
+        self.wake(i)

@@ -1,0 +1,79 @@
+"""``UnreliableLinks``: a mix-in with parameters for message loss, duplication and reordering."""
+
+from typing import Any
+
+from conclave.base.errors import UsageError
+from conclave.language.classes.referenced_names import is_mentioned
+from conclave.language.data.initial_values import initial_values
+from conclave.language.model import Model
+from conclave.language.network import FIFO, Network
+from conclave.language.params import Param
+
+
+class NoEffect(UsageError):
+    """Raised for a parameter value that would have no effect on the model."""
+
+    def __init__(self, parameter: str, message: str) -> None:
+        super().__init__(parameter, message)
+        self.parameter = parameter
+
+    def __str__(self) -> str:
+        return str(self.args[1])
+
+
+class UnreliableLinks(Model):
+    """Parameters for links that lose, duplicate and reorder messages.
+
+    A model passes them to its network::
+
+        net = Network(Node, carries=Message, capacity=4, order=UnreliableLinks.order,
+                      losses=UnreliableLinks.losses, duplicates=UnreliableLinks.duplicates)
+
+    The network adds the rules ``lose`` and ``duplicate``, unless their budgets are zero. A value that affects neither a
+    network nor a rule is rejected.
+    """
+
+    losses = Param(0, "messages lost in a run", least=0, unlimited=True)
+    duplicates = Param(0, "messages duplicated in a run", least=0, unlimited=True)
+    order = Param(FIFO, "order in which the messages of a link arrive")
+
+    def check_environment(self) -> None:
+        """Reject faults that cannot occur in this model, which would otherwise seem to tolerate them."""
+        for name, harmless in (("losses", 0), ("duplicates", 0), ("order", FIFO)):
+            parameter = self.declared_parameters.get(name)
+            if parameter is None or self.parameters[name] in (harmless, parameter.default):
+                continue
+            if not depends_on_parameter(self, name, harmless):
+                owner = type(self).__name__
+                remedy = f"its network is not told: write Network(..., {name}={_mix_in_name(type(self))}.{name})"
+                problem = f"{name}={parameter.show(self.parameters[name])} has no effect on {owner}"
+                raise NoEffect(name, f"{problem}: {remedy if self.networks else 'it has no network'}")
+
+
+def depends_on_parameter(model: Model, name: str, alternative: Any) -> bool:
+    """Return whether a declaration or a method of the model distinguishes the parameter from ``alternative``."""
+    return is_mentioned(type(model), name) or _resolved_declarations(model) != _resolved_declarations(
+        model, **{name: alternative}
+    )
+
+
+def _mix_in_name(cls: type) -> str:
+    """Return the name of the base class through which ``cls`` refers to the link parameters."""
+    return next((base.__name__ for base in cls.__mro__ if base.__name__ == "Election"), UnreliableLinks.__name__)
+
+
+def _resolved_declarations(model: Model, **overrides: Any) -> list[Any]:
+    """Resolve the model's variables and networks with some parameters overridden."""
+    parameters = {**model.parameters, **overrides}
+    original, model.__dict__["parameters"] = model.parameters, parameters
+    try:
+        return [
+            declaration.links(parameters, model)
+            if isinstance(declaration, Network)
+            else initial_values(declaration.resolve(parameters, model), getattr(declaration, "initial", None), model)
+            for declaration in model.declared_variables.values()
+        ]
+    except Exception:  # The overrides are invalid, so the result must equal no other.
+        return [object()]
+    finally:
+        model.__dict__["parameters"] = original

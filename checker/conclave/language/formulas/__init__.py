@@ -1,0 +1,1 @@
+"""Temporal formulas, their normal form, and the patterns that engines recognize."""

@@ -1,0 +1,267 @@
+"""The local transition systems of programs and servers.
+
+A state is restored by repeating the moves that first reached it, in fresh modules. To spare most of that, a process
+that has just entered a state is kept for the first step from there.
+"""
+
+from __future__ import annotations
+
+import gc
+import inspect
+import math
+import os
+import sys
+import warnings
+from collections.abc import Callable, Hashable, Iterator, Sequence
+from contextlib import nullcontext
+from copy import deepcopy
+from dataclasses import replace
+from typing import Any
+
+from conclave.actors.actor import HANDLERS, election_view, overrides
+from conclave.actors.config import ActorConfig
+from conclave.actors.formatting import format_program, format_value
+from conclave.actors.frames import UnreadableState
+from conclave.actors.local import Behavior, EventOutcomes, LocalState, MoveOutcome
+from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
+from conclave.actors.sandbox import capture_output, without_collector
+from conclave.base.errors import ModelMistake
+from conclave.language.diagnostics.mistakes import raise_all
+from conclave.language.diagnostics.source_positions import class_position, position_of
+from conclave.language.tables import ROW_LOCK
+from conclave.programs.loading.modules import Modules
+from conclave.programs.machine.packets import Reset
+from conclave.programs.machine.scheduler import Machine, Unshown
+from conclave.programs.process import ProgramProcess, Remains, ServerProcess, as_guest
+from conclave.programs.program import Program
+from conclave.programs.servers.server import Server
+from conclave.programs.world import World
+
+_SPARES = 300
+_COLLECTION_THRESHOLD = 1_000_000
+_TESTED_REPLAYS = 20
+"""So many replays are compared with their state, and then one in so many."""
+
+
+class ProgramBehavior(Behavior):
+    scale = 5
+
+    def __init__(self, config: ActorConfig, may_crash: Sequence[bool], modules: Modules | None = None) -> None:
+        programs = [cls for cls in dict.fromkeys(config.classes) if issubclass(cls, Program)]
+        raise_all(mistake for cls in programs for mistake in _mistakes(cls))
+        config = replace(config, world=config.world or World(config.values))
+        self.world: World = config.world
+        self._modules = modules or Modules(_search_path(programs), [name for cls in programs for name in cls.harmless])
+        self._version, self._replays, self._collections = self.world.version, 0, gc.get_stats()
+        self._spares: dict[LocalState, ProgramProcess] = {}
+        self._shown: dict[int, tuple[LocalState, Any]] = {}
+        self._schedules: set[Hashable] = set()
+        self._cuts: dict[Hashable, MoveOutcome] = {}
+        self._remains: dict[LocalState, Remains] = {}
+        self._crashed: dict[tuple[int, Remains], LocalState] = {}
+        super().__init__(config, may_crash)
+        self.tracer.is_complete, self.last_tick = False, math.inf
+        warnings.filterwarnings("ignore", "coroutine .* was never awaited")  # as those of each discarded process
+        self.monitor.how_to_wait = "time passes only in a wait, such as time.sleep(0.1)"
+        self.no_message = InternedMessage(Reset())
+
+    def renewed(self) -> ProgramBehavior:
+        """Return this behavior, or one without any steps if the world has been retuned."""
+        if self._version == self.world.version:
+            return self
+        self._drop_spares()
+        return ProgramBehavior(self.config, self.may_crash, self._modules)
+
+    def anew(self) -> Behavior:
+        return ProgramBehavior(replace(self.config, world=deepcopy(self.world)), self.may_crash, self._modules)
+
+    def new_process(self, me: int) -> CheckedProcess:
+        cls = self.config.classes[me]
+        if issubclass(cls, Program):
+            return ProgramProcess(self.config, me, self._modules)
+        return (ServerProcess if issubclass(cls, Server) else CheckedProcess)(self.config, me)
+
+    def _without_environment(self, event: ActorEvent) -> ActorEvent:
+        return event._replace(suspected=0)
+
+    def _execute(self, local: LocalState, event: ActorEvent, output: Any) -> EventOutcomes:
+        if event.kind is EventKind.CRASH and local in self._remains:
+            after = self._after_crash(local, ActorMove(event), self._remains[local])
+            return EventOutcomes((MoveOutcome(ActorMove(event), after),), (), False, False)
+        if gc.get_count()[0] > _COLLECTION_THRESHOLD:
+            self._drop_spares()
+            gc.collect()
+        if self._collections != (collections := gc.get_stats()):  # it has changed what the spare processes hold
+            self._collections, self._modules.was_observed = collections, True
+            self._drop_spares()
+        self._schedules, self._cuts = set(), {}
+        step = super()._execute(local, event, output)
+        self.dropped_coroutines.clear()
+        distinct: dict[Hashable, MoveOutcome] = {}
+        for outcome in step.outcomes:  # most orders of threads end alike
+            is_drawn = outcome.move if outcome.draws else None
+            distinct.setdefault((outcome.after, outcome.sent, outcome.ticks, str(outcome.failure), is_drawn), outcome)
+        return step._replace(outcomes=tuple(distinct.values()), cuts=step.cuts or tuple(self._cuts.values()))
+
+    def take(self, local: LocalState, process: CheckedProcess, move: ActorMove, output: Any = None) -> MoveOutcome:
+        """Also note the crashes within the move, which need no execution of their own."""
+        outcome = super().take(local, process, move, output)
+        if isinstance(process, ProgramProcess) and outcome.move and output is not None and self.may_crash[local.me]:
+            for number, cut in enumerate(process.cuts, 1):
+                if cut.sent or cut.remains != self._remains[local]:  # else it is a crash before the step
+                    early = ActorMove(move.event, outcome.move.choices[: cut.choices], number)
+                    sent = tuple((target, self._intern_message(packet, local.me)) for target, packet in cut.sent)
+                    after = self._after_crash(local, early, cut.remains)
+                    self._cuts.setdefault((after, sent), MoveOutcome(early, after, sent))
+        return outcome
+
+    def _after_crash(self, local: LocalState, move: ActorMove, remains: Remains) -> LocalState:
+        if (local.me, remains) not in self._crashed:
+            process = ProgramProcess(self.config, local.me, self._modules)
+            process.crash(remains)
+            self._crashed[local.me, remains] = self._intern_state(process, local, move)
+        return self._crashed[local.me, remains]
+
+    def _intern_state(self, process: CheckedProcess, parent: LocalState | None, move: ActorMove | None) -> LocalState:
+        local = super()._intern_state(process, parent, move)
+        if isinstance(process, ProgramProcess) and local not in self._remains:
+            self._remains[local] = process.remains()
+        return local
+
+    def _drop_spares(self) -> None:
+        while self._spares:
+            self._spares.popitem()[1].close()
+
+    def replay(self, local: LocalState, moves: Sequence[ActorMove] | None = None) -> CheckedProcess:
+        with without_collector():
+            return super().replay(local, moves)
+
+    def _beginning(self, local: LocalState) -> tuple[CheckedProcess, Sequence[ActorMove]]:
+        """Begin at the last crash, of which only the files matter."""
+        (process, moves), crashed = super()._beginning(local), local
+        while crashed.is_running and crashed.parent is not None:
+            crashed = crashed.parent
+        if not isinstance(process, ProgramProcess) or crashed.parent is None:
+            return process, moves
+        process.crash(self._remains[crashed])
+        return process, moves[crashed.depth :]
+
+    def _restore(self, local: LocalState) -> CheckedProcess:
+        process: Any = self._spares.pop(local, None)
+        if process is not None and not process.machine.is_resumable:
+            process.close()
+            process = None
+        if process is None:
+            self._replays += 1
+            is_tested = self._replays < _TESTED_REPLAYS or self._replays % _TESTED_REPLAYS == 0
+            process = super()._restore(local) if is_tested else self.replay(local)
+        process.schedules = self._schedules
+        return process  # type: ignore[no-any-return]
+
+    def _release(self, process: CheckedProcess, after: LocalState | None) -> None:
+        if not isinstance(process, ProgramProcess) or after is None or after in self._spares or not after.is_running:
+            process.close()
+            return
+        self._spares[after] = process
+        if len(self._spares) > _SPARES:
+            self._spares.pop(next(iter(self._spares))).close()
+
+    def _shown_choices(self, process: CheckedProcess) -> list[str]:
+        return [f"chooses {format_value(options[k])}" for k, options in process.chosen if options[k] is not Unshown]
+
+    def _observe(self, process: CheckedProcess) -> bool:
+        with process.entered() if isinstance(process, ProgramProcess) else nullcontext():
+            return super()._observe(process)
+
+    def _view(self, process: CheckedProcess) -> tuple[Any, Any, bool]:
+        if not isinstance(process, ProgramProcess):
+            return super()._view(process)
+        process.view = process.view or _timed_view(process)
+        return process.view
+
+    def view_after(self, local: LocalState, ticks: int) -> tuple[Any, Any, bool]:
+        """Return what the properties of an election read of a program some ticks after its last step."""
+        process = self.live(local)
+        if not isinstance(process, ProgramProcess) or not local.is_running:
+            return local.leader, local.term, local.is_rightful
+        now = process.machine.now
+        process.machine.now = ticks * self.world.tick + (0 if self.world.is_absolute else now)
+        try:
+            view: tuple[Any, Any, bool] = self.call_predicate(_timed_view, process)
+            return view
+        finally:
+            process.machine.now = now
+
+    def call_predicate(self, function: Callable[..., Any], *arguments: Any) -> Any:
+        def call() -> Any:
+            with as_guest(Machine(None, self.world)):
+                return function(*arguments)
+
+        return super().call_predicate(call)
+
+    def parts(self, local: LocalState) -> dict[str, str]:
+        if local not in self._parts and issubclass(self.config.classes[local.me], Program):
+            with ROW_LOCK, capture_output():
+                process = self._next_shown(local)
+                with process.entered():
+                    process.machine.is_quiet = process.shows_leader = True
+                    self._parts[local] = format_program(process)
+                    process.machine.is_quiet = process.shows_leader = False
+        return super().parts(local)
+
+    def _next_shown(self, local: LocalState) -> Any:
+        """Return a process in a state. A report asks for one state after the other, so the last one moves on."""
+        before, process = self._shown.pop(local.me, (None, None))
+        if process is not None and before is local.parent and process.machine.is_resumable:
+            process.take(local.move)
+        else:
+            if process is not None:
+                process.close()
+            process = self.replay(local)
+        self._shown[local.me] = local, process
+        return process
+
+    def _unreadable_error(self, process: CheckedProcess, error: UnreadableState | RecursionError) -> ModelMistake:
+        if not isinstance(process, ProgramProcess) or not isinstance(error, UnreadableState):
+            return super()._unreadable_error(process, error)
+        if error.position is not None:
+            problem = f"the program waits in {error.description}"
+            return ModelMistake(problem, "wait in a function of a module", error.position)
+        remedy = 'use an object in Python; if it affects nothing, name its variable: harmless = ("name",)'
+        place = class_position(self.config.classes[process.me])
+        return ModelMistake(f"the program holds {error.description}", remedy, place)
+
+
+def _timed_view(process: ProgramProcess) -> tuple[Any, Any, bool]:
+    with process.entered():
+        process.shows_leader = True
+        try:
+            return election_view(process.actor)
+        finally:
+            process.shows_leader = False
+
+
+def _search_path(programs: Sequence[type[Program]]) -> list[str]:
+    """Return the directories of the classes' files, and those from which their packages are imported."""
+    path = []
+    for cls in programs:
+        path.append(home := os.path.dirname(inspect.getfile(cls)))
+        for _ in range(cls.__module__.count(".")):
+            home = os.path.dirname(home)
+        path.append(home)
+    return list(dict.fromkeys(path))
+
+
+def _mistakes(cls: type[Program]) -> Iterator[ModelMistake]:
+    place, file = class_position(cls), getattr(sys.modules.get(cls.__module__), "__file__", None)
+    if file is None or "<locals>" in cls.__qualname__:
+        yield ModelMistake(f"no process can import {cls.__name__}", "define it at the top level of a file", place)
+    elif (cls.script is None) == (cls.main is Program.main):
+        problem = f"{cls.__name__} has {'neither a script nor' if cls.script is None else 'both a script and'} a main"
+        yield ModelMistake(problem, 'write either script = "node.py" or def main(self)', place)
+    elif cls.script is not None and not os.path.isfile(script := os.path.join(os.path.dirname(file), cls.script)):
+        yield ModelMistake(f"there is no script {script}", "give its path relative to this file", place)
+    for name in (*HANDLERS, "state", "awaits_message", "awaits_actor"):
+        if overrides(cls, name) and inspect.isfunction(method := getattr(cls, name)):
+            remedy = "use main, or derive from Actor"
+            yield ModelMistake(f"nothing calls {name} of a Program", remedy, position_of(method))

@@ -1,0 +1,320 @@
+"""Identifies a waiting process: a digest of all that its threads, its modules and its kernel can reach.
+
+Objects are numbered in the order of a walk, so that addresses do not matter and aliasing does. What all processes share
+is named by its ``id``; the journal lists what a process has changed in it.
+"""
+
+from __future__ import annotations
+
+import gc
+import hashlib
+import inspect
+import marshal
+import sys
+import types
+import weakref
+from collections import OrderedDict, defaultdict, deque
+from collections.abc import Callable, Collection, Container, Iterable, Sequence
+from contextvars import Context, ContextVar
+from itertools import chain, compress, filterfalse, starmap
+from types import CodeType, FrameType, FunctionType, MethodType, ModuleType
+from typing import Any
+
+from conclave.actors.frames import UnreadableState, place_of, variables_of
+from conclave.actors.rewriting import HIDDEN
+from conclave.actors.snapshot import CONTENTS, DESCRIPTORS, HEAP_TYPE, WRAPPERS, layout, pickled_state
+from conclave.base.annotations import ANNOTATION_ATTRIBUTES
+from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.programs.machine.clock import NANOSECONDS, Age, Instant
+from conclave.programs.machine.scheduler import Machine, Thread, frames_of, position_in
+from conclave.programs.machine.sockets import Socket
+
+PLAIN = {int, str, bytes, float, bool, type(None)}
+_VALUES = {tuple, frozenset, MethodType, range, slice, complex, type(len)}
+"""Immutable, so that it does not matter whether two references lead to the same one."""
+_CLASS_METADATA = {*ANNOTATION_ATTRIBUTES, "__dataclass_fields__", "__doc__", "__slotnames__", "_abc_impl"}
+_IRRELEVANT = {*_CLASS_METADATA, "__dict__", "__weakref__"}
+_WARNING_REGISTRY = "__warningregistry__"
+"""A warning from C adds this global to a module. It counts the changes of the checker's own warning filters."""
+_TRANSPARENT_ITERATORS = (chain, compress, filterfalse, starmap)
+"""Their state is exactly the objects that they refer to. From Python 3.14 on, they cannot be pickled."""
+_DEVICE_NAMES = ("clock", "entropy", "files", "network", "rewriting", "sockets", "threads", "library")
+_DEVICES = tuple(f"{__package__}.{name}" for name in _DEVICE_NAMES)
+_OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
+_codes: dict[tuple[CodeType, str], int] = {}
+_known_codes: dict[int, tuple[int, CodeType]] = {}
+
+Parts = tuple[Any, Sequence[Any]]
+"""A label of plain data, and the objects that the state of an object consists of."""
+
+
+def is_guest(namespace: dict[str, Any]) -> bool:
+    """Return whether a module's globals belong to a program, and not to the checker's Python."""
+    names = namespace.get("__builtins__")
+    return type(names) is dict and f"{HIDDEN}is_alive" in names
+
+
+def is_host_class(cls: type) -> bool:
+    owner: Any = sys.modules.get(cls.__module__)
+    for name in cls.__qualname__.split("."):
+        owner = getattr(owner, "__dict__", {}).get(name)
+    return owner is cls or not cls.__flags__ & HEAP_TYPE or bool(cls.__flags__ & 1 << 8)
+
+
+def _is_inert(value: Any, depth: int = 4) -> bool:
+    """Return whether nothing can notice when a value is dropped."""
+    cls = type(value)
+    if cls in (tuple, list, set, dict) and depth:
+        return all(_is_inert(item, depth - 1) for item in (value.items() if cls is dict else value))
+    return cls in PLAIN or cls in (Instant, Age, bytearray) or (issubclass(cls, Socket) and value.fileno() == -1)
+
+
+def live_variables(frame: FrameType) -> dict[str, Any]:
+    """Return the variables of a frame, without data that it never reads again."""
+    dead = place_of(frame)[1]
+    return {name: value for name, value in variables_of(frame).items() if name not in dead or not _is_inert(value)}
+
+
+def _code(code: CodeType) -> int:
+    """Return a number that equal code shares. Generated code is compiled anew in each process."""
+    if id(code) in _known_codes:
+        return _known_codes[id(code)][0]
+    number = _codes.setdefault((code, code.co_filename), len(_codes))
+    if code.co_filename[0] != "<":
+        _known_codes[id(code)] = number, code
+    return number
+
+
+def _class(cls: type) -> Parts:
+    if is_host_class(cls):
+        return id(cls), ()
+    members = [item for item in vars(cls).items() if item[0] not in _IRRELEVANT]
+    return cls.__qualname__, (type(cls), cls.__bases__, *chain.from_iterable(members))
+
+
+def _module(module: ModuleType) -> Parts:
+    return ("module", [vars(module)]) if is_guest(vars(module)) else (id(module), ())
+
+
+def reader_of(cls: type) -> Callable[[Any], Parts]:
+    """Return the function that takes the instances of a class apart."""
+    if cls in _PARTS or issubclass(cls, type | ModuleType):
+        return _PARTS.get(cls, _class if issubclass(cls, type) else _module)
+    if cls.__module__ in ("typing", "_typing") or cls in (types.GenericAlias, types.UnionType, *DESCRIPTORS):
+        return lambda value: (repr(value), ())
+    if cls.__module__.startswith(_OPAQUE) and cls.__module__ not in _DEVICES and is_host_class(cls):
+        return lambda value: (cls.__name__, ())
+    (base, _, slots), has_dict = layout.__wrapped__(cls), cls.__dictoffset__
+
+    def parts(value: Any) -> Parts:
+        members: list[Any] = [cls, object.__getattribute__(value, "__dict__")] if has_dict else [cls]
+        for slot in slots:
+            try:
+                members.append(slot.__get__(value))
+            except AttributeError:
+                members.append(Ellipsis)
+        return "object", members if base is object else [*members, *_contents(base, value)]
+
+    return parts
+
+
+def _contents(base: Any, value: Any) -> Iterable[Any]:
+    """Return the state that an object has in its base class in C."""
+    if base in (dict, OrderedDict, defaultdict):
+        return *chain.from_iterable(base.items(value)), value.default_factory if base is defaultdict else None
+    if base in (set, frozenset):
+        return [frozenset(base.__iter__(value))]
+    if issubclass(base, weakref.ref):
+        return ()
+    if base in CONTENTS:
+        return [CONTENTS[base](value)]
+    if issubclass(base, BaseException):
+        return value.args, value.__cause__, value.__context__, getattr(value, "errno", None)
+    if base.__name__ in (*WRAPPERS, "async_generator_athrow") or base in _TRANSPARENT_ITERATORS:
+        return gc.get_referents(value)
+    return pickled_state(base, value)
+
+
+def _function(value: FunctionType) -> Parts:
+    namespace = value.__globals__ if is_guest(value.__globals__) else None
+    parts = namespace, value.__defaults__, value.__kwdefaults__, value.__closure__, vars(value) or 0
+    return _code(value.__code__), parts
+
+
+def _frame(frame: FrameType) -> Parts:
+    if frame.f_globals.get("__name__") == "importlib.resources._common":  # only keeps a file of a package at hand
+        return "resource", ()
+    code, variables = frame.f_code, live_variables(frame)
+    is_generated = code.co_filename == "<string>" and code.co_name == "__init__"  # by dataclasses: nothing is pending
+    is_rewritten = f"{HIDDEN}rewritten" in frame.f_globals and code.co_filename[0] != "<"
+    is_readable = is_rewritten and (code.co_flags & inspect.CO_OPTIMIZED or frame.f_locals is frame.f_globals)
+    if not (is_readable or is_generated or is_checker_file(code.co_filename)):
+        place = position_in(frames_of(frame))
+        raise UnreadableState(f"{code.co_name} of {code.co_filename}, whose pending values cannot be read", place)
+    namespace = frame.f_globals if is_guest(frame.f_globals) else None
+    return (_code(code), place_of(frame)[0], *variables), (namespace, *variables.values())
+
+
+def _is_weak(value: Any) -> bool:
+    return issubclass(type(value), weakref.ref)
+
+
+def _context(context: Context) -> Parts:
+    return "context", [*chain.from_iterable(sorted(context.items(), key=lambda item: item[0].name))]
+
+
+def _view(view: memoryview) -> Parts:
+    try:
+        return "view", (view.obj, view.tobytes())
+    except ValueError:  # it is released
+        return "view", ()
+
+
+_PARTS: dict[type, Callable[[Any], Parts]] = {
+    tuple: lambda value: ("tuple", value),
+    list: lambda value: ("list", value),
+    dict: lambda value: ("dict", [*value, *value.values()]),
+    set: lambda value: ("set", [*value]),
+    frozenset: lambda value: ("frozenset", [*value]),
+    deque: lambda value: ("deque", [value.maxlen, *value]),
+    bytearray: lambda value: ("bytearray", [bytes(value)]),
+    memoryview: _view,
+    complex: lambda value: ("complex", (value.real, value.imag)),
+    type(Ellipsis): lambda value: ("...", ()),
+    types.TracebackType: lambda value: ("traceback", ()),
+    CodeType: lambda value: (("code", _code(value)), ()),
+    FunctionType: _function,
+    types.CellType: lambda value: ("cell", gc.get_referents(value)),
+    MethodType: lambda value: ("method", (value.__func__, value.__self__)),
+    FrameType: _frame,
+    types.GeneratorType: lambda one: ("generator", (one.gi_frame, None if one.gi_running else one.gi_yieldfrom)),
+    types.CoroutineType: lambda one: ("coroutine", (one.cr_frame, None if one.cr_running else one.cr_await)),
+    types.AsyncGeneratorType: lambda value: ("async generator", (value.ag_frame, value.ag_await)),
+    Context: _context,
+    ContextVar: lambda value: ("context variable", [value.name]),
+}
+
+
+class Fingerprint:
+    """One walk. ``ignored`` are names of globals and attributes that the user calls harmless.
+
+    readers: those of the shared classes, to which the walk adds.
+    """
+
+    def __init__(
+        self, shared: Container[int], readers: dict[type, Any], machine: Machine, ignored: Collection[str]
+    ) -> None:
+        self._shared, self._machine, self._ignored = shared, machine, ignored
+        self._shared_readers = readers
+        own = {Thread: self._thread, dict: self._dict, set: self._set, frozenset: self._set}
+        self._readers: dict[type, Any] = readers | own
+        self._now = 0 if machine.world.is_absolute else machine.now
+        self.tokens: list[Any] = []
+        self.seen: dict[int, tuple[int, Any]] = {}
+        self.span = 0
+        """The ticks after which all deadlines are over and all points in time are forgotten."""
+        self._old: list[int] = []
+        self._deferred: list[tuple[int, bool, list[tuple[Any, ...]]]] = []
+        """Entries of sets and weak collections, which wait until it is known what else is reachable."""
+
+    def digest(self, roots: Sequence[Any], changes: Iterable[Any]) -> bytes:
+        """Walk from the roots, and from the changes of shared collections."""
+        for collection, removed, entries in changes:
+            kept = [entry for entry in entries if not self._is_ignored(entry[0])]
+            self._deferred.append((-id(collection), isinstance(collection, set), [*((key,) for key in removed), *kept]))
+        self._walk([*roots])
+        while self._deferred:
+            is_strong = (not any(map(_is_weak, chain(*entries))) for _, _, entries in self._deferred)
+            self._resolve(*self._deferred.pop(next((k for k, strong in enumerate(is_strong) if strong), 0)))
+        self._readers = {}  # a cycle would keep what was seen alive, and so delay the program's finalizers
+        ranks = sorted(set(self._old))
+        self.tokens.append([ranks.index(value) for value in self._old])
+        return hashlib.blake2b(marshal.dumps(self.tokens, 2), digest_size=32).digest()
+
+    def _walk(self, queue: list[Any]) -> None:
+        emit, seen, shared, readers = self.tokens.append, self.seen, self._shared, self._readers
+        for value in queue:  # the list grows during the loop
+            cls = type(value)
+            if cls in PLAIN:
+                emit(value)
+            elif cls is Instant:
+                emit(self._instant(value))
+            elif (key := id(value)) in seen:
+                emit((seen[key][0],))
+            elif key in shared and cls not in _VALUES:
+                emit([key])
+            else:
+                if cls not in _VALUES:
+                    seen[key] = len(seen), value
+                label, members = (readers.get(cls) or self._reader(cls))(value)
+                emit((label, len(members)))
+                queue += members
+
+    def _reader(self, cls: type) -> Any:
+        if issubclass(cls, weakref.ref):
+            return self._weak
+        reader = self._readers[cls] = reader_of(cls)
+        if id(cls) in self._shared or is_host_class(cls):
+            self._shared_readers[cls] = reader
+        return reader
+
+    def _weak(self, reference: Any) -> Parts:
+        return self._defer(False, [(reference,)])
+
+    def _thread(self, thread: Thread) -> Parts:
+        left = None if thread.deadline is None else thread.deadline - self._now
+        self.span = max(self.span, (left or 0) // self._machine.world.tick)
+        frames, context = frames_of(thread.greenlet.gr_frame), thread.greenlet.gr_context
+        return (thread.ident, thread.is_daemon, left and max(left, 0)), (*frames, context or None, thread.is_ready)
+
+    def _is_ignored(self, key: object) -> bool:
+        return type(key) is str and (key == _WARNING_REGISTRY or key in self._ignored)
+
+    def _dict(self, value: dict[Any, Any]) -> Parts:
+        if self._ignored or _WARNING_REGISTRY in value:
+            value = {key: item for key, item in value.items() if not self._is_ignored(key)}
+        items = [*value, *value.values()]
+        if items and (_is_weak(items[len(value) - 1]) or _is_weak(items[-1])):
+            return self._defer(False, list(value.items()))
+        return "entries", items
+
+    def _set(self, value: set[Any]) -> Parts:
+        if PLAIN.issuperset(map(type, value)):
+            return "set", sorted(value, key=repr)
+        return self._defer(True, [(member,) for member in value])
+
+    def _defer(self, is_set: bool, entries: list[tuple[Any, ...]]) -> Parts:
+        self._deferred.append((len(self.tokens), is_set, entries))
+        return "set" if is_set else "entries", ()
+
+    def _resolve(self, place: int, is_set: bool, entries: list[tuple[Any, ...]]) -> None:
+        """Walk entries. What only weak references reach may be collected at any time, and counts as gone."""
+        alive = []
+        for entry in entries:
+            targets = [part() if _is_weak(part) else part for part in entry]
+            weak = (id(target) for target, part in zip(targets, entry, strict=True) if target is not part)
+            if all(key != id(None) and (key in self.seen or key in self._shared) for key in weak):
+                alive.append(tuple(targets))
+        if alive:
+            self.tokens.append((place, len(alive), None))
+            self._walk(sorted(alive, key=self._trial) if is_set and len(alive) > 1 else alive)
+
+    def _trial(self, entry: Any) -> bytes:
+        """Return the tokens that an entry would add, by which equal sets are sorted alike."""
+        tokens, seen, deferred, old = len(self.tokens), len(self.seen), len(self._deferred), len(self._old)
+        self._walk([entry])
+        trial = marshal.dumps(self.tokens[tokens:], 2)
+        del self.tokens[tokens:], self._deferred[deferred:], self._old[old:]
+        while len(self.seen) > seen:
+            self.seen.popitem()
+        return trial
+
+    def _instant(self, instant: Instant) -> Any:
+        machine = self._machine
+        (value, is_blurred), is_current = instant.known(machine), instant.read == machine.now
+        offset = value - machine.now * NANOSECONDS
+        if value > instant.value:
+            self._old += [] if instant.is_blurred else [instant.value]
+            return "forgotten", instant.epoch, instant.is_blurred
+        self.span = max(self.span, 1, (offset // NANOSECONDS + machine.world.memory) // machine.world.tick + 1)
+        return "instant", instant.epoch, offset, is_blurred, is_current

@@ -1,0 +1,174 @@
+"""Gives each process its own state of the libraries, which are imported only once.
+
+The journal knows every mutable collection that the imports have left behind: globals, class attributes, closures and
+the objects in them. It finds what a process has changed, takes that back when another one runs, and puts it in again.
+"""
+
+import _random
+import gc
+from collections import OrderedDict, deque
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from functools import cache
+from itertools import chain
+from operator import is_
+from types import CellType
+from typing import Any, NamedTuple
+
+from conclave.actors.frames import UnreadableState
+from conclave.actors.snapshot import layout
+from conclave.programs.identity.fingerprint import PLAIN, is_host_class, reader_of
+
+_SEQUENCES = (list, deque, bytearray)
+_CHUNK = 100
+
+
+class Change(NamedTuple):
+    """The keys that a collection has lost, and the entries that it has then got. A sequence is one entry."""
+
+    collection: Any
+    removed: list[Any]
+    entries: list[tuple[Any, Any]]
+
+
+class _Chunk:
+    """Some collections, which are compared with their first contents all at once."""
+
+    def __init__(self, collections: list[Any]) -> None:
+        self.collections, self._views, self._others = collections, list[Any](), list[Any]()
+        for collection in collections:
+            if isinstance(collection, type):
+                self._views.append(vars(collection).values())
+            elif isinstance(collection, dict):
+                self._views += [] if "__builtins__" in collection else [dict.keys(collection)]
+                self._views.append(collection.values() if type(collection) is OrderedDict else dict.values(collection))
+            else:
+                (self._views if isinstance(collection, (set, *_SEQUENCES)) else self._others).append(collection)
+        self._lengths, self._items = list(map(len, self._views)), list(chain.from_iterable(self._views))
+        self._referents = gc.get_referents(*self._others)
+
+    def is_unchanged(self) -> bool:
+        return (
+            list(map(len, self._views)) == self._lengths
+            and all(map(is_, chain.from_iterable(self._views), self._items))
+            and _is_same(gc.get_referents(*self._others), self._referents)
+        )
+
+
+def _is_same(items: Any, others: Any) -> bool:
+    return len(items) == len(others) and all(map(is_, items, others))
+
+
+class Journal:
+    def __init__(self) -> None:
+        self.shared: dict[int, Any] = {}
+        """The objects that imports have left behind, by ``id``."""
+        self.readers: dict[type, Any] = {}
+        """How to take apart the instances of shared classes."""
+        self._layout: Any = cache(layout.__wrapped__)
+        self._reader_of: Any = cache(reader_of)
+        self._first: dict[int, dict[Any, Any]] = {}
+        self._chunks: list[_Chunk] = []
+        self._busy: set[int] = set()
+        """The collections that have changed once, each of which has a chunk to itself."""
+
+    def leave_alone(self, objects: Iterable[Any]) -> None:
+        """Name objects of the checker's own Python, which it may change at any time."""
+        self.shared |= {id(value): value for value in objects if type(value) not in PLAIN}
+
+    def accept(self, roots: list[Any], is_strict: bool = False) -> bool:
+        """Take the present contents as the first. If ``is_strict``, decline if some object could not be put back."""
+        changed = [k for k, chunk in enumerate(self._chunks) if not chunk.is_unchanged()]
+        old = [collection for k in changed for collection in self._chunks[k].collections]
+        queue, found = [*roots, *(item for one in old for item in self._read(one).items())], {}
+        for value in queue:  # the list grows during the loop
+            if type(value) not in PLAIN and id(value) not in self.shared and id(value) not in found:
+                found[id(value)] = value
+                with suppress(UnreadableState):
+                    queue += self._reader_of(type(value))(value)[1]
+        kinds = {self._layout(cls)[0] for cls in set(map(type, found.values()))}
+        if is_strict and any(issubclass(kind, Iterator | _random.Random) for kind in kinds):
+            return False
+        self.shared |= found
+        new = [value for value in found.values() if self._is_collection(value)]
+        self._first |= {id(collection): self._read(collection) for collection in (*old, *new)}
+        for k in changed:
+            self._chunks[k] = _Chunk(self._chunks[k].collections)
+        self._chunks += [_Chunk(new[k : k + _CHUNK]) for k in range(0, len(new), _CHUNK)]
+        return True
+
+    def _is_collection(self, value: Any) -> bool:
+        if issubclass(type(value), type):
+            return not is_host_class(value)
+        if type(value) is dict and "__firstlineno__" in value:  # belongs to a class, which may be garbage
+            return False
+        return issubclass(type(value), (dict, set, CellType, *_SEQUENCES)) or bool(self._layout(type(value))[2])
+
+    def changes(self) -> list[Change]:
+        suspects = (one for chunk in self._chunks if not chunk.is_unchanged() for one in chunk.collections)
+        return [change for change in map(self._change, sorted(suspects, key=id)) if change.removed or change.entries]
+
+    def _change(self, collection: Any) -> Change:
+        first, present = self._first[id(collection)], self._read(collection)
+        if _is_same(first, present) and _is_same(first.values(), present.values()):
+            return Change(collection, [], [])
+        if isinstance(collection, _SEQUENCES):
+            return Change(collection, [], [] if _is_same(first[0], present[0]) else [(0, present[0])])
+        kept = [key for key in first if key in present]
+        if isinstance(collection, dict) and kept != list(present)[: len(kept)]:  # the order has changed
+            return Change(collection, list(first), list(present.items()))
+        entries = [(key, value) for key, value in present.items() if key not in first or first[key] is not value]
+        return Change(collection, [key for key in first if key not in present], entries)
+
+    def undo(self, changes: list[Change]) -> None:
+        for change in changes:
+            self._write(change.collection, self._first[id(change.collection)])
+        for collection in (change.collection for change in changes if id(change.collection) not in self._busy):
+            self._busy.add(id(collection))
+            k = next(k for k, chunk in enumerate(self._chunks) if id(collection) in map(id, chunk.collections))
+            rest = [other for other in self._chunks[k].collections if other is not collection]
+            self._chunks[k : k + 1] = _Chunk(rest), _Chunk([collection])
+
+    def redo(self, changes: list[Change]) -> None:
+        for collection, removed, entries in changes:
+            kept = {key: value for key, value in self._first[id(collection)].items() if key not in removed}
+            self._write(collection, kept | dict(entries))
+
+    def _read(self, collection: Any) -> dict[Any, Any]:
+        if isinstance(collection, type):
+            return {name: member for name, member in vars(collection).items() if name != "__slotnames__"}
+        if isinstance(collection, dict):
+            return dict((OrderedDict if isinstance(collection, OrderedDict) else dict).items(collection))
+        if isinstance(collection, set):
+            return dict.fromkeys(collection)
+        if isinstance(collection, _SEQUENCES):
+            return {0: tuple(collection)}
+        if type(collection) is CellType:
+            return dict(enumerate(gc.get_referents(collection)))
+        slots = {}
+        for slot in self._layout(type(collection))[2]:
+            with suppress(AttributeError):
+                slots[slot] = slot.__get__(collection)
+        return slots
+
+    def _write(self, collection: Any, contents: dict[Any, Any]) -> None:
+        kind: Any = next((k for k in (OrderedDict, dict, set, *_SEQUENCES) if isinstance(collection, k)), None)
+        if kind is not None:
+            kind.clear(collection)
+            kind.extend(collection, contents[0]) if kind in _SEQUENCES else kind.update(collection, contents)
+            return
+        present = self._read(collection)
+        for key in present | contents:
+            if key not in contents:
+                _set(collection, key, ())
+            elif key not in present or present[key] is not contents[key]:
+                _set(collection, key, (contents[key],))
+
+
+def _set(owner: Any, key: Any, value: tuple[Any, ...]) -> None:
+    """Set an attribute of a class, a slot or the content of a cell; delete it if there is no value."""
+    if isinstance(owner, type):
+        (type.__setattr__ if value else type.__delattr__)(owner, key, *value)
+    else:
+        slot = vars(CellType)["cell_contents"] if type(owner) is CellType else key
+        (slot.__set__ if value else slot.__delete__)(owner, *value)

@@ -1,0 +1,313 @@
+"""What the standard library of a program stands on: which modules are virtual, which are shared, and which adjusted.
+
+A module in Python that is not listed here is imported anew, on top of these. One in C that is not listed is refused.
+"""
+
+from __future__ import annotations
+
+import bisect
+import os
+import sys
+from collections.abc import Callable
+from types import SimpleNamespace
+from typing import Any
+
+from conclave.actors.import_draws import is_stdlib
+from conclave.actors.rewriting import HIDDEN
+from conclave.programs.machine import entropy
+from conclave.programs.machine.clock import TIME
+from conclave.programs.machine.files import FILES
+from conclave.programs.machine.scheduler import Unshown, current, of_process, quiet, refuse, shown
+from conclave.programs.machine.sockets import SELECT, SOCKET
+from conclave.programs.machine.threads import THREAD
+
+_SHARED = """
+__future__ _abc _ast _bisect _blake2 _bz2 _codecs _collections _collections_abc _colorize _contextvars _csv _hashlib
+_heapq _io _lzma _math_integer _md5 _operator _sha1 _sha2 _sha256 _sha3 _sha512 _stat _statistics _string _struct _types
+_weakref abc annotationlib array ast base64 binascii bisect cmath codecs collections conclave contextvars copy copyreg
+decimal dis encodings errno fractions gc gettext hashlib heapq hmac importlib inspect io ipaddress itertools keyword
+linecache locale marshal math numbers opcode operator pprint pyexpat pytest re reprlib ssl stat string struct sysconfig
+textwrap token tokenize traceback types typing typing_extensions unicodedata warnings zlib _zstd
+"""
+SHARED = frozenset(_SHARED.split())
+"""Modules of the checker's own Python that only compute, or read installed code."""
+
+_SUBPROCESS = "starts a subprocess", "make that a node or a Party of its own"
+_SYSTEM = "calls the system"
+_SYSTEM_MODULES = ("_signal", "_multiprocessing", "pwd", "grp", "resource", "termios", "time")
+REFUSALS = {
+    **dict.fromkeys(("_posixsubprocess", "concurrent.futures.process"), _SUBPROCESS),
+    "fcntl": ("locks or controls a file", "files are private to each process: leave the call out"),
+    "posix": (_SYSTEM, "files, sockets, threads and clocks are virtual: use these, or replace the call in main"),
+    **dict.fromkeys(_SYSTEM_MODULES, (_SYSTEM, "replace the call in main")),
+}
+"""Modules in C of which each function that is not virtual is refused when it is called."""
+
+ABSENT = ("__", "_path_", "sendfile", "copy_file_range", "listxattr", "pidfd_open")
+"""How the names of those begin for which the standard library has a fallback."""
+
+
+def refusal(name: str, deed: str, remedy: str) -> Callable[..., Any]:
+    return lambda *_, **__: refuse(f"the program {deed} with {name}, which is not virtual", remedy)
+
+
+def _nothing(*arguments: Any, **keywords: Any) -> None:
+    return None
+
+
+class _Console:
+    """Standard output and error, which go where the checker's do at that moment."""
+
+    encoding, closed, flush, isatty, reconfigure = "utf-8", False, _nothing, _nothing, _nothing
+
+    def write(self, text: str) -> int:
+        return sys.stdout.write(text)
+
+
+CONSOLE = _Console()
+
+
+def _print(*values: Any, file: Any = None, **options: Any) -> None:
+    if file is None or file is CONSOLE:
+        was_quiet = quiet()
+        print(*values, **options)
+        shown(was_quiet)
+    else:
+        print(*values, file=file, **options)
+
+
+def _locals() -> dict[str, Any]:
+    variables = sys._getframe(1).f_locals
+    if variables is sys._getframe(1).f_globals or f"{HIDDEN}held" not in variables:
+        return variables
+    return {name: value for name, value in variables.items() if not name.startswith(HIDDEN)}
+
+
+class _Count:
+    """``itertools.count``, with a state that can be put back."""
+
+    def __init__(self, start: Any = 0, step: Any = 1) -> None:
+        self.value, self.step = start, step
+
+    def __iter__(self) -> _Count:
+        return self
+
+    def __next__(self) -> Any:
+        value, self.value = self.value, self.value + self.step
+        return value
+
+
+class _Cycle:
+    """``itertools.cycle``, whose position Python hides from 3.14 on."""
+
+    def __init__(self, items: Any, /) -> None:
+        self.source: Any = iter(items)
+        self.seen: list[Any] = []
+
+    def __iter__(self) -> _Cycle:
+        return self
+
+    def __next__(self) -> Any:
+        if self.source is not None:
+            for item in self.source:
+                self.seen.append(item)
+                return item
+            self.source = None
+
+        if not self.seen:
+            raise StopIteration
+        self.seen.append(self.seen.pop(0))
+        return self.seen[-1]
+
+
+def _cached(function: Any, limit: int | None, is_typed: bool, info: Any) -> Any:
+    """``lru_cache`` without its counts of hits, which would make the states endless."""
+    results: dict[Any, Any] = {}
+    is_pure = is_stdlib(getattr(function, "__module__", None))
+
+    def wrapper(*arguments: Any, **keywords: Any) -> Any:
+        if is_pure:
+            return function(*arguments, **keywords)
+        key = *arguments, *keywords.items(), *(map(type, (*arguments, *keywords.values())) if is_typed else ())
+        result = results[key] = results.pop(key) if key in results else function(*arguments, **keywords)
+        if limit is not None and len(results) > limit:
+            del results[next(iter(results))]
+        return result
+
+    vars(wrapper).update(cache_clear=results.clear, cache_info=lambda: info(0, 0, limit, len(results)))
+    return wrapper
+
+
+def _at_exit(function: Any, *arguments: Any, **keywords: Any) -> Any:
+    if current().process is not None:
+        current().exit_handlers.append(lambda: function(*arguments, **keywords))
+    return function
+
+
+def _let_others_run(hook: Any) -> None:
+    """Stands for ``sys.settrace``, which a new thread calls just before ``run``: its starter may go on first."""
+    if hook is _let_others_run:
+        current().suspend(None)
+
+
+_INPUT = refusal("input", "reads from the terminal", "give it arguments, or a thread that calls what the user would")
+BUILTINS: dict[str, Any] = {"print": _print, "locals": _locals, "input": _INPUT, "exit": sys.exit, "quit": sys.exit}
+
+VIRTUAL: dict[str, dict[str, Any]] = {
+    "_functools": {**vars(sys.modules["_functools"]), "_lru_cache_wrapper": _cached},
+    "_random": {"Random": entropy.Random},
+    "_signal": {
+        **dict.fromkeys(("signal", "getsignal"), lambda *_: 0),
+        "set_wakeup_fd": lambda *_, **__: -1,
+        "siginterrupt": _nothing,
+        "pause": lambda: current().suspend(bool),
+        "valid_signals": lambda: set(range(1, 65)),
+    },
+    "_socket": SOCKET,
+    "_thread": THREAD,
+    "atexit": {"register": _at_exit, "unregister": _nothing},
+    "posix": {
+        **FILES,
+        **{name: getattr(os, name) for name in ("fspath", "strerror", "stat_result", "terminal_size")},
+        **dict.fromkeys(("putenv", "unsetenv", "register_at_fork"), _nothing),
+        **dict.fromkeys(("getuid", "geteuid", "getgid", "getppid", "cpu_count"), lambda: 1),
+        "_exit": lambda status: of_process().process.exit(status),
+        "_have_functions": [],
+        "confstr": lambda name: "",
+        "get_terminal_size": lambda *_: os.terminal_size((80, 24)),
+        "getpid": lambda: 1000 + of_process().process.me,
+        "sched_getaffinity": lambda pid: {0},
+        "sysconf": lambda name: 1024,
+        "uname": lambda: os.uname_result(
+            ("Linux", f"node{process.me}" if (process := current().process) else "", "", "", "")
+        ),
+        "urandom": entropy.urandom,
+    },
+    "select": SELECT,
+    "time": TIME,
+}
+"""The functions and classes of virtual modules. Their constants are the real ones."""
+
+
+class _TlsContext:
+    """Libraries prepare TLS even if they do not use it."""
+
+    __init__ = load_default_certs = load_verify_locations = set_alpn_protocols = _nothing
+    wrap_socket = wrap_bio = refusal("ssl", "encrypts a connection", "connect without TLS")
+    post_handshake_auth = verify_mode = check_hostname = None
+
+
+_OPEN = refusal("this call", "reads a real file", "use open(), or an import statement")
+REPLACED: dict[str, dict[str, Any]] = {
+    "codecs": {"open": _OPEN},
+    "gc": {"collect": lambda *_: 0, "enable": _nothing, "disable": _nothing},
+    "importlib.util": {"spec_from_file_location": _OPEN},
+    "itertools": {"count": _Count, "cycle": _Cycle},
+    "ssl": {
+        **dict.fromkeys(("SSLContext", "create_default_context", "_create_default_https_context"), _TlsContext),
+        **dict.fromkeys(("get_server_certificate", "wrap_socket", "create_connection"), _TlsContext.wrap_socket),
+    },
+    "sys": {
+        **dict.fromkeys(("stdout", "stderr", "__stdout__", "__stderr__"), CONSOLE),
+        **dict.fromkeys(("setprofile", "set_asyncgen_hooks", "setrecursionlimit", "setswitchinterval"), _nothing),
+        **dict.fromkeys(("stdin", "__stdin__"), SimpleNamespace(read=_INPUT, readline=_INPUT, isatty=_nothing)),
+        "settrace": _let_others_run,
+    },
+    "warnings": dict.fromkeys(("warn", "simplefilter", "filterwarnings", "_deprecated"), _nothing),
+}
+"""What a program's copy of a shared module has instead."""
+
+
+def _uncaught(error: BaseException | None) -> None:
+    """An exception that ends a thread or a callback is a model error, unless the network may have caused it."""
+    if isinstance(error, Exception) and not isinstance(error, OSError):
+        current().halt(error)
+    if isinstance(error, OSError):
+        print(f"a thread or task ends with {error!r}")
+
+
+def _adjust_threading(threading: Any) -> None:
+    threading._counter = lambda: 1  # numbered names would make the states endless
+    threading._trace_hook = _let_others_run
+    threading.excepthook = lambda arguments: _uncaught(arguments.exc_value)
+    threading.Thread.__hash__ = lambda self: 0
+
+
+def _adjust_logging(logging: Any) -> None:
+    def log(self: Any, level: int, message: object, arguments: Any, *rest: Any, **keywords: Any) -> None:
+        is_mapping = len(arguments) == 1 and type(arguments[0]) is dict
+        was_quiet = quiet()
+        try:
+            line = str(message) % (arguments[0] if is_mapping else arguments) if arguments else message
+        except (TypeError, ValueError, KeyError):  # as in logging itself, a wrong format stops nothing
+            line = f"{message} {arguments}"
+        print(logging.getLevelName(level), line)
+        shown(was_quiet)
+
+    logging.Logger._log = log
+    logging.Logger.isEnabledFor = lambda self, level: level >= min(logging.INFO, self.getEffectiveLevel())
+
+
+def _pop_timer(timers: list[Any]) -> Any:
+    """Take one of the earliest timers of an event loop. Among those of the same moment, the order is a choice."""
+    first = timers[0]._when
+    ties = [t for t in timers if (abs(t._when - first) < 5e-4 if type(first) is float else t._when == first)]
+    return timers.pop(current().process.choose([Unshown] * len(ties), False))
+
+
+def _adjust_event_loop(events: Any) -> None:
+    def drop(loop: Any, timer: Any) -> None:
+        loop._scheduled[:] = [other for other in loop._scheduled if other is not timer]
+
+    async def resolve(loop: Any, host: Any, port: Any, **options: Any) -> Any:
+        return events.socket.getaddrinfo(host, port, **options)
+
+    events.heapq = SimpleNamespace(heappush=bisect.insort, heappop=_pop_timer)
+    events.BaseEventLoop._timer_handle_cancelled, events.BaseEventLoop.getaddrinfo = drop, resolve
+    events.BaseEventLoop.default_exception_handler = lambda loop, context: _uncaught(context.get("exception"))
+    events.math = SimpleNamespace(ulp=lambda now: 0)  # from Python 3.15 on, it asks how exact the time is
+    events.tasks._task_name_counter = lambda: 1
+    events.futures.Future.__hash__ = lambda self: 0  # the order of a set of tasks does not depend on addresses
+
+
+def _adjust_random(random: Any) -> None:
+    weighted = random.Random.choices
+
+    def choices(self: Any, population: Any, weights: Any = None, *, cum_weights: Any = None, k: int = 1) -> Any:
+        if self._generator is None and weights is None and cum_weights is None:
+            return [self.choice(population) for _ in range(k)]
+        return weighted(self, population, weights, cum_weights=cum_weights, k=k)
+
+    random.uniform = lambda a, b: a if a == b else random._inst.uniform(a, b)
+    random.Random._randbelow, random.Random.choices = entropy.below, choices
+    random.choices = random._inst.choices
+
+
+def _adjust_uuid(uuid: Any) -> None:
+    uuid.getnode = lambda: of_process().process.me
+    uuid.uuid1 = lambda *_, **__: uuid.UUID(bytes=entropy.urandom(16), version=1)
+
+
+def _adjust_backoff(retry: Any) -> None:
+    """redis-py backs off from 20 ms on, which would become the tick of everything."""
+
+    def sleep(seconds: float) -> Any:
+        world = current().world
+        world.assumptions.add("redis-py backs off without jitter, and for whole ticks")
+        return exact(round(seconds * 1000 / world.tick) * world.tick / 1000)
+
+    exact, retry.sleep = retry.sleep, sleep
+
+
+ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
+    "asyncio.base_events": _adjust_event_loop,
+    "concurrent.futures._base": lambda module: setattr(module.Future, "__hash__", lambda self: 0),
+    "concurrent.futures.thread": lambda module: setattr(module.ThreadPoolExecutor, "_counter", int),
+    "logging": _adjust_logging,
+    "random": _adjust_random,
+    "redis.backoff": lambda module: setattr(module, "random", SimpleNamespace(random=lambda: 1, uniform=max)),
+    **dict.fromkeys(("redis.retry", "redis.asyncio.retry"), _adjust_backoff),
+    "threading": _adjust_threading,
+    "uuid": _adjust_uuid,
+}
+"""Called once a module is imported."""

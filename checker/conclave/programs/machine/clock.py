@@ -1,0 +1,247 @@
+"""The module ``time`` of a program.
+
+A clock returns an ``Instant``, which is no number: the state holds only its distance from now, and not even that once
+it is older than ``World.memory``. Any use that needs more retunes the world: to a longer memory, or to absolute time,
+in which clocks return floats and the search has a horizon. So nothing is forgotten on which a step depends.
+"""
+
+from __future__ import annotations
+
+import math
+import operator
+import sys
+import time
+from collections.abc import Callable
+from typing import Any, NoReturn
+
+from conclave.programs.machine.scheduler import Machine, caller, current, of_process
+
+WALL, UPTIME = 1_700_000_000, 1_000_000
+"""What ``time()`` and ``monotonic()`` show at the beginning, in seconds."""
+NANOSECONDS = 1_000_000
+"""In a millisecond."""
+_OVERSHOOT = 500
+"""Nanoseconds by which a real sleep is longer at least, so that ``now > deadline`` holds after it."""
+
+_COMPARISONS = ("lt", "le", "gt", "ge", "eq", "ne")
+_OTHER_USES = (
+    *("abs", "ceil", "divmod", "floor", "floordiv", "hash", "int", "mod", "mul", "neg", "pos", "pow"),
+    *("rdivmod", "reduce_ex", "rfloordiv", "rmod", "rmul", "round", "rsub", "rtruediv", "truediv", "trunc"),
+)
+
+
+class _Reading:
+    """What is derived from a clock. Each use that a subclass does not define needs the exact number."""
+
+    __slots__ = ()
+
+    def _needs_number(self, *arguments: Any) -> NoReturn:
+        raise NotImplementedError
+
+    def _sign(self, other: Any) -> Any:
+        """Return a number that compares with 0 as this value does with ``other``."""
+        raise NotImplementedError
+
+    def _text(self) -> str:
+        raise NotImplementedError
+
+    def _estimate(self) -> float:
+        raise NotImplementedError
+
+    def __format__(self, specification: str = "") -> str:
+        return self._text() if _is_quiet() else self._needs_number()
+
+    def __float__(self) -> float:
+        return self._estimate() if _is_quiet() else self._needs_number()
+
+    def __repr__(self) -> str:
+        return self.__format__()
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> Any:  # ``isinstance(value, float)`` asks for it
+        return type(self) if _is_quiet() else float
+
+    def __deepcopy__(self, memo: object = None) -> Any:
+        return self
+
+    __copy__ = __deepcopy__
+
+
+def _is_quiet() -> bool:
+    return Machine.current is None or Machine.current.is_quiet
+
+
+def _is_number(value: Any) -> bool:
+    return issubclass(type(value), int | float)
+
+
+def _comparison(compare: Callable[[Any, Any], bool]) -> Any:
+    def method(self: _Reading, other: Any) -> Any:
+        return compare(self._sign(other), 0) if _is_number(other) or type(other) in (Instant, Age) else NotImplemented
+
+    return method
+
+
+def _other_use(name: str) -> Any:
+    return lambda self, *arguments: getattr(_Reading.__float__(self), name)(*arguments)
+
+
+for _name in _COMPARISONS:
+    setattr(_Reading, f"__{_name}__", _comparison(getattr(operator, _name)))
+for _name in _OTHER_USES:
+    setattr(_Reading, f"__{_name}__", _other_use(f"__{_name}__"))
+
+
+class Instant(_Reading):
+    """``value`` nanoseconds after ``epoch``, derived from a reading at the time ``read``; if blurred, any earlier."""
+
+    __slots__ = ("epoch", "is_blurred", "read", "value")
+
+    def __init__(self, epoch: int, value: int, read: int, is_blurred: bool = False) -> None:
+        self.epoch, self.value, self.read, self.is_blurred = epoch, value, read, is_blurred
+
+    def known(self, machine: Machine) -> tuple[int, bool]:
+        """Return the value, and whether the state holds it only as an upper bound."""
+        oldest = (machine.now - machine.world.memory) * NANOSECONDS
+        if self.value < oldest and self.read != machine.now:
+            return oldest, True
+        return self.value, self.is_blurred
+
+    def __add__(self, seconds: Any) -> Any:
+        if not _is_number(seconds):
+            return self._needs_number() if type(seconds) in (Instant, Age) else NotImplemented
+        if not math.isfinite(seconds):
+            return seconds
+        value, is_blurred = self.known(current())
+        shift = round(seconds * 1e9) if abs(seconds) < 1e-5 else round(seconds * 1000) * NANOSECONDS
+        return Instant(self.epoch, value + shift, self.read, is_blurred)
+
+    __radd__ = __add__
+
+    def __sub__(self, other: Any) -> Any:
+        if type(other) is not Instant:
+            return self + -other
+        machine = current()
+        (mine, is_blurred), (theirs, is_theirs_blurred) = self.known(machine), other.known(machine)
+        if self.epoch != other.epoch:
+            self._needs_number()
+        if is_blurred and is_theirs_blurred:
+            machine.world.remember(None, caller())
+        overshoot = -_OVERSHOOT if machine.is_early else _OVERSHOOT
+        difference = mine - theirs + overshoot * ((self.read == machine.now) - (other.read == machine.now))
+        if is_blurred or is_theirs_blurred:
+            return Age(difference / 1e9, -1 if is_blurred else 1)
+        return difference / 1e9
+
+    def _sign(self, other: Any) -> Any:
+        if type(other) is Instant:
+            are_old = all(not one.is_blurred and one.known(current())[1] for one in (self, other))
+            return self.value - other.value if are_old and self.epoch == other.epoch else self - other
+        if type(other) is Age or not (other == math.inf or other < self.epoch / 2 > -self.value / 1e9):
+            self._needs_number()
+        return -1 if other == math.inf else 1  # such as the 0 that stands for "never"
+
+    def _needs_number(self, *arguments: Any) -> NoReturn:
+        current().world.make_absolute(caller())
+
+    def _estimate(self) -> float:
+        return self.epoch + self.value / 1e9
+
+    def _text(self) -> str:
+        if Machine.current is None:
+            return "a point in time"
+        value, is_blurred = self.known(Machine.current)
+        offset = round(value / NANOSECONDS) - Machine.current.now
+        return f"{'before ' * is_blurred}now{f'{offset / 1000:+g}s' if offset else ''}"
+
+
+class Age(_Reading):
+    """A difference with a forgotten point in time: ``bound + scale * x`` seconds, for some positive ``x``."""
+
+    __slots__ = ("bound", "scale")
+
+    def __init__(self, bound: float, scale: float) -> None:
+        self.bound, self.scale = bound, scale
+
+    def __add__(self, other: Any) -> Any:
+        return Age(self.bound + other, self.scale) if _is_number(other) else self._needs_number()
+
+    def __mul__(self, other: Any) -> Any:
+        return Age(self.bound * other, self.scale * other) if _is_number(other) and other else self._needs_number()
+
+    def __neg__(self) -> Any:
+        return self * -1
+
+    def __sub__(self, other: Any) -> Any:
+        return self + -other
+
+    def __rsub__(self, other: Any) -> Any:
+        return -self + other
+
+    def __truediv__(self, other: Any) -> Any:
+        return self * (1 / other)
+
+    def __bool__(self) -> bool:
+        return bool(self._sign(0))
+
+    __radd__, __rmul__ = __add__, __mul__
+
+    def _sign(self, other: Any) -> Any:
+        if not _is_number(other):
+            self._needs_number()
+        if not math.isfinite(other):
+            return -other
+        if (gap := (other - self.bound) / self.scale) > 0:
+            current().world.remember(gap * 1000, caller())
+        return self.scale
+
+    def _needs_number(self, *arguments: Any) -> NoReturn:
+        current().world.remember(None, caller())
+
+    def _estimate(self) -> float:
+        return self.bound
+
+    def _text(self) -> str:
+        return f"{'more' if self.scale > 0 else 'less'} than {round(self.bound, 3):g}"
+
+
+def _read(epoch: int) -> Any:
+    if current().process is None and sys._getframe(2).f_globals["__name__"] == "logging":
+        return epoch  # its start, for the output only
+    machine = of_process()
+    machine.process.note_clock()
+    if not machine.world.is_absolute:
+        return Instant(epoch, machine.now * NANOSECONDS, machine.now)
+    overshoots = -2 if machine.is_early else min(machine.now // machine.world.tick, 800)
+    return epoch + machine.now / 1000 + overshoots * _OVERSHOOT / 1e9
+
+
+def _calendar(seconds: Any = None) -> time.struct_time:
+    return time.gmtime(float(_read(WALL) if seconds is None else seconds))
+
+
+def _sleep(seconds: Any) -> None:
+    if seconds < -1e-5:
+        raise ValueError("sleep length must be non-negative")
+    machine = of_process()
+    machine.suspend(None) if machine.is_no_time(seconds) else machine.suspend(bool, seconds)
+
+
+TIME: dict[str, Any] = {
+    **dict.fromkeys(("monotonic", "perf_counter"), lambda: _read(UPTIME)),
+    **dict.fromkeys(("monotonic_ns", "perf_counter_ns"), lambda: round(_read(UPTIME) * 1e9)),
+    **dict.fromkeys(("gmtime", "localtime"), _calendar),
+    **{name: getattr(time, name) for name in ("get_clock_info", "struct_time")},
+    "timezone": 0,
+    "altzone": 0,
+    "daylight": 0,
+    "tzname": ("UTC", "UTC"),
+    "time": lambda: _read(WALL),
+    "time_ns": lambda: round(_read(WALL) * 1e6) * 1000,
+    "clock_gettime": lambda clock: _read(WALL if clock == time.CLOCK_REALTIME else UPTIME),
+    "sleep": _sleep,
+    "asctime": lambda moment=None: time.asctime(moment or _calendar()),
+    "ctime": lambda seconds=None: time.asctime(_calendar(seconds)),
+    "strftime": lambda layout, moment=None: time.strftime(layout, moment or _calendar()),
+    "mktime": lambda moment: float(__import__("calendar").timegm(moment)),
+}

@@ -1,0 +1,164 @@
+"""The kernel's side of the sockets of one process: ports, connections, and the packets that arrive."""
+
+from __future__ import annotations
+
+import errno
+from dataclasses import dataclass, field
+from typing import Any
+
+from conclave.programs.machine.files import os_error
+from conclave.programs.machine.packets import Datagram, Segment
+from conclave.programs.machine.scheduler import Machine, Phrase, lowest_free, refuse
+
+Address = tuple[str, int]
+LOOPBACK, ANY_HOST = "127.0.0.1", "0.0.0.0"
+_EPHEMERAL, _PORTS_EACH = 61_000, 200
+"""Each process has its own range of the ports that the system assigns."""
+
+
+@dataclass(eq=False)
+class Endpoint:
+    """A socket. ``link`` is the key of its connection, and ``twin`` the other end of a pair within the process.
+
+    queue: the datagrams that have arrived, or the connections to accept.
+    has_ended: the peer writes no more.
+    is_orphan: the peer reads no more. It answers the next write with a reset.
+    error: the number of the error that the next call raises.
+    """
+
+    protocol: str
+    address: Address | None = None
+    remote: Address | None = None
+    link: tuple[int, int, bool] | None = None
+    twin: Endpoint | None = None
+    queue: list[Any] = field(default_factory=list)
+    data: bytes = b""
+    is_listening: bool = False
+    has_ended: bool = False
+    is_orphan: bool = False
+    is_shut: bool = False
+    error: int = 0
+
+    def is_readable(self) -> bool:
+        return bool(self.queue or self.data or self.has_ended or self.error)
+
+
+class Network:
+    """``connections`` is keyed by peer, number and whether this is the client. None waits for the server to close."""
+
+    def __init__(self, machine: Machine) -> None:
+        self.machine = machine
+        self.bound: dict[tuple[str, int], Endpoint] = {}
+        self.connections: dict[tuple[int, int, bool], Endpoint | None] = {}
+
+    def bind(self, endpoint: Endpoint, host: str, port: int) -> None:
+        me, protocol = self.machine.process.me, endpoint.protocol
+        if (protocol, port) in self.bound:
+            raise os_error(errno.EADDRINUSE)
+        if port:
+            self.machine.world.bind(protocol, port, me, host)
+        port = port or lowest_free((taken for _, taken in self.bound), _EPHEMERAL + _PORTS_EACH * me)
+        endpoint.address, self.bound[protocol, port] = (host, port), endpoint
+
+    def _owners(self, protocol: str, host: str, port: int) -> list[int]:
+        """Return the process at an address; for a broadcast, all that bind the port."""
+        binders, member = self.machine.world.binders(protocol, port), (port - _EPHEMERAL) // _PORTS_EACH
+        if not binders:
+            return [member] if 0 <= member < self.machine.process.config.size else []
+        members = list(dict.fromkeys(member for member, _ in binders))
+        first = host.partition(".")[0]
+        if host == "<broadcast>" or host.endswith(".255") or (first.isdigit() and 224 <= int(first) < 240):
+            return members
+        named = [member for member, bound in binders if host in (bound, f"node{member}")]
+        anywhere = [member for member, bound in binders if bound == ANY_HOST or not first.isdigit()]
+        if len(owners := list(dict.fromkeys(named or anywhere))) > 1:
+            remedy = "give each process its own port or address, or call the hosts node0, node1, ..."
+            refuse(f"several processes bind port {port}, and {host} does not say which is meant", remedy)
+        return owners
+
+    def send_datagram(self, endpoint: Endpoint, data: bytes, host: str, port: int) -> None:
+        self.machine.world.use("udp")
+        if endpoint.address is None:
+            self.bind(endpoint, ANY_HOST, 0)
+        assert endpoint.address is not None
+        source, me = endpoint.address[0], self.machine.process.me
+        if source == ANY_HOST:
+            source = f"node{me}" if len(self.machine.world.binders("udp", endpoint.address[1])) > 1 else LOOPBACK
+        for member in self._owners("udp", host, port):
+            self.machine.process.post(member, Datagram(data, port, (source, endpoint.address[1])))
+
+    def connect(self, endpoint: Endpoint, host: str, port: int) -> None:
+        """Connect at once if the peer listens: its kernel would answer without a step of the program."""
+        self.machine.world.use("tcp")
+        process, peers = self.machine.process, self._owners("tcp", host, port)
+        if not peers or (not self._listener(port) if peers[0] == process.me else process.suspects(peers[0])):
+            raise os_error(errno.ECONNREFUSED)
+        number = lowest_free((k for peer, k, is_client in self.connections if is_client and peer == peers[0]), 0)
+        endpoint.link, endpoint.remote = (peers[0], number, True), (host, port)
+        endpoint.address = endpoint.address or _client_address(process.me, number)
+        self.connections[endpoint.link] = endpoint
+        process.post(peers[0], Segment(number, True, opens=port))
+
+    def _listener(self, port: int) -> Endpoint | None:
+        endpoint = self.bound.get(("tcp", port))
+        return endpoint if endpoint and endpoint.is_listening else None
+
+    def write(self, endpoint: Endpoint, data: bytes, ends: bool = False) -> None:
+        if endpoint.is_orphan:
+            endpoint.is_shut = True
+        elif endpoint.twin is not None:
+            endpoint.twin.data += data
+            endpoint.twin.has_ended |= ends
+        elif endpoint.link is not None:
+            self.machine.process.post(endpoint.link[0], Segment(*endpoint.link[1:], data, ends=ends))
+
+    def close(self, endpoint: Endpoint) -> None:
+        self.bound = {key: other for key, other in self.bound.items() if other is not endpoint}
+        for pending in endpoint.queue if endpoint.is_listening else ():
+            self.close(pending)
+        if endpoint.twin is not None:
+            endpoint.twin.has_ended = endpoint.twin.is_orphan = True
+        if (link := endpoint.link) is not None:
+            segment = self.machine.process.post(link[0], Segment(*link[1:], closes=True))
+            if link[2] and segment.opens is None:
+                self.connections[link] = None
+            else:
+                del self.connections[link]
+
+    def receive_datagram(self, datagram: Datagram) -> None:
+        endpoint = self.bound.get(("udp", datagram.port))
+        if endpoint is not None and (endpoint.remote is None or endpoint.remote[1] == datagram.origin[1]):
+            endpoint.queue.append((datagram.data, datagram.origin))
+
+    def receive_segment(self, sender: int, segment: Segment) -> None:
+        link = sender, segment.number, not segment.from_client
+        farewell = Segment(*link[1:], closes=True)
+        if segment.opens is not None and (listener := self._listener(segment.opens)):
+            accepted = Endpoint("tcp", listener.address, _client_address(sender, segment.number), link)
+            self.connections[link] = accepted
+            listener.queue.append(accepted)
+        elif segment.opens is not None and not segment.closes:
+            self.machine.process.post(sender, farewell)
+        if (endpoint := self.connections.get(link)) is not None:
+            endpoint.data += segment.data
+            endpoint.has_ended |= segment.ends
+        if segment.closes and link in self.connections:
+            self._detach(link)
+            if segment.from_client and segment.opens is None:
+                self.machine.process.post(sender, farewell)
+
+    def reset(self, peer: int) -> None:
+        """Break the connections with a peer. A reader sees the end of the data or an error, as systems differ."""
+        links = [link for link in self.connections if link[0] == peer]
+        is_open = any(self.connections[link] for link in links)
+        is_error = is_open and self.machine.process.choose([Phrase("an end of file"), Phrase("a reset")], False)
+        for link in links:
+            self._detach(link, errno.ECONNRESET if is_error else 0)
+
+    def _detach(self, link: tuple[int, int, bool], error: int = 0) -> None:
+        if (endpoint := self.connections.pop(link)) is not None:
+            endpoint.link, endpoint.has_ended, endpoint.is_orphan, endpoint.error = None, True, True, error
+
+
+def _client_address(member: int, number: int) -> Address:
+    return LOOPBACK, _EPHEMERAL + _PORTS_EACH * member + _PORTS_EACH // 2 + number

@@ -1,0 +1,254 @@
+"""The virtual machine of one process, and its scheduler. Threads are greenlets, which switch only when they wait."""
+
+from __future__ import annotations
+
+import math
+import sys
+from bisect import insort
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from itertools import count
+from operator import attrgetter
+from threading import get_ident
+from traceback import walk_stack
+from types import FrameType
+from typing import Any, NoReturn
+
+from greenlet import GreenletExit, getcurrent, greenlet
+from greenlet import error as GreenletError
+
+from conclave.actors.sandbox import StepAborted
+from conclave.base.errors import ModelMistake, Position
+from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
+from conclave.programs.world import World
+
+MAIN_THREAD = 1
+_MAX_SWITCHES = 10_000
+_NOISE = 1e-5
+"""Seconds that count as none, since clocks show a little more than their tick."""
+
+
+class Impure(StepAborted):
+    """A library uses the machine while it is imported, so that each process has to import it for itself."""
+
+
+class Thread:
+    """A thread that runs, or waits until ``is_ready()`` or the ``deadline``."""
+
+    def __init__(self, ident: int, is_daemon: bool, run: Callable[[], None]) -> None:
+        self.ident, self.is_daemon, self.greenlet = ident, is_daemon, greenlet(run)
+        self.is_ready: Callable[[], object] | None = None
+        self.deadline: int | None = None
+
+
+class Machine:
+    """One life of a process. ``now`` counts milliseconds."""
+
+    current: Machine | None = None
+    """The machine whose code runs, if any."""
+
+    def __init__(self, process: Any, world: World) -> None:
+        self.process, self.world, self.now = process, world, 0
+        self.threads: list[Thread] = []
+        self.running: Thread | None = None
+        self.descriptors: dict[int, Any] = {}
+        self.default_timeout: float | None = None
+        self.caught: list[BaseException] = []
+        self.exit_handlers: list[Callable[[], object]] = []
+        self.error: BaseException | None = None
+        """What has ended the step: an exception of the program, or a refusal."""
+        self.is_halted = self.is_quiet = False
+        """While quiet, the machine formats output, on which nothing depends."""
+        self.is_early = False
+        """Whether a message has come in the tick of a deadline. Clocks then show a moment just before that."""
+        self._scheduler: Any = None
+        self._os_thread = get_ident()
+
+    def spawn(self, function: Callable[[], object], is_daemon: bool = True) -> Thread:
+        def run() -> None:
+            try:
+                function()
+            except GreenletExit:
+                return
+            except BaseException as error:
+                if not self.is_halted:
+                    self.error, self.is_halted = error, True
+
+        least = MAIN_THREAD if self._scheduler is None else MAIN_THREAD + 1
+        thread = Thread(lowest_free((other.ident for other in self.threads), least), is_daemon, run)
+        insort(self.threads, thread, key=attrgetter("ident"))
+        return thread
+
+    def run(self) -> None:
+        """Run the threads until all of them wait. Which of several ready ones goes on is a choice."""
+        self._scheduler = getcurrent()
+        for _ in range(_MAX_SWITCHES):
+            ready = [thread for thread in self.threads if thread.is_ready is None or thread.is_ready()]
+            if self.is_halted or not (ready or self.caught):
+                return
+            if not ready:
+                self._drop_tracebacks()
+                continue
+            thread = self.running = ready[self.process.schedule(len(ready))]
+            thread.greenlet.parent = self._scheduler
+            thread.greenlet.switch()
+            self.running = None
+            if thread.greenlet.dead:
+                self.threads.remove(thread)
+        problem = "threads keep waking each other, so that a step does not end"
+        raise ModelMistake(problem, "let time pass: time.sleep(0.1)", position_in(frames_of(thread.greenlet.gr_frame)))
+
+    def _drop_tracebacks(self) -> None:
+        """They are no part of a state, but keep objects alive, often in cycles, and so would delay finalizers."""
+        while self.caught:
+            self.caught.pop().__traceback__ = None
+
+    def wait(self, is_ready: Callable[[], object], timeout: Any = None) -> bool:
+        """Wait until a condition holds, at most for ``timeout`` seconds, and return whether it holds."""
+        if is_ready() or (timeout is not None and self.is_no_time(timeout)):
+            return bool(is_ready())
+        self.suspend(is_ready, timeout)
+        return bool(is_ready())
+
+    def is_no_time(self, seconds: Any) -> bool:
+        return bool(seconds <= 0 if self.is_early else seconds < _NOISE)
+
+    def suspend(self, is_ready: Callable[[], object] | None, timeout: Any = None) -> None:
+        thread = self.running
+        if thread is None:
+            refuse("a property or an invariant waits", "let it only read, without taking a lock")
+        thread.is_ready, self.is_quiet = is_ready, False
+        if timeout is not None and timeout != math.inf:
+            thread.deadline = self.now + self.world.duration(max(round(float(timeout) * 1000), not self.is_early))
+        self._scheduler.switch()
+        thread.is_ready = thread.deadline = None
+
+    def wake_one(self) -> None:
+        """End one of the waits whose time is over."""
+        due = [thread for thread in self.threads if thread.deadline is not None and thread.deadline <= self.now]
+        if due:
+            due[self.process.choose([Unshown] * len(due), False)].is_ready = None
+
+    def halt(self, error: BaseException | None = None) -> NoReturn:
+        """End all threads at once, without running any more of their code."""
+        self.error, self.is_halted = self.error or error, True
+        raise StepAborted(*filter(None, [error]))
+
+    def discard(self) -> None:
+        """Free the threads. Only the thread of the system that has run them can unwind them."""
+        self.is_halted = True
+        _discarded.setdefault(self._os_thread, []).extend(self.threads)
+        self.threads = []
+        with using(None):
+            for thread in _discarded.pop(get_ident(), ()):
+                if thread.greenlet:
+                    try:
+                        thread.greenlet.parent = getcurrent()
+                        thread.greenlet.throw()
+                    except (ValueError, GreenletError):  # the system has reused the number of a thread that ended
+                        continue
+
+    @property
+    def is_resumable(self) -> bool:
+        return self._scheduler is getcurrent()
+
+    def open(self, resource: Any) -> int:
+        """Return a new descriptor for a socket or a file."""
+        descriptor = lowest_free(self.descriptors, 3)
+        self.descriptors = dict(sorted([*self.descriptors.items(), (descriptor, resource)]))
+        return descriptor
+
+
+class Unshown:
+    """An option of the scheduler, which a report does not list."""
+
+
+class Phrase(str):
+    """An option that a report shows without quotes."""
+
+    __repr__ = str.__str__
+
+
+_discarded: dict[int, list[Thread]] = {}
+
+
+@contextmanager
+def using(machine: Machine | None) -> Iterator[None]:
+    before, Machine.current = Machine.current, machine
+    try:
+        yield
+    finally:
+        Machine.current = before
+
+
+def is_alive() -> bool:
+    """Return whether code runs on behalf of a process, and not because one is thrown away."""
+    return Machine.current is not None and not Machine.current.is_halted
+
+
+def fatal() -> type[BaseException]:
+    """Return what no handler of a program may catch."""
+    return StepAborted if is_alive() else BaseException
+
+
+def caught(held: list[Any], depth: int) -> None:
+    """Called as a handler or a ``finally`` block begins."""
+    held[depth:] = [error := sys.exception()]
+    if error is not None and Machine.current is not None:
+        Machine.current.caught.append(error)
+        Machine.current.is_quiet = False
+
+
+def quiet() -> bool:
+    """Called before an argument of ``print`` is evaluated, and ``shown`` after."""
+    was_quiet, current().is_quiet = current().is_quiet, True
+    return was_quiet
+
+
+def shown(was_quiet: bool, text: Any = None) -> Any:
+    current().is_quiet = was_quiet
+    return text
+
+
+def current() -> Machine:
+    """Return the machine whose code runs."""
+    if Machine.current is None or Machine.current.is_halted:
+        raise StepAborted
+    return Machine.current
+
+
+def of_process() -> Machine:
+    """Return the machine for an effect that belongs to one process, which a shared import must not have."""
+    machine = current()
+    if machine.process is None:
+        raise Impure
+    return machine
+
+
+def refuse(problem: str, remedy: str) -> NoReturn:
+    of_process().halt(ModelMistake(problem, remedy, caller()))
+
+
+def caller() -> Position | None:
+    return position_in(frames_of(sys._getframe()))
+
+
+def frames_of(frame: FrameType | None) -> list[FrameType]:
+    """Return a frame and its callers."""
+    return [outer for outer, _ in walk_stack(frame)] if frame else []
+
+
+def is_users(file: str) -> bool:
+    return not file.startswith((*LIBRARY_DIRS, "<")) and not is_checker_file(file)
+
+
+def position_in(frames: Sequence[FrameType]) -> Position | None:
+    """Return the innermost line of the user's own code; failing that, of an installed package."""
+    own = [frame for frame in frames if is_users(frame.f_code.co_filename)]
+    installed = [frame for frame in frames if "-packages" in frame.f_code.co_filename]
+    return next((Position(frame.f_code.co_filename, frame.f_lineno, 1) for frame in own or installed), None)
+
+
+def lowest_free(taken: Iterable[int], least: int) -> int:
+    numbers = set(taken)
+    return next(number for number in count(least) if number not in numbers)

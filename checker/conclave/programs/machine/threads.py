@@ -1,0 +1,170 @@
+"""The module ``_thread`` of a program, on which the real ``threading`` stands."""
+
+from __future__ import annotations
+
+import weakref
+from collections.abc import Callable
+from typing import Any
+
+from conclave.programs.machine.scheduler import MAIN_THREAD, Machine, current, is_alive, of_process
+
+
+class Lock:
+    def __init__(self) -> None:
+        self._is_locked = False
+
+    def acquire(self, blocking: bool = True, timeout: Any = -1) -> bool:
+        limit = 0 if not blocking else None if timeout == -1 else timeout
+        if self._is_locked and not current().wait(lambda: not self._is_locked, limit):
+            return False
+        self._is_locked = True
+        return True
+
+    def release(self) -> None:
+        if not self._is_locked:
+            raise RuntimeError("release unlocked lock")
+        self._is_locked = False
+
+    def locked(self) -> bool:
+        return self._is_locked
+
+    def __exit__(self, *details: object) -> None:
+        if is_alive():
+            self.release()
+
+    __enter__, _at_fork_reinit = acquire, __init__
+
+
+class RLock:
+    def __init__(self) -> None:
+        self._owner = self._count = 0
+
+    def acquire(self, blocking: bool = True, timeout: Any = -1) -> bool:
+        limit = 0 if not blocking else None if timeout == -1 else timeout
+        if self._count and not self._is_owned() and not current().wait(lambda: not self._count, limit):
+            return False
+        self._owner, self._count = get_ident(), self._count + 1
+        return True
+
+    def release(self) -> None:
+        if not self._is_owned():
+            raise RuntimeError("cannot release un-acquired lock")
+        self._count -= 1
+        self._owner *= bool(self._count)
+
+    def locked(self) -> bool:
+        return bool(self._count)
+
+    def _is_owned(self) -> bool:
+        return self._owner == get_ident()
+
+    def _release_save(self) -> int:
+        count, self._owner, self._count = self._count, 0, 0
+        return count
+
+    def _acquire_restore(self, count: int) -> None:
+        self.acquire()
+        self._count = count
+
+    __enter__, __exit__ = acquire, Lock.__exit__
+
+
+class Handle:
+    """Says whether a thread has ended, from Python 3.13 on."""
+
+    def __init__(self, ident: int = 0) -> None:
+        self.ident, self._is_done = ident, False
+
+    def is_done(self) -> bool:
+        return self._is_done
+
+    def _set_done(self) -> None:
+        self._is_done = True
+
+    def join(self, timeout: Any = None) -> None:
+        current().wait(self.is_done, None if timeout is None or timeout < 0 else timeout)
+
+
+class Local:
+    """``threading.local``. It refers weakly to threads, so that the data of one that has ended is no state."""
+
+    __slots__ = ("_Local__arguments", "_Local__by_thread", "__dict__", "__weakref__")
+
+    def __new__(cls, *arguments: Any, **keywords: Any) -> Any:
+        self = object.__new__(cls)
+        object.__setattr__(self, "_Local__arguments", (arguments, keywords))
+        object.__setattr__(self, "_Local__by_thread", {_thread_key(): {}})
+        return self
+
+    def __getattribute__(self, name: str) -> Any:
+        values = _values_of(self)
+        return values if name == "__dict__" else values[name] if name in values else object.__getattribute__(self, name)
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        if hasattr(getattr(type(self), name, None), "__set__"):
+            object.__setattr__(self, name, value)
+        else:
+            _values_of(self)[name] = value
+
+    def __delattr__(self, name: str) -> None:
+        if name not in _values_of(self):
+            raise AttributeError(name)
+        del _values_of(self)[name]
+
+
+def _thread_key() -> Any:
+    return None if get_ident() == MAIN_THREAD else weakref.ref(current().running)
+
+
+def _values_of(local: Local) -> dict[str, Any]:
+    by_thread: dict[Any, dict[str, Any]] = object.__getattribute__(local, "_Local__by_thread")
+    if (key := _thread_key()) not in by_thread:
+        by_thread[key] = {}
+        arguments, keywords = object.__getattribute__(local, "_Local__arguments")
+        if type(local).__init__ is not object.__init__:
+            type(local).__init__(local, *arguments, **keywords)
+    return by_thread[key]
+
+
+def get_ident() -> int:
+    thread = Machine.current and Machine.current.running
+    return thread.ident if thread else MAIN_THREAD
+
+
+def _start(function: Callable[[], object], handle: Handle | None = None, daemon: bool = True) -> Handle:
+    started = handle or Handle()
+
+    def run() -> None:
+        function()
+        started._set_done()
+        sentinel = getattr(getattr(function, "__self__", None), "_tstate_lock", None)  # up to Python 3.12
+        if sentinel is not None:
+            sentinel.release()
+
+    started.ident = of_process().spawn(run, daemon).ident
+    return started
+
+
+def _start_new(function: Any, arguments: tuple[Any, ...], keywords: dict[str, Any] | None = None) -> int:
+    return _start(function if not arguments and not keywords else lambda: function(*arguments, **keywords or {})).ident
+
+
+def _join_all() -> None:
+    machine = current()
+    machine.wait(lambda: all(thread.is_daemon or thread.ident == MAIN_THREAD for thread in machine.threads))
+
+
+THREAD: dict[str, Any] = {
+    **dict.fromkeys(("allocate_lock", "LockType", "lock"), Lock),
+    **dict.fromkeys(("get_ident", "get_native_id"), get_ident),
+    **dict.fromkeys(("_ThreadHandle", "_make_thread_handle"), Handle),
+    **dict.fromkeys(("daemon_threads_allowed", "_is_main_interpreter"), lambda: True),
+    **dict.fromkeys(("stack_size", "set_name"), lambda *_: 0),
+    "_get_main_thread_ident": lambda: MAIN_THREAD,
+    "RLock": RLock,
+    "_local": Local,
+    "_set_sentinel": Lock,
+    "_shutdown": _join_all,
+    "start_joinable_thread": _start,
+    "start_new_thread": _start_new,
+}

@@ -1,0 +1,474 @@
+"""The checker's runtimes of programs and servers: they turn events into steps, and collect the packets that leave."""
+
+import inspect
+import os
+import sys
+from collections.abc import Callable, Hashable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+from traceback import walk_tb
+from types import CoroutineType, FrameType, ModuleType
+from typing import Any, NamedTuple, NoReturn
+
+from conclave.actors.config import ActorConfig
+from conclave.actors.process import ActorMove, CheckedProcess, EventKind, MachineView
+from conclave.actors.rewriting import HIDDEN
+from conclave.actors.sandbox import Retuned, StepAborted, without_collector
+from conclave.actors.snapshot import Snapshot
+from conclave.base.errors import ModelMistake, Position
+from conclave.programs.identity.fingerprint import Fingerprint, live_variables
+from conclave.programs.identity.journal import Change
+from conclave.programs.loading.modules import Modules, NotVirtual
+from conclave.programs.machine.files import FileSystem
+from conclave.programs.machine.network import ANY_HOST, Endpoint, Network
+from conclave.programs.machine.packets import Alarm, Datagram, Reset, Segment
+from conclave.programs.machine.scheduler import (
+    Machine,
+    Phrase,
+    Unshown,
+    frames_of,
+    is_users,
+    position_in,
+    refuse,
+    using,
+)
+from conclave.programs.servers.server import Connection
+from conclave.programs.world import World
+
+_TOKENS_PER_WORK = 2
+"""Tokens of a fingerprint that count like one object of a snapshot."""
+
+
+Remains = tuple[Any, Any]
+"""What survives a crash: the files, and the counts that keep random ids fresh."""
+
+
+class Cut(NamedTuple):
+    """A point in a step at which a process may crash, after so many choices."""
+
+    remains: Remains
+    sent: list[tuple[int, Any]]
+    choices: int
+
+
+class VirtualProcess(CheckedProcess):
+    """An event's ``now`` is the ticks since the last step, up to ``span``; in absolute time, since the beginning."""
+
+    def __init__(self, config: ActorConfig, me: int) -> None:
+        super().__init__(config, me)
+        self.world: World = config.world
+        self._joinable: dict[tuple[int, int, bool], int] = {}
+        """For each connection, its segment among the messages of this step."""
+
+    def _reset(self, move: ActorMove, records_disk: bool = False) -> None:
+        super()._reset(move, records_disk)
+        self._joinable = {}
+
+    def post(self, target: int, packet: Any) -> Any:
+        """Send a packet, and return the message that carries it."""
+        link = (target, packet.number, packet.from_client) if isinstance(packet, Segment) else None
+        if link in self._joinable and packet.opens is None:
+            first = self.sent[self._joinable[link]][1]
+            packet = replace(first, data=first.data + packet.data, ends=first.ends or packet.ends, closes=packet.closes)
+            self.sent[self._joinable[link]] = target, packet
+        else:
+            self._joinable |= {link: len(self.sent)} if link else {}
+            self.limit_messages()
+            self.sent.append((target, packet))
+        return packet
+
+    def _set_alarm(self, deadlines: Sequence[int]) -> None:
+        self.cancel_timer(Alarm.wait)
+        if deadlines:
+            self.start_timer(Alarm.wait, max(min(deadlines), 0) // self.world.tick)
+
+
+class ServerProcess(VirtualProcess):
+    def __init__(self, config: ActorConfig, me: int) -> None:
+        super().__init__(config, me)
+        self._connections: set[Connection] = set()
+        self._span = 0
+        groups = (config.values[name] for name in config.parties)
+        first = next((group[0] for group in groups if isinstance(group, range) and me in group), me)
+        self.world.bind("tcp", config.classes[me].port + me - first, me, ANY_HOST)  # type: ignore[attr-defined]
+
+    def take(self, move: ActorMove, records_disk: bool = False) -> None:
+        server: Any = self.actor
+        if server is not None and move.event.now:
+            server.on_elapsed(move.event.now * self.world.tick)
+        super().take(move)
+        server = self.actor
+        if server is None:
+            self._connections, self._span = set(), 0
+            return
+        deadlines = [self.world.duration(left) for left in server.deadlines()]
+        self._span = max(deadlines, default=0) // self.world.tick
+        self._set_alarm(deadlines)
+
+    def deliver(self, sender: int, message: Any) -> None:
+        server: Any = self.actor
+        if isinstance(message, Reset):
+            for connection in sorted(connection for connection in self._connections if connection[0] == sender):
+                self._connections.remove(connection)
+                server.on_close(connection)
+            return
+        connection = sender, message.number
+        if message.opens is not None and not message.closes:
+            self._connections.add(connection)
+        if message.opens is not None or connection in self._connections:
+            if message.data:
+                server.on_data(connection, message.data)
+            if message.ends or message.closes:
+                self.hang_up(connection)
+                server.on_close(connection)
+
+    def expire(self, timer: Hashable) -> None:
+        self.actor.on_deadline()  # type: ignore[union-attr]
+
+    def write(self, connection: Connection, data: bytes) -> None:
+        if connection in self._connections:
+            self.post(connection[0], Segment(connection[1], False, data))
+
+    def hang_up(self, connection: Connection) -> None:
+        if connection in self._connections:
+            self._connections.remove(connection)
+            self.post(connection[0], Segment(connection[1], False, closes=True))
+
+    def capture(self, snapshot: Snapshot, is_full: bool = False) -> Hashable:
+        return super().capture(snapshot, is_full), frozenset(self._connections)
+
+    def machine_view(self) -> MachineView:
+        return MachineView(self._span, self.actor is not None, sum({1 << peer for peer, _ in self._connections}))
+
+
+class ProgramProcess(VirtualProcess):
+    def __init__(self, config: ActorConfig, me: int, modules: Modules) -> None:
+        super().__init__(config, me)
+        self.modules, self._file = modules, inspect.getfile(config.classes[me])
+        self.files = FileSystem(os.path.dirname(self._file))
+        self._rounds: dict[Hashable, int] = {}
+        """For each place that draws random values, the number of the last step that did, modulo ``fresh_values``."""
+        self._draws: dict[Hashable, int] = {}
+        self.cuts: list[Cut] = []
+        self._switches = 0
+        self.schedules: set[Hashable] | None = None
+        """If given, the states between threads from which the orders are explored already."""
+        self._explored_from: int | None = None
+        self._fingerprint: tuple[Hashable, int, int] | None = None
+        self.view: tuple[Any, Any, bool] | None = None
+        """What the properties of an election read after the last move."""
+        self.shows_leader = False
+        self._power_on()
+
+    def _power_on(self) -> None:
+        self.machine = Machine(self, self.world)
+        self.network = Network(self.machine)
+        self.changes: list[Change] = []
+        self.globals: dict[str, Any] = {}
+        self._has_exited = False
+
+    @contextmanager
+    def entered(self, is_looking: bool = True) -> Iterator[None]:
+        """Make this process's machine and modules the current ones."""
+        with as_guest(self.machine):
+            self.modules.switch(self, is_looking)
+            self.modules.was_observed |= is_looking and not self.modules.has_run
+            yield
+
+    def look_at(self, actor: Any, name: str) -> Any:
+        """Return an attribute of the program. An invariant looks at one process after the other."""
+        if Machine.current is None:
+            with self.entered():
+                return object.__getattribute__(actor, name)
+        if Machine.current is not self.machine:
+            Machine.current = self.machine
+            self.modules.switch(self, is_looking=True)
+            self.modules.was_observed = True
+        return object.__getattribute__(actor, name)
+
+    # Steps
+
+    def take(self, move: ActorMove, records_disk: bool = False) -> None:
+        self._reset(move, records_disk)
+        self._draws, self.cuts, self._switches = {}, [], 0
+        self._explored_from = self._fingerprint = self.view = None
+        event, machine, version = move.event, self.machine, self.world.version
+        machine.now = event.now * self.world.tick + (0 if self.world.is_absolute else machine.now)
+        machine.is_early = event.kind is EventKind.MESSAGE and any(t.deadline == machine.now for t in machine.threads)
+        if event.kind is not EventKind.CRASH:
+            with self.entered(is_looking=False), suppress(StepAborted):
+                self.modules.resume()
+                self._handle(event.kind, event.sender, getattr(event.payload, "value", None))
+                machine.run()
+        machine.is_early = False
+        if self.world.version != version:
+            raise Retuned
+        if isinstance(machine.error, NotVirtual):
+            raise _not_virtual(machine.error)
+        if machine.error is not None:
+            raise machine.error
+        self.disk = self.files.contents()
+        if event.kind is EventKind.CRASH or (move.cut and machine.is_halted):
+            self.crash(self.remains())
+        elif machine.is_halted:
+            self._end()
+        self._set_alarm([t.deadline - machine.now for t in self.machine.threads if t.deadline is not None])
+        self.sent.sort(key=lambda item: item[0])
+
+    def remains(self) -> Remains:
+        return self.files.frozen(), tuple(sorted(self._rounds.items()))
+
+    def crash(self, remains: Remains) -> None:
+        self.close()
+        self._power_on()
+        self.files.thaw(remains[0])
+        self._rounds, self.disk = dict(remains[1]), self.files.contents()
+        self.actor, self.timers, self.ticks, self.has_started = None, {}, {}, True
+
+    def _handle(self, kind: EventKind, sender: int, packet: Any) -> None:
+        if kind is EventKind.START:
+            self.has_started = True
+            self.files.recover(lambda options: self.choose([*map(Phrase, options)], False))
+            self.machine.spawn(self._main, is_daemon=False)
+        elif kind is EventKind.TIMEOUT:
+            self.machine.wake_one()
+        elif isinstance(packet, Datagram):
+            self.network.receive_datagram(packet)
+        elif isinstance(packet, Segment):
+            self.network.receive_segment(sender, packet)
+        else:
+            self.network.reset(sender)
+
+    def _main(self) -> None:
+        actor = self._instantiate()
+        try:
+            if actor.script is not None:
+                self._run_script(os.path.join(self.files.home, actor.script), [*map(str, actor.arguments())])
+            elif inspect.iscoroutinefunction(actor.main):
+                asyncio = self.modules.import_module("asyncio")
+                asyncio.run(_and_go_on(actor.main, asyncio))
+            else:
+                actor.main()
+                return
+        except SystemExit as leaving:
+            if leaving.code:
+                raise
+        self.modules.threading._shutdown()
+        while self.machine.exit_handlers:
+            self.machine.exit_handlers.pop()()
+        self.exit(0)
+
+    def _instantiate(self) -> Any:
+        """Execute the file of the class in this process, so that its methods see this process's modules."""
+        declared = self.config.classes[self.me]
+        name = declared.__module__.replace("__main__", "__check__")
+        module = self.modules.loaded[name] = self.modules.new_module(name, self._file, name.rpartition(".")[0])
+        self.modules.execute(module)
+        cls: Any = module
+        for part in declared.__qualname__.split("."):
+            cls = getattr(cls, part)
+        self.globals, self.actor = vars(module), cls.__new__(cls)
+        object.__setattr__(self.actor, "_runtime", self)
+        cls.__init__(self.actor)
+        return self.actor
+
+    def _run_script(self, file: str, arguments: list[str]) -> None:
+        module = self.modules.loaded["__main__"] = self.modules.new_module("__main__", file)
+        self.modules.sys.argv, self.globals = [file, *arguments], vars(module)
+        self.modules.sys.path.insert(0, os.path.dirname(file))
+        self.modules.execute(module)
+
+    def exit(self, status: Any) -> NoReturn:
+        self.machine.halt(SystemExit(status) if status else None)
+
+    def _end(self) -> None:
+        """After an exit, the variables stay as they were, and the kernel closes the sockets."""
+        self.machine.discard()
+        self.machine.is_halted = False
+        for resource in self.machine.descriptors.values():
+            if isinstance(resource, Endpoint):
+                self.network.close(resource)
+        self.machine.descriptors = {}
+
+    def close(self) -> None:
+        with as_guest(self.machine):
+            self.machine.discard()
+        if self.modules.owner is self:
+            self.modules.switch(None, is_looking=True)
+        self.modules.was_observed = True  # the finalizers of its objects will run in the libraries, as that of logging
+
+    # Called by the machine
+
+    def schedule(self, count: int) -> int:
+        """Choose among ready threads. Orders that meet in the same state are continued only once."""
+        self._switches += count > 1
+        is_new = len(self.chosen) >= len(self._move.choices) and self._explored_from is None
+        if count > 1 and self._switches > 1 and is_new and self.schedules is not None and not self._move.cut:
+            state = self._digest(())[0], tuple(sorted(self.sent, key=lambda item: item[0])), tuple(self._draws.items())
+            self.modules.resume()
+            self._explored_from = len(self.chosen) if state in self.schedules else None
+            self.schedules.add(state)
+        return self.choose([Unshown] * count, False)
+
+    def open_choices(self) -> int:
+        return len(self.chosen) if self._explored_from is None else self._explored_from
+
+    def may_crash_here(self) -> None:
+        """Called before each change of the files."""
+        self._joinable = {}
+        self.cuts.append(Cut(self.remains(), sorted(self.sent, key=lambda item: item[0]), len(self.chosen)))
+        if len(self.cuts) == self._move.cut:
+            self.machine.halt()
+
+    def count_draw(self, site: Hashable) -> tuple[int, int]:
+        fresh = self.config.values["fresh_values"]
+        assumption = f"a random id is out of use when its line has drawn {fresh} more (see fresh_values=)"
+        self.world.assumptions.add(assumption)
+        if site not in self._draws:
+            self._rounds[site] = (self._rounds.get(site, -1) + 1) % fresh
+        self._draws[site] = self._draws.get(site, 0) + 1
+        return self._rounds[site], self._draws[site]
+
+    def note_clock(self) -> None:
+        if self.machine.running is None and not self.shows_leader:
+            refuse("an invariant reads the clock", "only leader and term may; keep the answer in an attribute")
+        if self.machine.running is None:
+            self.world.use("clock in views")
+
+    def send(self, target: int, message: Any) -> None:
+        refuse("a Program has no self.send", "use a socket")
+
+    def set_timer(self, name: Hashable, ticks: int | None) -> None:
+        refuse("a Program has no timers of actors", "use time.sleep, threading.Timer or asyncio")
+
+    def now(self) -> int:
+        refuse("a Program has no self.now", "use time.monotonic()")
+
+    # The state
+
+    def _walk(self, ignored: Sequence[str]) -> tuple[bytes, Fingerprint]:
+        machine, network = self.machine, self.network
+        with as_guest(machine):
+            self.modules.switch(self, is_looking=True)
+            was_quiet, machine.is_quiet = machine.is_quiet, True
+            walk = Fingerprint(self.modules.journal.shared, self.modules.journal.readers, machine, ignored)
+            kernel = machine.descriptors, sorted(network.bound.items()), sorted(network.connections.items())
+            lasting = self.files.entries, sorted(self._rounds.items()), self.has_started
+            settings = machine.exit_handlers, machine.default_timeout
+            roots = self.actor, self.globals, machine.threads, kernel, lasting, *settings
+            try:
+                return walk.digest(roots, self.modules.changes()), walk
+            finally:
+                machine.is_quiet = was_quiet
+
+    def _digest(self, ignored: Sequence[str]) -> tuple[Hashable, int, int]:
+        digest, walk = self._walk(ignored)
+        work = (len(walk.tokens) + len(self.modules.journal.shared) // 20) // _TOKENS_PER_WORK
+        return (self.me, digest), walk.span, work
+
+    def capture(self, snapshot: Snapshot, is_full: bool = False) -> Hashable:
+        harmless = self.config.classes[self.me].harmless
+        if self._fingerprint is None:
+            self._fingerprint = self._digest(harmless)
+        snapshot.size += self._fingerprint[2]
+        return self._digest(())[0] if is_full and harmless else self._fingerprint[0]
+
+    def machine_view(self) -> MachineView:
+        assert self._fingerprint is not None
+        machine, world = self.machine, self.world
+        span = world.horizon if world.is_absolute else self._fingerprint[1]
+        listens = any(endpoint.is_listening for endpoint in self.network.bound.values())
+        peers = sum({1 << peer for peer, _, _ in self.network.connections})
+        first = min((thread.deadline for thread in machine.threads if thread.deadline is not None), default=-1)
+        sources = [getattr(thread.is_ready, "__self__", None) for thread in machine.threads if thread.deadline == first]
+        awaited = {source.link[0] if isinstance(source, Endpoint) and source.link else None for source in sources}
+        if len(awaited) != 1 or None in awaited or not self.config.values["pauses"]:
+            return MachineView(span, listens, peers)
+        span += not world.is_absolute
+        due = max(first - (0 if world.is_absolute else machine.now), 0) // world.tick
+        return MachineView(span, listens, peers, awaited.pop(), max(span - due, 0))
+
+    # For invariants and reports
+
+    def version_of(self, function: Any, sees_all: bool) -> Any:
+        """Return this process's copy of an invariant, whose globals are the libraries that the processes use."""
+        own = inspect.getattr_static(type(self.actor), function.__name__, function)
+        own = getattr(own, "__func__", own)
+        codes = [own.__code__]
+        for code in codes if sees_all else ():  # the list grows during the loop
+            codes += filter(inspect.iscode, code.co_consts)
+            for name in code.co_names:
+                value = own.__globals__.get(name)
+                if self.is_own(value) or (isinstance(value, type | ModuleType) and self._is_own_namespace(value)):
+                    problem = f"{function.__name__} looks at all processes, but each of them has its own {name}"
+                    remedy = f"use {name} in a property of the class, and read that"
+                    raise ModelMistake(problem, remedy, Position(code.co_filename, code.co_firstlineno, 1))
+        return own
+
+    def _is_own_namespace(self, namespace: type | ModuleType) -> bool:
+        module = self.modules.loaded.get(namespace.__module__) if isinstance(namespace, type) else namespace
+        return module is not None and id(module) not in self.modules.journal.shared and f"{HIDDEN}held" in vars(module)
+
+    def is_own(self, value: Any) -> bool:
+        """Return whether the class of a value is defined in the user's own modules."""
+        return self._is_own_namespace(type(value))
+
+    def _stacks(self) -> list[list[FrameType]]:
+        """Return the user's frames of each waiting thread and task, the innermost first."""
+        seen = self._walk(())[1].seen.values()
+        stacks = [frames_of(thread.greenlet.gr_frame) for thread in self.machine.threads]
+        coroutines: list[Any] = [value for _, value in seen if type(value) is CoroutineType and value.cr_frame]
+        awaited = {id(coroutine.cr_await) for coroutine in coroutines}
+        for link in (coroutine for coroutine in coroutines if id(coroutine) not in awaited):
+            stacks.append([])
+            while getattr(link, "cr_frame", None):
+                stacks[-1].insert(0, link.cr_frame)
+                link = link.cr_await
+        own = ([frame for frame in stack if is_users(frame.f_code.co_filename)] for stack in stacks)
+        return [stack for stack in own if stack]
+
+    def waits(self) -> list[tuple[str, Position]]:
+        """Return the name and the line of each thread and task that waits in the user's code."""
+        places = ((stack[-1].f_code.co_name, position_in(stack)) for stack in self._stacks())
+        return [(name.replace("<module>", "main"), position) for name, position in places if position]
+
+    def variables(self) -> dict[str, Any]:
+        """Return the attributes of the program, the globals of the user's modules, and the locals of waiting calls."""
+        scopes = [("", vars(self.actor) if self.actor else {})]
+        for module in filter(self._is_own_namespace, self.modules.loaded.values()):
+            if is_users(vars(module).get("__file__", "<")) and module.__file__ != self._file:
+                scopes.append(("" if vars(module) is self.globals else f"{module.__name__}.", vars(module)))
+        for stack in self._stacks():
+            scopes += [(f"{frame.f_code.co_name}.", live_variables(frame)) for frame in stack[::-1]]
+        variables: dict[str, Any] = {}
+        for prefix, scope in scopes:
+            for name, value in scope.items():
+                is_code = callable(value) or type(value) is ModuleType or value is self.actor
+                is_hidden = is_code or name.startswith(("__", HIDDEN, "."))
+                if not is_hidden and not any(value is v and self.is_own(v) for v in variables.values()):
+                    variables[prefix + name] = value
+        return variables
+
+
+async def _and_go_on(main: Callable[[], Any], asyncio: Any) -> None:
+    await main()
+    await asyncio.Event().wait()
+
+
+@contextmanager
+def as_guest(machine: Machine) -> Iterator[None]:
+    """Run code of a program: without the sandbox's monitor, and without a collection that finalizes other processes."""
+    if callable(sys.getprofile()):
+        sys.setprofile(None)
+    try:
+        with without_collector(), using(machine):
+            yield
+    except StepAborted as aborted:
+        raise (aborted.args[0] if aborted.args else aborted) from None
+
+
+def _not_virtual(error: NotVirtual) -> ModelMistake:
+    package = (error.name or "").partition(".")[0]
+    problem = f"the program imports {error.name}, which is compiled: its input and output would be real"
+    remedy = f'use a library in Python, or a Party; if it only computes, write harmless = ("{package}",)'
+    return ModelMistake(problem, remedy, position_in([frame for frame, _ in walk_tb(error.__traceback__)][::-1]))

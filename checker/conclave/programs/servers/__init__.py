@@ -1,0 +1,1 @@
+"""Parties that programs reach over the virtual network, such as Redis."""

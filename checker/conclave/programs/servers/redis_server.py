@@ -1,0 +1,106 @@
+"""``RedisServer``: a party that speaks the Redis protocol over virtual TCP, and expires keys in virtual time."""
+
+import re
+from collections.abc import Iterable
+from importlib import import_module
+from typing import Any
+
+from conclave.base.errors import ModelMistake
+from conclave.programs.servers.server import Connection, Server
+
+_HEADER = re.compile(rb"[*$](\d+)\r\n")
+
+
+class RedisServer(Server):
+    """Redis without persistence: a restart loses all keys. The k-th of several servers listens on port 6379 + k.
+
+    keys: the value of each key; for a hash, list or set, the command and the arguments that create it.
+    ttl: the milliseconds left of each key that expires.
+    """
+
+    port = 6379
+
+    def on_start(self) -> None:
+        _unwatched(_commands)
+        self.keys: dict[Any, Any] = {}
+        self.ttl: dict[Any, int] = {}
+        self._scripts: dict[bytes, bytes] = {}
+        self._sessions: dict[Connection, Any] = {}
+        self._unread: dict[Connection, bytes] = {}
+        self._blocked: dict[Connection, int | None] = {}
+        """The connections whose first unread command waits, oldest first, with the milliseconds left."""
+
+    def on_data(self, connection: Connection, data: bytes) -> None:
+        self._unread[connection] = self._unread.get(connection, b"") + data
+        self._serve(connection)
+
+    def on_close(self, connection: Connection) -> None:
+        for table in (self._sessions, self._unread, self._blocked):
+            table.pop(connection, None)
+
+    def deadlines(self) -> Iterable[int]:
+        return [left for left in (*self.ttl.values(), *self._blocked.values()) if left is not None]
+
+    def on_elapsed(self, milliseconds: int) -> None:
+        self.ttl = {key: max(left - milliseconds, 0) for key, left in self.ttl.items()}
+        self._blocked = {who: left and max(left - milliseconds, 0) for who, left in self._blocked.items()}
+
+    def on_deadline(self) -> None:
+        for key in [key for key, left in self.ttl.items() if left == 0]:
+            database, name = key if isinstance(key, tuple) else (0, key)
+            for command in ((b"SELECT", b"%d" % database), (b"DEL", name), (b"SELECT", b"0")):
+                self._execute((), command)
+        for connection in [connection for connection, left in self._blocked.items() if left == 0]:
+            self._serve(connection, gives_up=True)
+
+    def _serve(self, connection: Connection, gives_up: bool = False) -> None:
+        """Execute the complete commands of a connection until one waits. Then try those that wait in others."""
+        has_run = False
+        while parsed := _first_command(self._unread.get(connection, b"")):
+            attempt = "first" if connection not in self._blocked else "last" if gives_up else "again"
+            timeout = self._execute(connection, parsed[0], attempt)
+            if timeout is not None:
+                self._blocked.setdefault(connection, timeout or None)
+                break
+            self._blocked.pop(connection, None)
+            self._unread[connection], has_run, gives_up = parsed[1], True, False
+        self._unread = {who: rest for who, rest in self._unread.items() if rest}
+        for other in list(self._blocked) if has_run else ():
+            self._serve(other)
+
+    def _execute(self, connection: Any, command: tuple[bytes, ...], attempt: str = "first") -> int | None:
+        tables = self.keys, self.ttl, self._scripts, self._sessions
+        data = _commands().Data(*(tuple(table.items()) for table in tables))
+        data, output, timeout = _unwatched(_commands().execute, data, connection, command, attempt)
+        self.keys, self.ttl, self._scripts, self._sessions = map(dict, data)
+        for receiver, reply in output.items():
+            if receiver and reply:
+                self.write(receiver, reply)
+        return timeout  # type: ignore[no-any-return]
+
+
+def _first_command(data: bytes) -> tuple[tuple[bytes, ...], bytes] | None:
+    """Split off an array of bulk strings or an inline command. Return None if it is incomplete."""
+    if not (header := _HEADER.match(data)):
+        line, end, rest = data.partition(b"\n")
+        return (tuple(line.split()), rest) if end else None
+    words, at = [], header.end()
+    for _ in range(int(header[1])):
+        if not (size := _HEADER.match(data, at)) or (at := size.end() + int(size[1]) + 2) > len(data):
+            return None
+        words.append(data[size.end() : at - 2])
+    return tuple(words), data[at:]
+
+
+def _commands() -> Any:
+    try:
+        return import_module("conclave.programs.servers.redis_commands")
+    except ImportError as error:
+        remedy = "install the extra redis, or pip install 'fakeredis[lua]==2.42.*'"
+        raise ModelMistake(f"RedisServer needs fakeredis and lupa: {error}", remedy) from None
+
+
+def _unwatched(function: Any, *arguments: Any) -> Any:
+    from conclave.actors.process import _unwatched  # every model imports this module, and few need that one
+
+    return _unwatched(function, *arguments)

@@ -1,0 +1,217 @@
+"""Checks the configurations of suites in parallel, in one process per core or on a cluster."""
+
+import multiprocessing
+import os
+import signal
+import sys
+from collections.abc import Iterator, Sequence
+from concurrent.futures import Future, ProcessPoolExecutor
+from concurrent.futures.process import BrokenProcessPool
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+
+from conclave.base.cores import usable_cores
+from conclave.base.deadline import uninterrupted
+from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
+from conclave.base.parent import end_with_parent
+from conclave.base.sent_files import restore_paths
+from conclave.base.waiting import await_result
+from conclave.checking.cross_check import run_cross_checks
+from conclave.checking.engine import EXPLORER
+from conclave.checking.loading.find_model import files_read, find_model
+from conclave.checking.run_engine import run_engine
+from conclave.checking.serialization import from_bytes, to_bytes
+from conclave.language.diagnostics.warnings import ModelWarning, warn
+from conclave.language.faults.links import NoEffect
+from conclave.language.model import Model
+from conclave.language.parameter_text import instantiate, parameters_from_table
+from conclave.language.tables import has_tables
+from conclave.runs.property_selection import select_properties
+from conclave.runs.request import Request
+from conclave.suites.compare import SuiteResult, add_cross_checks, compare
+from conclave.suites.suite import UNTIL, Configuration
+
+START_METHOD = "fork" if sys.platform.startswith("linux") else "spawn"
+
+_KILLED = "its process was killed, by the system if memory was short: give less with --memory"
+
+
+@dataclass(frozen=True)
+class SuiteOptions:
+    """Options for checking configurations.
+
+    memory: bytes for all concurrent searches. On a cluster this is per machine, and 0 means most of its memory.
+    properties: the names to check; empty for all.
+    engines: the engines that cross-check the explorer.
+    seconds: their time limit per configuration.
+    cluster: the address of a Ray cluster to run on, or "" for this machine.
+    """
+
+    memory: int
+    properties: tuple[str, ...] = ()
+    threads: int | None = 1
+    engines: tuple[str, ...] = ()
+    seconds: float = 0.0
+    cluster: str = ""
+
+
+def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResult:
+    """Check one configuration against its expectations. Usage errors and invalid models become part of the result."""
+    try:
+        request = Request(
+            bound_model(configuration),
+            configuration.model,
+            options.properties,
+            options.memory,
+            threads=options.threads,
+            options={
+                "bounds": configuration.bounds is not None,
+                "chances": configuration.chances is not None,
+                "until": (configuration.chances or {}).get(UNTIL, ""),
+                "exhaustive": True,
+            },
+            has_company=True,
+        )
+        engine = configuration.engine
+        result = run_engine(request if engine == EXPLORER else replace(request, options={}), engine)
+        checked = compare(configuration, result, options.properties)
+        if not options.engines or checked.interrupted:
+            return checked
+        return add_cross_checks(checked, *run_cross_checks(result, options.engines, options.seconds, options.memory))
+    except (UsageError, ModelMistake) as mistake:
+        return SuiteResult(configuration, None, (), str(mistake), position=getattr(mistake, "position", None))
+
+
+def require_properties(configurations: Sequence[Configuration], names: Sequence[str]) -> None:
+    """Raise ``UsageError`` unless one of the models has the named properties."""
+    problem: UsageError | None = None
+    for config in {config.model: config for config in configurations}.values() if names else ():
+        try:
+            select_properties(bound_model(config), names)
+            return
+        except UsageError as mistake:
+            problem = mistake
+        except ModelMistake:  # reported when the configuration is checked
+            return
+    if problem is not None:
+        raise problem
+
+
+def bound_model(configuration: Configuration) -> Model:
+    """Return the bound model of a configuration. May raise ``UsageError`` or ``ModelMistake``."""
+    model = find_model(configuration.model)
+    parameters = parameters_from_table(model, configuration.parameters)
+    ignored: list[ModelWarning] = []
+    while True:
+        try:
+            bound = instantiate(model, parameters)
+            break
+        except NoEffect as refusal:
+            if not configuration.sizes:  # keep recorded suites working: release 2360ba6 accepted such parameters
+                raise
+            del parameters[refusal.parameter]
+            place = Position(str(configuration.suite.resolve()), configuration.line, 1)
+            ignored.append(ModelWarning("no effect", str(refusal), "the configuration is checked without it", place))
+    for warning in ignored:
+        warn(bound, warning)
+    return bound
+
+
+def check_all(
+    configurations: Sequence[Configuration], options: SuiteOptions, processes: int | None = None
+) -> Iterator[SuiteResult]:
+    """Yield the results in the given order, using at most ``processes`` processes (default: all cores).
+
+    Raise ``KeyboardInterrupt`` if a configuration other than the last is interrupted.
+    """
+    if options.cluster:
+        yield from _check_on_cluster(configurations, options)
+        return
+    count = min(processes or usable_cores(), len(configurations))
+    if count <= 1:
+        for remaining, config in zip(range(len(configurations) - 1, -1, -1), configurations, strict=True):
+            checked = check_one(config, options)
+            yield checked
+            if remaining and checked.interrupted:
+                raise KeyboardInterrupt
+        return
+    is_remote = [_can_delegate(c) for c in configurations]  # also loads each model once, before forking
+    shared = replace(options, memory=options.memory // count)
+    with process_pool(count) as pool:
+        with uninterrupted():  # a child interrupted before it ignores SIGINT may hang
+            futures = [
+                pool.submit(_check_in_worker, config, shared) if remote else None
+                for config, remote in zip(configurations, is_remote, strict=True)
+            ]
+        for config, future in zip(configurations, futures, strict=True):
+            try:
+                yield check_one(config, shared) if future is None else _received(config, future)
+            except BrokenProcessPool:
+                yield _check_alone(config, shared)
+
+
+def _check_on_cluster(configurations: Sequence[Configuration], options: SuiteOptions) -> Iterator[SuiteResult]:
+    """Check configurations on a cluster, submitting the largest first."""
+    from conclave.base.ray_cluster import open_cluster
+
+    with_model = [number for number, config in enumerate(configurations) if _can_delegate(config)]
+    with open_cluster(options.cluster, files_read()) as cluster:
+        shared = replace(options, memory=cluster.memory(options.memory))
+        futures = {
+            number: cluster.submit(_check_in_worker, configurations[number], shared)
+            for number in sorted(with_model, key=lambda number: -configurations[number].sizes.get("states", 0))
+        }
+        for number, config in enumerate(configurations):
+            try:
+                yield _received(config, futures[number]) if number in futures else check_one(config, shared)
+            except BrokenProcessPool:
+                yield SuiteResult(config, None, (), _KILLED)
+
+
+def _can_delegate(configuration: Configuration) -> bool:
+    """Load the model, which records its files, and return whether another process can check it."""
+    try:
+        return not has_tables(find_model(configuration.model))  # actor states are numbered per process
+    except ConclaveError:  # reported when the configuration is checked
+        return False
+
+
+def _check_alone(configuration: Configuration, options: SuiteOptions) -> SuiteResult:
+    """Retry a configuration in its own process, after a process of the shared pool was killed."""
+    with process_pool(1) as pool:
+        with uninterrupted():
+            future = pool.submit(_check_in_worker, configuration, options)
+        try:
+            return _received(configuration, future)
+        except BrokenProcessPool:
+            return SuiteResult(configuration, None, (), _KILLED)
+
+
+def _check_in_worker(configuration: Configuration, options: SuiteOptions) -> bytes:
+    checked = check_one(configuration, options)
+    return to_bytes(replace(checked, mistake=restore_paths(checked.mistake)))
+
+
+def _received(configuration: Configuration, future: Future[bytes]) -> SuiteResult:
+    return from_bytes(await_result(future), lambda: bound_model(configuration))
+
+
+@contextmanager
+def process_pool(count: int) -> Iterator[ProcessPoolExecutor]:
+    """Provide a pool of ``count`` processes. If the block raises, they are terminated at once."""
+    context = multiprocessing.get_context(START_METHOD)
+    with ProcessPoolExecutor(count, mp_context=context, initializer=_init_worker, initargs=(os.getpid(),)) as pool:
+        try:
+            yield pool
+        except BaseException:
+            for process in list((pool._processes or {}).values()):
+                process.terminate()
+            pool.shutdown(wait=False, cancel_futures=True)
+            raise
+
+
+def _init_worker(parent: int) -> None:
+    """Leave Ctrl-C to the parent. Its SIGTERM must end the worker, not be handled as another Ctrl-C."""
+    end_with_parent(parent)
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)

@@ -1,0 +1,215 @@
+"""Compares the result of a configuration with the expectations in its suite."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from conclave.base.errors import Position, UsageError
+from conclave.base.numerals import plural
+from conclave.checking.cross_check import contradictions
+from conclave.checking.loading.corrections import Correction, corrections_of
+from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.election_properties import normalize_property_name, unclaimed_properties
+from conclave.runs.verdict import TRUE_INITIALLY, Bound, Outcome, Run, Verdict
+from conclave.suites.suite import SIZES, UNTIL, Configuration, suite_files
+
+A_REASON = "a reason"
+"""The expectation that a recorded violation comes with an explanation."""
+
+
+@dataclass(frozen=True)
+class Mismatch:
+    """A result that differs from the expectation. ``is_permanent``: recording would not resolve it."""
+
+    subject: str
+    expected: str
+    actual: str
+    is_permanent: bool = False
+
+    def __str__(self) -> str:
+        return f"{self.subject}: expected {self.expected}, found {self.actual}"
+
+
+@dataclass(frozen=True)
+class SuiteResult:
+    """The result of one configuration of a suite. ``run`` is None if the model is invalid."""
+
+    configuration: Configuration
+    run: Run | None
+    differences: tuple[Mismatch, ...]
+    mistake: str = ""
+    cross_checks: tuple[Verdict, ...] = ()
+    """The verdicts of other engines, if they were run."""
+    was_cut_short: bool = False
+    """Whether the other engines were interrupted."""
+    is_cached: bool = False
+    """Whether the result comes from the result cache."""
+    position: Position | None = None
+
+    @property
+    def as_expected(self) -> bool:
+        return not self.differences and not self.mistake
+
+    @property
+    def warnings(self) -> tuple[ModelWarning, ...]:
+        """Warnings about the model. They do not count as differences."""
+        return () if self.run is None else self.run.warnings
+
+    @property
+    def corrections(self) -> list[Correction]:
+        """Corrections to shipped models that may explain the differences."""
+        if self.run is None or not self.differences or self.configuration.suite in suite_files():
+            return []
+        is_recent = bool(self.configuration.properties)  # the two releases below did not record properties
+        fixes = corrections_of(type(self.run.model))
+        return [fix for fix in fixes if not (is_recent and fix.after in ("2360ba6", "8c74324"))]
+
+    @property
+    def interrupted(self) -> bool:
+        return self.was_cut_short or (self.run is not None and self.run.interrupted)
+
+
+def compare(configuration: Configuration, result: Run, selected: Sequence[str] = ()) -> SuiteResult:
+    """Compare a result with the expectations. ``selected`` names the checked properties; empty means all.
+
+    Raise ``UsageError`` if the suite mentions a property or rule that the model does not have.
+    """
+    verdicts = {verdict.property: verdict for verdict in result.verdicts}
+    differences = [] if selected else [*_dropped_properties(configuration, result)]
+    vacuous = {*configuration.vacuous} - {*result.left_out}  # a skipped property counts as vacuous
+    named = {*configuration.expect, *configuration.because, *configuration.counterexamples, *vacuous}
+    if not selected:
+        _require_known(configuration, "property", named, verdicts, result.left_out)
+    _require_known(configuration, "rule", configuration.never, [rule.name for rule in result.rules], {})
+    unclaimed = unclaimed_properties(type(result.model))
+    for name, verdict in verdicts.items():
+        if name in unclaimed and name not in configuration.expect:
+            continue  # checked only because it was named
+        expected = configuration.expected(name)
+        if verdict.outcome is not expected:
+            actual = verdict.outcome.value + (f" ({verdict.reason})" if verdict.outcome is Outcome.UNKNOWN else "")
+            differences.append(Mismatch(name, expected.value, actual, verdict.outcome is Outcome.UNKNOWN))
+            continue
+        if expected is not Outcome.HOLDS and configuration.because.get(name) == "":
+            remedy = f'none: say why in because = {{ {name.replace(" ", "_")} = "..." }}'
+            differences.append(Mismatch(name, A_REASON, remedy))
+        length = configuration.counterexamples.get(name)
+        if length is not None and verdict.trace is not None and len(verdict.trace) != length:
+            differences.append(
+                Mismatch(
+                    f"counterexample to {name}", f"{plural(length, 'step')}", f"{plural(len(verdict.trace), 'step')}"
+                )
+            )
+        is_vacuity_expected = name in configuration.vacuous or _predates_vacuity_check(configuration, result, verdict)
+        if verdict.vacuous and not is_vacuity_expected:
+            remedy = f'if that is fine, write vacuous = ["{name}"]'
+            differences.append(Mismatch(name, "holds", f"that it holds only vacuously: {verdict.vacuous}; {remedy}"))
+        if not verdict.vacuous and name in configuration.vacuous and verdict.outcome is Outcome.HOLDS:
+            differences.append(Mismatch(name, "holds vacuously", "that it is not vacuous; remove it from vacuous"))
+    if result.figures is not None and result.figures.complete:
+        differences.extend(_search_mismatches(configuration, result))
+    differences.extend(_cost_mismatches(configuration, result))
+    return SuiteResult(configuration, result, tuple(differences))
+
+
+def checked_properties(result: Run) -> list[str]:
+    return [normalize_property_name(v.property) for v in result.verdicts if v.property != NO_MODEL_ERROR.name]
+
+
+def _dropped_properties(configuration: Configuration, result: Run) -> Iterator[Mismatch]:
+    """Yield a mismatch for each recorded property that is no longer checked."""
+    checked = {normalize_property_name(verdict.property) for verdict in result.verdicts}
+    for name in configuration.properties:
+        if name not in checked:
+            reason = result.left_out.get(name, "the model has no such property")
+            yield Mismatch(name, "to be checked", f"that it is not: {reason}")
+
+
+def _predates_vacuity_check(configuration: Configuration, result: Run, verdict: Verdict) -> bool:
+    """Return whether the suite was recorded, with the same sizes, by a release that missed this kind of vacuity."""
+    if not (verdict.vacuous or "").endswith(TRUE_INITIALLY) or result.figures is None or not result.figures.complete:
+        return False
+    return all(configuration.sizes.get(size) == getattr(result.figures, size) for size in SIZES)
+
+
+def _require_known(
+    configuration: Configuration, kind: str, named: Iterable[str], existing: Iterable[str], left_out: Mapping[str, str]
+) -> None:
+    unknown = set(named) - set(existing)
+    if unknown:
+        place, names = f"{configuration.suite}: {configuration.name}", ", ".join(sorted(unknown))
+        reasons = "".join(f"; {name} is not checked: {left_out[name]}" for name in sorted(unknown & {*left_out}))
+        raise UsageError(f"{place}: there is no {kind} {names}; there are {', '.join(existing)}{reasons}")
+
+
+def add_cross_checks(checked: SuiteResult, verdicts: Sequence[Verdict], interrupted: bool) -> SuiteResult:
+    """Add the verdicts of other engines. A contradiction or an interruption counts as a mismatch."""
+    assert checked.run is not None
+    mismatches = [
+        Mismatch(name, "engines that agree", f"{_summarize(first)}, and {_summarize(second)}", is_permanent=True)
+        for name, first, second in contradictions(checked.run, verdicts)
+    ]
+    if interrupted:
+        mismatches.append(Mismatch("further engines", "to be asked", "interrupted", is_permanent=True))
+    differences = (*checked.differences, *mismatches)
+    return replace(checked, differences=differences, cross_checks=tuple(verdicts), was_cut_short=interrupted)
+
+
+def _summarize(verdict: Verdict) -> str:
+    length = "" if verdict.trace is None else f" in {plural(len(verdict.trace), 'step')}"
+    return f"{verdict.engine}: {verdict.outcome.value}{length}"
+
+
+def _search_mismatches(configuration: Configuration, result: Run) -> Iterator[Mismatch]:
+    """Compare the sizes and the dead rules of a complete search."""
+    for size, actual in sizes_entry(result).items():
+        if configuration.sizes.get(size, actual) != actual:
+            yield Mismatch(size, str(configuration.sizes[size]), str(actual))
+    dead, expected = set(dead_rules(result)), set(configuration.never)
+    yield from (Mismatch(f"rule {name}", "to be enabled", "never enabled") for name in sorted(dead - expected))
+    yield from (Mismatch(f"rule {name}", "never enabled", "enabled") for name in sorted(expected - dead))
+
+
+def dead_rules(result: Run) -> list[str]:
+    return [rule.name for rule in result.rules if rule.enabled == 0]
+
+
+def _cost_mismatches(configuration: Configuration, result: Run) -> Iterator[Mismatch]:
+    bounds, chances = bounds_entry(result), chances_entry(configuration, result)
+    for key, ends in (configuration.bounds or {}).items():
+        if bounds.get(key) != ends:
+            yield Mismatch(key, _range(ends), _range(bounds[key]) if key in bounds else "nothing counted")
+    for key, recorded in (configuration.chances or {}).items():
+        if chances.get(key) != recorded:
+            yield Mismatch(key, recorded, chances.get(key, "nothing found"))
+
+
+def chances_entry(configuration: Configuration, result: Run) -> dict[str, str]:
+    """Return the table ``chances`` to record: the goal, its probability and the expected costs."""
+    goal = {key: value for key, value in (configuration.chances or {}).items() if key == UNTIL}
+    return goal | (result.chances.summary if result.chances is not None else {})
+
+
+def _range(ends: Sequence[int | str]) -> str:
+    return " to ".join(str(end) for end in ends)
+
+
+def bounds_entry(result: Run) -> dict[str, list[int | str]]:
+    """Return the table ``bounds`` to record: the minimum and maximum of messages and steps."""
+    return {cost.what: [_end(cost.fewest), _end(cost.most)] for cost in result.costs}
+
+
+def _end(bound: Bound) -> int | str:
+    return str(bound) if bound.value is None else bound.value
+
+
+def sizes_entry(result: Run) -> dict[str, int]:
+    return {} if result.figures is None else {size: getattr(result.figures, size) for size in SIZES}
+
+
+def counterexample_lengths(result: Run) -> dict[str, int]:
+    return {
+        verdict.property: len(verdict.trace)
+        for verdict in result.verdicts
+        if verdict.trace is not None and verdict.trace.loop_start is None and verdict.outcome is not Outcome.UNKNOWN
+    }

@@ -1,0 +1,36 @@
+"""Finds the suites of a model, among the shipped ones and those next to its file."""
+
+import sys
+from collections.abc import Sequence
+from pathlib import Path
+
+from conclave.checking.loading.find_model import name_of
+from conclave.language.model import Model
+from conclave.suites.suite import Configuration, Suite, read_suite, suite_files, suites_in
+
+
+def suites_for(model: type[Model], extra: Sequence[Suite] = ()) -> list[Suite]:
+    """Return the model's suites from its folder and from ``extra``, or else the shipped suites of the same name.
+
+    Shipped suites apply only if the model has all their parameters, as a version of the shipped model does.
+    """
+    file = Path(getattr(sys.modules[model.__module__], "__file__", None) or "-").resolve()
+    adjacent = [read_suite(path) for path in suites_in(file.parent)]
+    elsewhere = [suite for suite in extra if suite.path.parent != file.parent]
+    matching = [suite for suite in (*adjacent, *elsewhere) if _refers_to(suite, file, model)]
+    if matching:
+        return matching
+    shipped = [suite for suite in map(read_suite, suite_files()) if suite.model == name_of(model)]
+    named = {name for suite in shipped for config in suite.configurations for name in config.parameters}
+    return shipped if named <= model.declared_parameters.keys() else []
+
+
+def _refers_to(suite: Suite, file: Path, model: type[Model]) -> bool:
+    path, _, class_name = suite.model.partition(":")
+    return Path(path).resolve() == file and class_name in ("", model.__name__, name_of(model))
+
+
+def smallest_first(suites: list[Suite]) -> list[Configuration]:
+    """Return the configurations that are not marked as large, sorted by recorded number of states."""
+    small = [config for suite in suites for config in suite.configurations if not config.large]
+    return sorted(small, key=lambda config: config.sizes.get("states", 0))

@@ -1,0 +1,274 @@
+"""Records results in suite files. Comments and layout are preserved, and each file is replaced atomically."""
+
+import contextlib
+import fcntl
+import os
+import re
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import tomlkit
+
+from conclave.base.errors import UsageError
+from conclave.base.replace_file import replace_file
+from conclave.checking.engine import EXPLORER
+from conclave.runs.election_properties import normalize_property_name
+from conclave.runs.verdict import Outcome, Run
+from conclave.suites.compare import (
+    SuiteResult,
+    bounds_entry,
+    chances_entry,
+    checked_properties,
+    counterexample_lengths,
+    dead_rules,
+    sizes_entry,
+)
+from conclave.suites.suite import UNTIL, Configuration, read_suite
+
+KeyPath = tuple[str, ...]
+"""The keys that lead to a value in nested tables, such as ``("expect", "uniqueness")``."""
+
+
+def set_value(table: Any, path: KeyPath, value: Any) -> None:
+    """Set the value at ``path``, or remove it if ``value`` is None."""
+    first, *rest = path
+    spellings = (key for key in table if normalize_property_name(key) == normalize_property_name(first))
+    key = next(spellings, first.replace(" ", "_"))
+    trailer = _detach_trailer(table)
+    if rest:
+        inner = table.get(key, {})
+        is_inline = not isinstance(inner, tomlkit.items.Table)
+        changed = dict(inner) if is_inline else inner
+        set_value(changed, tuple(rest), value)
+        value = _inline(changed) if is_inline and changed else changed or None
+    if value is None:
+        table.pop(key, None)
+    else:
+        table[key] = value
+    if trailer:
+        table.value.body.extend(trailer)
+
+
+def set_names(table: Any, key: str, names: Collection[str]) -> None:
+    """Update a list of names. Remaining names keep their comments, and an empty list is removed."""
+    array = table.get(key, [])
+    if not names or not array:
+        set_value(table, (key,), [*names] or None)
+        return
+    wanted = {*map(normalize_property_name, names)}
+    for name in [name for name in array if normalize_property_name(name) not in wanted]:
+        array.remove(name)
+    present = {*map(normalize_property_name, array)}
+    for name in names:
+        if normalize_property_name(name) not in present:
+            array.append(name)
+
+
+def _inline(content: dict[str, Any]) -> Any:
+    """Build a new inline table, because editing one in place ruins its layout."""
+    table = tomlkit.inline_table()
+    table.update(content)
+    return table
+
+
+def _detach_trailer(table: Any) -> list[Any]:
+    """Remove and return the comments and blank lines at the end of a table. They belong to the next table."""
+    if not isinstance(table, tomlkit.items.Table):
+        return []
+    body = table.value.body
+    first = len(body)
+    while first and body[first - 1][0] is None:
+        first -= 1
+    trailer = body[first:]
+    del body[first:]
+    return list(trailer)
+
+
+class _Change(NamedTuple):
+    """A change to one key of a configuration. None stands for an absent key."""
+
+    path: KeyPath
+    old: Any
+    new: Any
+
+    def __str__(self) -> str:
+        return f"{' '.join(self.path)}: {self._format(self.old)} -> {self._format(self.new)}"
+
+    def _format(self, value: Any) -> str:
+        if value is None:
+            return Outcome.HOLDS.value if self.path[0] == "expect" else "nothing"
+        return ", ".join(value) if self.path == ("properties",) else str(value)
+
+
+def _title(checked: SuiteResult) -> str:
+    return f"{checked.configuration.suite.name}: {checked.configuration.name}"
+
+
+def describe_changes(checked: Sequence[SuiteResult]) -> list[str]:
+    """Return one line for each change that recording would make, except empty reasons (see ``unexplained``)."""
+    return [f"{_title(result)}: {change}" for result in checked for change in _changes(result) if change.new != ""]
+
+
+def unexplained(checked: Sequence[SuiteResult]) -> list[str]:
+    """Return one line for each configuration in which recording leaves violations without a reason."""
+    lacking = ((result, [change.path[1] for change in _changes(result) if change.new == ""]) for result in checked)
+    return [f"{_title(result)}: {', '.join(names)}" for result, names in lacking if names]
+
+
+def is_recordable(checked: SuiteResult) -> bool:
+    """Return whether recording resolves all differences, apart from missing reasons."""
+    return _complete_result(checked) is not None and not any(diff.is_permanent for diff in checked.differences)
+
+
+def unfinished(checked: Sequence[SuiteResult]) -> list[str]:
+    """Return one line for each configuration whose check is incomplete and so cannot be recorded."""
+    return [_title(result) for result in checked if _complete_result(result) is None]
+
+
+def record(checked: Sequence[SuiteResult]) -> None:
+    """Write the verdicts, sizes and counterexample lengths of all complete checks into their suites.
+
+    Concurrent edits are preserved. A new violation gets an empty reason, which fails the suite until it is filled in.
+    If a configuration was edited during the check, record the others and raise ``UsageError``.
+    """
+    by_file: dict[Path, list[SuiteResult]] = {}
+    for result in checked:
+        by_file.setdefault(result.configuration.suite, []).append(result)
+    changed = [line for path, results in by_file.items() for line in _record_in(path, results)]
+    if changed:
+        names = ", ".join(changed)
+        raise UsageError(f"not recorded, since it has changed while it was checked: {names}; check it again")
+
+
+def _record_in(path: Path, checked: Sequence[SuiteResult]) -> list[str]:
+    """Record results in one suite, and return the configurations that were edited during the check."""
+    with locked(path):
+        while True:
+            before = path.read_bytes()
+            latest = {c.name: c for c in read_suite(path).configurations}
+            current = [
+                replace(r, configuration=latest[r.configuration.name])
+                for r in checked
+                if _inputs(r.configuration) == _inputs(latest.get(r.configuration.name))
+            ]
+            text = before.decode("utf-8-sig")
+            line_end = next((end for end in ("\r\n", "\n", "\r") if end in text), "\n")
+            document = tomlkit.parse(re.sub("\r\n?", "\n", text))
+            _update_document(document, current, latest.values())
+            after = tomlkit.dumps(document).replace("\n", line_end).encode()
+            if path.read_bytes() != before:  # an editor, which ignores the lock, has saved the file
+                continue
+            if any(True for r in current for _ in _changes(r)):
+                replace_file(path, after)
+            recorded = {r.configuration.name for r in current}
+            return [f"{path}: {r.configuration.name}" for r in checked if r.configuration.name not in recorded]
+
+
+def _inputs(configuration: Configuration | None) -> Any:
+    """Return the fields that determine a configuration's result, as opposed to its expectations."""
+    if configuration is None:
+        return None
+    return configuration.model, configuration.parameters, configuration.engine, (configuration.chances or {}).get(UNTIL)
+
+
+def _update_document(document: Any, checked: Sequence[SuiteResult], configurations: Collection[Configuration]) -> None:
+    """Write results into a parsed suite. ``configurations`` are all of its current entries."""
+    entries = document["configuration"]
+    for result in checked:
+        for place, _, new in _changes(result):
+            if place in (("never",), ("properties",)):
+                set_names(entries[result.configuration.index], place[0], new or ())
+            elif place != ("vacuous",):
+                set_value(entries[result.configuration.index], place, new)
+    vacuous = {c.index: {*c.vacuous} for c in configurations}
+    for result in checked:
+        if (complete := _complete_result(result)) is not None:
+            vacuous[result.configuration.index] = {*_vacuous(result.configuration, complete)}
+    everywhere = document.get("vacuous", [])
+    shared = [name for name in everywhere if all(normalize_property_name(name) in names for names in vacuous.values())]
+    if len(shared) < len(everywhere):
+        set_names(document, "vacuous", shared)
+    for index, names in vacuous.items():
+        listed = {*map(normalize_property_name, entries[index].get("vacuous", []))}
+        wanted = names - {*map(normalize_property_name, shared)} | names & listed
+        if wanted != listed:
+            set_names(entries[index], "vacuous", sorted(wanted))
+
+
+def _complete_result(checked: SuiteResult) -> Run | None:
+    result = checked.run
+    if result is None or checked.interrupted:
+        return None
+    is_complete = result.figures.complete if result.figures is not None else checked.configuration.engine != EXPLORER
+    return result if is_complete else None
+
+
+def _changes(checked: SuiteResult) -> Iterator[_Change]:
+    result = _complete_result(checked)
+    if result is not None:
+        old, new = _entries(checked.configuration), _entries(_with_results(checked.configuration, result))
+        for path in {**new, **old}:
+            if old.get(path) != new.get(path):
+                yield _Change(path, old.get(path), new.get(path))
+
+
+def _with_results(configuration: Configuration, result: Run) -> Configuration:
+    """Return the configuration as it is after recording."""
+    outcomes = {v.property: v.outcome if v.is_final else configuration.expected(v.property) for v in result.verdicts}
+    because = dict(configuration.because)
+    for name, outcome in outcomes.items():
+        if outcome is Outcome.HOLDS and configuration.expected(name) is not Outcome.HOLDS:
+            because.pop(name, None)
+        elif outcome is not Outcome.HOLDS and configuration.expected(name) is Outcome.HOLDS:
+            because.setdefault(name, "")
+    return replace(
+        configuration,
+        expect=outcomes,
+        because=because,
+        properties=tuple(checked_properties(result)),
+        never=tuple(dead_rules(result)),
+        vacuous=tuple(_vacuous(configuration, result)),
+        sizes=sizes_entry(result),
+        counterexamples=counterexample_lengths(result),
+        bounds=bounds_entry(result) or configuration.bounds,
+        chances=configuration.chances if result.chances is None else chances_entry(configuration, result),
+    )
+
+
+def _entries(config: Configuration) -> dict[KeyPath, Any]:
+    """Return all recorded values by key path, in the order in which they are written."""
+
+    def table(key: str) -> dict[KeyPath, Any]:
+        return {(key, name): value for name, value in (getattr(config, key) or {}).items()}
+
+    expect = {path: outcome.value for path, outcome in table("expect").items() if outcome is not Outcome.HOLDS}
+    lists = {(key,): sorted({*names}) for key in ("properties", "never", "vacuous") if (names := getattr(config, key))}
+    sizes = {(size,): number for size, number in config.sizes.items()}
+    return expect | table("because") | lists | sizes | table("counterexamples") | table("bounds") | table("chances")
+
+
+def _vacuous(configuration: Configuration, result: Run) -> list[str]:
+    """Return the properties that hold vacuously, or are expected to without evidence to the contrary."""
+    contradicted = {v.property for v in result.verdicts if v.outcome is Outcome.HOLDS and not v.vacuous}
+    return [
+        *(v.property for v in result.verdicts if v.vacuous),
+        *(name for name in configuration.vacuous if name not in contradicted),
+    ]
+
+
+@contextlib.contextmanager
+def locked(path: Path) -> Iterator[None]:
+    """Hold an exclusive lock on a file that lock holders may replace.
+
+    On a file system without locks, this does not wait. Raise ``OSError`` if the file cannot be opened.
+    """
+    while True:
+        with path.open("rb") as file:
+            with contextlib.suppress(OSError):
+                fcntl.flock(file, fcntl.LOCK_EX)
+            if not os.path.samestat(os.fstat(file.fileno()), path.stat()):
+                continue  # the lock is on a file that has been replaced
+            yield
+            return

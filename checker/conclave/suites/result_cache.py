@@ -1,0 +1,158 @@
+"""A cache of results, which lets ``conclave check`` skip unchanged configurations.
+
+It stores the engines' verdicts and compares them with the suite on each use, so changing an expectation needs no new
+search. The key is a digest of everything that a result depends on (``checking/loading/dependencies.py``), so an entry
+is never stale. Results cut short by Ctrl-C, time or memory are not stored.
+"""
+
+import contextlib
+import hashlib
+import math
+import os
+import re
+import sys
+import time
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cache
+from importlib.metadata import PackageNotFoundError, requires, version
+from pathlib import Path
+
+from conclave.base.cache import cache_directory, cache_locations, read_cached, write_cached
+from conclave.base.errors import ConclaveError
+from conclave.checking.loading.dependencies import are_untouched, checker_files, dependencies_of, is_as_loaded
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.serialization import from_bytes, to_bytes
+from conclave.language.tables import has_tables
+from conclave.suites.check_suites import SuiteOptions, bound_model, check_all
+from conclave.suites.compare import SuiteResult, add_cross_checks, compare
+from conclave.suites.suite import UNTIL, Configuration
+
+MAX_CACHE_BYTES = 64 << 20
+"""Beyond this size, the least recently used entries are evicted."""
+_FLUSH_SECONDS = 1.0
+"""Minimum interval between writes, each of which examines hundreds of source files."""
+
+
+def check_changed(
+    configurations: Sequence[Configuration], options: SuiteOptions, processes: int | None
+) -> Iterator[SuiteResult]:
+    """Like ``check_all``, but reuse cached results."""
+    is_usable = all(map(is_as_loaded, checker_files()))
+    paths = [_entry_path(c, options) if is_usable else None for c in configurations]
+    cached = [_lookup(path, config, options) for path, config in zip(paths, configurations, strict=True)]
+    misses = [config for config, hit in zip(configurations, cached, strict=True) if hit is None]
+    fresh = check_all(misses, options, processes)
+    unsaved, saved_at = dict[Path, SuiteResult](), -math.inf
+    try:
+        for path, hit in zip(paths, cached, strict=True):
+            checked = hit or next(fresh)
+            if path is not None and hit is None and _is_final(checked):
+                unsaved[path] = checked
+            if unsaved and time.monotonic() - saved_at > _FLUSH_SECONDS:
+                _store(unsaved)
+                unsaved, saved_at = {}, time.monotonic()
+            yield checked
+    finally:
+        _store(unsaved)
+    if misses:
+        next(fresh, None)  # exhaust the generator to shut down its processes
+        for directory in cache_locations(_directory()):
+            _evict(directory)
+
+
+def _directory() -> Path:
+    return cache_directory() / "found"
+
+
+def _entry_path(configuration: Configuration, options: SuiteOptions) -> Path | None:
+    """Return the path of the cache entry, or None if the result may depend on more than source files."""
+    files = _model_files(configuration.model)
+    if files is None or not all(map(is_as_loaded, files)):
+        return None
+    inputs = (
+        configuration.model,
+        sorted(configuration.parameters.items()),
+        configuration.bounds is not None,
+        None if configuration.chances is None else configuration.chances.get(UNTIL, ""),
+        configuration.engine,
+        options.properties,
+        options.engines,
+    )
+    return _directory() / hashlib.sha256(f"{_checker_id()} {_digest(files)} {inputs!r}".encode()).hexdigest()[:32]
+
+
+@cache
+def _model_files(model: str) -> tuple[Path, ...] | None:
+    """Return the files that fully determine a model's results, or None if it is not cacheable."""
+    try:
+        if has_tables(find_model(model)):  # actor states are numbered per process
+            return None
+        sources = dependencies_of(find_model(model))
+    except ConclaveError:  # reported when the configuration is checked
+        return None
+    return sources.files if sources.is_complete else None
+
+
+@cache
+def _checker_id() -> str:
+    """Return a fingerprint of the checker's source, the Python version and the library versions."""
+    needed = [spec for spec in requires("conclave") or () if "extra ==" not in spec]
+    libraries = []
+    for name in (re.split(r"[^\w.-]", spec)[0] for spec in needed):
+        with contextlib.suppress(PackageNotFoundError):  # not available on this platform
+            libraries.append(f"{name} {version(name)}")
+    return f"{sys.version} {sys.flags.optimize} {libraries} {_digest(checker_files())}"
+
+
+@cache
+def _digest(files: Iterable[Path]) -> str:
+    digest = hashlib.sha256()
+    for path in files:
+        digest.update(f"{path}\n".encode() + hashlib.sha256(path.read_bytes()).digest())
+    return digest.hexdigest()
+
+
+def _lookup(path: Path | None, configuration: Configuration, options: SuiteOptions) -> SuiteResult | None:
+    """Return the cached result, compared with the current expectations, or None on a miss."""
+    data = None if path is None else read_cached(path)
+    if path is None or data is None:
+        return None
+    try:
+        cached = from_bytes(data, lambda: bound_model(configuration))
+        assert cached.run is not None
+        checked = compare(configuration, cached.run, options.properties)
+    except ConclaveError:  # such as an invalid expectation, which the real check reports
+        return None
+    with contextlib.suppress(OSError):
+        os.utime(path)
+    return replace(add_cross_checks(checked, cached.cross_checks, False), is_cached=True)
+
+
+def _is_final(checked: SuiteResult) -> bool:
+    """Return whether more time or memory could not change the result."""
+    result = checked.run
+    if result is None or result.figures is None or not result.figures.complete or checked.interrupted:
+        return False
+    cfg = checked.configuration
+    is_counted = (bool(result.costs) or cfg.bounds is None) and (result.chances is not None or cfg.chances is None)
+    return is_counted and all(v.is_final for v in (*result.verdicts, *checked.cross_checks))
+
+
+def _store(results: Mapping[Path, SuiteResult]) -> None:
+    if not results or not are_untouched(checker_files()):  # workers import them later than this process
+        return
+    for path, checked in results.items():
+        files = _model_files(checked.configuration.model)
+        if files is not None and all(map(is_as_loaded, files)):
+            write_cached(path, to_bytes(checked))
+
+
+def _evict(directory: Path) -> None:
+    with contextlib.suppress(OSError):
+        files = sorted(((path.stat(), path) for path in directory.iterdir()), key=lambda file: -file[0].st_mtime)
+        size = 0
+        for status, path in files:
+            size += status.st_size
+            if size > MAX_CACHE_BYTES:
+                path.unlink(missing_ok=True)

@@ -1,0 +1,222 @@
+"""The suite format: configurations of a model, with expected verdicts and recorded sizes.
+
+A suite is a TOML file::
+
+    model = "bully"                       # a shipped name, or a path relative to the file
+    vacuous = ["validity"]                # properties that hold vacuously in all configurations
+
+    [[configuration]]
+    name = "one crash"
+    parameters = { n = 3, crashes = 1 }
+    expect = { uniqueness = "violated" }  # all other properties are expected to hold
+    because = { uniqueness = "…" }        # an empty reason fails until it is filled in
+    never = ["trust_again"]               # rules that are expected never to be enabled
+    large = true                          # checked only with --large
+    engine = "bdd"                        # for too many states to enumerate; no sizes are recorded
+    properties = ["uniqueness"]           # the checked properties; dropping one is a difference
+    states = 150                          # --record writes this and the other results
+    counterexamples = { uniqueness = 9 }  # lengths of shortest counterexamples
+    bounds = { messages = [3, 6] }        # minimum and maximum until agreement; {} makes --record count them
+    chances = { rounds = "8/3" }          # see conclave chance; {} makes --record compute them
+"""
+
+import re
+from collections import Counter
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from conclave.base.errors import UsageError
+from conclave.runs.election_properties import normalize_property_name
+from conclave.runs.trace_text import printable
+from conclave.runs.verdict import COST_KINDS, Outcome
+from conclave.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
+
+SIZES = ("states", "transitions", "depth", "terminal")
+"""The recorded statistics of a state space."""
+
+UNTIL = "until"
+"""The key in ``chances`` that names the goal predicate."""
+
+_KEYS = {
+    "name", "parameters", "expect", "because", "never", "properties", "large", "engine", "vacuous", "counterexamples",
+    "bounds", "chances", *SIZES,
+}  # fmt: skip
+
+
+@dataclass(frozen=True)
+class Configuration:
+    """One ``[[configuration]]`` table of a suite. Most fields correspond to the keys shown in the module docstring."""
+
+    suite: Path
+    index: int
+    model: str
+    name: str
+    parameters: dict[str, Any]
+    expect: dict[str, Outcome]
+    because: dict[str, str]
+    never: tuple[str, ...]
+    large: bool
+    sizes: dict[str, int]
+    counterexamples: dict[str, int]
+    vacuous: tuple[str, ...] = ()
+    bounds: dict[str, list[int | str]] | None = None
+    """Recorded minimum and maximum of each cost, or None if costs are not counted."""
+    chances: dict[str, str] | None = None
+    """Recorded probability and expected costs, and optionally the goal under ``UNTIL``. None if not requested."""
+    properties: tuple[str, ...] = ()
+    """The properties that were checked at the time of recording."""
+    engine: str = "explorer"
+
+    @property
+    def line(self) -> int:
+        """The line (from 1) at which the table begins, or 1 if that cannot be determined."""
+        with suppress(OSError, UnicodeError, IndexError):
+            lines = self.suite.read_text("utf-8-sig").splitlines()
+            starts = [k for k, line in enumerate(lines, 1) if re.match(r"\s*\[\[\s*configuration\s*\]\]", line)]
+            return starts[self.index]
+        return 1
+
+    def expected(self, name: str) -> Outcome:
+        return self.expect.get(name, Outcome.HOLDS)
+
+
+@dataclass(frozen=True)
+class Suite:
+    path: Path
+    model: str
+    configurations: tuple[Configuration, ...]
+
+
+def suite_files() -> list[Path]:
+    from conclave import specs
+
+    return sorted(Path(next(iter(specs.__path__))).glob("*.toml"))
+
+
+def suites_in(folder: Path) -> list[Path]:
+    return list(filter(is_suite, sorted(folder.glob("*.toml"))))
+
+
+def is_suite(file: Path) -> bool:
+    return bool(_SUITE_PATTERN.search(file.read_text("utf-8-sig", "replace")))
+
+
+_SUITE_PATTERN = re.compile(r"^\s*model\s*=.*^\s*(\[\[\s*configuration\s*\]\]|configuration\s*=)", re.S | re.M)
+
+
+def find_suite(name: str) -> Path:
+    """Resolve a path or the name of a shipped suite. Raise ``UsageError`` if there is no such suite."""
+    path = Path(name)
+    if path.suffix.lower() == ".toml":
+        if not path.is_file():
+            raise UsageError(f"there is no suite file {name}")
+        return path
+    if path.suffix == ".py":
+        raise UsageError(f"{name} is a model, not a suite: conclave run {name} checks it")
+    if path.is_dir():
+        raise UsageError(f"{name} is a folder, not a suite; conclave check {name} checks the suites in it")
+    by_name = {file.stem: file for file in suite_files()}
+    if name not in by_name:
+        remedy = f"shipped are {', '.join(by_name)}; a suite of your own is a .toml file"
+        raise UsageError(f"there is no suite {name or repr(name)}; {remedy}")
+    return by_name[name]
+
+
+def select_suites(names: Sequence[str]) -> list[Path]:
+    """Resolve paths, folders and shipped names to suite files. Without names, return all shipped suites."""
+    files = []
+    for name in names:
+        suites = suites_in(Path(name)) if Path(name).is_dir() else [find_suite(name)]
+        if not suites:
+            raise UsageError(f"there is no suite in {name}: conclave new NAME writes an election with one")
+        files += suites
+    return list(dict.fromkeys(files)) or suite_files()
+
+
+def read_suite(path: Path) -> Suite:
+    """Parse a suite. Raise ``UsageError`` with the location if it is invalid."""
+    table = read_toml(path)
+    model = table.get("model")
+    if not isinstance(model, str):
+        raise UsageError(f'{path}: say which model it is about: model = "bully"')
+    if re.search(r"\.py(:[^/]*)?$", model):
+        model = str(path.parent / model)
+    entries = table.get("configuration")
+    unknown = set(table) - {"model", "configuration", "vacuous"}
+    if unknown or not isinstance(entries, list) or not entries:
+        extra = f"{', '.join(sorted(unknown))} means nothing here; " if unknown else ""
+        raise UsageError(f"{path}: {extra}a suite has a model and one or more [[configuration]] tables")
+    vacuous = get_names(table, "vacuous", str(path))
+    configurations = tuple(_parse_configuration(path, k, model, entry, vacuous) for k, entry in enumerate(entries))
+    for name, count in Counter(config.name for config in configurations).items():
+        if count > 1:
+            raise UsageError(f"{path}: two configurations are called {name!r}")
+    return Suite(path, model, configurations)
+
+
+def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous: Sequence[str]) -> Configuration:
+    place = f"{path}: configuration {index + 1}"
+    if not isinstance(entry, dict):
+        raise UsageError(f"{place} is no table: write [[configuration]]")
+    unknown = set(entry) - _KEYS
+    if unknown:
+        raise UsageError(f"{place}: unknown key {', '.join(sorted(unknown))}; known are {', '.join(sorted(_KEYS))}")
+    name = as_text(entry.get("name", f"configuration {index + 1}"), "name", place)
+    if not name.strip() or "\n" in name or printable(name) != name:
+        raise UsageError(f"{place}: name = {name!r}; a name is one line of printable characters")
+    expect = {}
+    for key, value in get_table(entry, "expect", place).items():
+        try:
+            expect[normalize_property_name(key)] = Outcome(value)
+        except ValueError:
+            allowed = ", ".join(f'"{outcome.value}"' for outcome in Outcome)
+            raise UsageError(f"{place}: {key} = {value!r}; an expectation is one of {allowed}") from None
+
+    def by_property(key: str, parse: Callable[[Any, str, str], Any]) -> dict[str, Any]:
+        return {normalize_property_name(k): parse(value, k, place) for k, value in get_table(entry, key, place).items()}
+
+    return Configuration(
+        path,
+        index,
+        model,
+        name,
+        get_table(entry, "parameters", place),
+        expect,
+        by_property("because", as_text),
+        get_names(entry, "never", place),
+        get_flag(entry, "large", place),
+        {key: as_int(entry[key], key, place) for key in SIZES if key in entry},
+        by_property("counterexamples", as_int),
+        (*map(normalize_property_name, vacuous), *map(normalize_property_name, get_names(entry, "vacuous", place))),
+        _parse_bounds(entry, place),
+        {key: str(value) for key, value in get_table(entry, "chances", place).items()} if "chances" in entry else None,
+        tuple(map(normalize_property_name, get_names(entry, "properties", place))),
+        _parse_engine(entry, place),
+    )
+
+
+def _parse_engine(entry: dict[str, Any], place: str) -> str:
+    engine = as_text(entry.get("engine", "explorer"), "engine", place)
+    if engine not in ("explorer", "bdd"):
+        raise UsageError(f'{place}: engine = {engine!r}; a suite takes "explorer" or "bdd"')
+    counted = sorted(entry.keys() & {*SIZES, "never", "bounds", "chances"})
+    if engine != "explorer" and counted:
+        raise UsageError(f"{place}: only the explorer finds {', '.join(counted)}; remove that, or engine = {engine!r}")
+    return engine
+
+
+def _parse_bounds(entry: dict[str, Any], place: str) -> dict[str, list[int | str]] | None:
+    if "bounds" not in entry:
+        return None
+    table = {normalize_property_name(key): pair for key, pair in get_table(entry, "bounds", place).items()}
+    for key, pair in table.items():
+        fits = isinstance(pair, list) and len(pair) == 2 and all(isinstance(end, int | str) for end in pair)
+        if key not in COST_KINDS or not fits:
+            raise UsageError(
+                f"{place}: bounds are the fewest and the most: bounds = {{ messages = [3, 6], steps = [4, 9] }}; "
+                'in place of a number "unbounded" or "no such run"'
+            )
+    return table

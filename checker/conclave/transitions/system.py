@@ -1,0 +1,318 @@
+"""``TransitionSystem``: the interface between models and engines.
+
+A state assigns a value to every *cell*, which is a scalar or a queue. Each rule instance has a guard, an error
+condition and the new value of each cell, all as expressions over the current state. A cell that no step changes and
+that is the same in all initial states is a constant, and occurs in no expression.
+"""
+
+import math
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from conclave.base.errors import Position
+from conclave.language.data.types import FifoLeaf, Leaf, Type
+from conclave.language.model import Model, Rule, State
+from conclave.language.steps import Argument, Step
+from conclave.transitions.execution_log import ExecutionLog, RuleExecution
+from conclave.transitions.expr import Expr, Sort, Terms
+
+MAX_INITIAL = 10_000_000
+"""Limit on the number of initial states that are enumerated."""
+
+SHARED = -1
+"""The process of the steps and cells that belong to no single one."""
+
+HAS_HEAD = -1
+"""As the bit of a ``Decision``: whether the queue holds an element."""
+
+CellState = tuple[Any, ...]
+"""A value for every cell: an int, or for a queue a tuple of packed elements, the head first."""
+
+
+@dataclass(frozen=True)
+class Cell:
+    """A scalar or queue state variable, with a readable name such as ``status[2]`` or ``net[0][1]``."""
+
+    number: int
+    name: str
+    variable: str
+    leaf: Leaf
+    is_bool: bool
+
+    @property
+    def kind(self) -> Sort:
+        if isinstance(self.leaf, FifoLeaf):
+            return Sort.FIFO
+        return Sort.BOOL if self.is_bool else Sort.INT
+
+
+@dataclass(frozen=True)
+class Check:
+    """A run-time check. It fails, which is a model error, if ``path`` and ``guard`` are true and ``holds`` is false.
+
+    ``path``: the path condition.
+    ``guard``: the guards before the check hold. For an assertion, all guards of the step hold.
+    ``capacity_of``: the queue, if this is the check for a free slot before an insertion.
+    """
+
+    path: Expr
+    guard: Expr
+    holds: Expr
+    problem: str
+    position: Position | None
+    is_assertion: bool = False
+    capacity_of: Expr | None = None
+
+
+@dataclass(frozen=True)
+class SentMessage:
+    """A packed message that a step sends if ``guard`` holds. It is lost immediately unless ``arrives`` holds."""
+
+    guard: Expr
+    network: str
+    source: Expr
+    target: Expr
+    content: Expr
+    arrives: Expr
+
+
+@dataclass(frozen=True)
+class Instance:
+    """A rule with values for its parameters.
+
+    ``label``: the number of the step. On an unordered link, ``message_code`` (the packed message) is added to it.
+    ``guard``: the step is enabled, provided that no check fails.
+    ``error``: some check fails. The step then has no successor state.
+    ``updates``: the new value of each cell that changes.
+    ``sends``: the number of messages sent.
+    """
+
+    rule: int
+    label: int
+    arguments: tuple[Argument, ...]
+    guard: Expr
+    checks: tuple[Check, ...]
+    error: Expr
+    updates: Mapping[int, Expr]
+    sends: Expr
+    message_code: Expr | None = None
+    advances: Expr | None = None
+    """A bit for each kind of unbounded counter, in the order of ``counter_types``: set if the kind's minimum grows."""
+    sent: tuple[SentMessage, ...] = ()
+    """The messages sent, in order."""
+    shifts: tuple[Expr, ...] = ()
+    """For each kind of unbounded counter, the amount that normalization subtracts after the step."""
+    raw_updates: Mapping[int, Expr] | None = None
+    """The updates before normalization, if it may change them. The system's ``Normalizer`` yields ``updates``."""
+    log: ExecutionLog = field(default=(), compare=False)
+
+
+@dataclass(frozen=True)
+class LinkNormalizer:
+    """The part of a ``Normalizer`` for the FIFO links of one network, applied message by message.
+
+    ``message``: a placeholder for a packed message.
+    ``minima``: the smallest counter of each kind in that message.
+    ``shifted``: the message after normalization.
+    """
+
+    queues: tuple[Expr, ...]
+    message: Expr
+    minima: tuple[Expr, ...]
+    shifted: Expr
+
+
+@dataclass(frozen=True)
+class Normalizer:
+    """Brings any state to normal form. Most steps of a model with unbounded counters end with it.
+
+    ``is_normal``: a cheap sufficient test that nothing changes and no minimum advances.
+    ``minima``: the smallest counter of each kind outside ``links``.
+    ``shifts``: placeholders for the overall minima, which are subtracted.
+    ``updates``, ``advances``: as in ``Instance``. The updates do not cover ``links``.
+    """
+
+    is_normal: Expr
+    minima: tuple[Expr, ...]
+    shifts: tuple[Expr, ...]
+    updates: Mapping[int, Expr]
+    advances: Expr
+    links: tuple[LinkNormalizer, ...]
+
+
+@dataclass(frozen=True)
+class Predicate:
+    """A compiled state predicate. ``value`` is meaningful only in states where ``error`` is false."""
+
+    name: str
+    value: Expr
+    checks: tuple[Check, ...]
+    error: Expr
+    python: Callable[[Model], Any] | None = field(default=None, compare=False)
+    """The source function, which takes the model. None if the predicate is derived from others."""
+    log: ExecutionLog = field(default=(), compare=False)
+
+    @property
+    def is_always_true(self) -> bool:
+        """Whether the predicate is true in every state, reachable or not."""
+        return self.value.is_const and self.value.data == 1 and self.error.is_const
+
+
+@dataclass(frozen=True)
+class LabelBlock:
+    """The ``count`` consecutive labels of one rule with its arguments, starting at ``first``."""
+
+    first: int
+    count: int
+    rule: int
+    arguments: tuple[Argument, ...]
+    message: tuple[str, Type] | None = None
+    """For a rule that receives, the name and type of its message parameter."""
+    queue: int | None = None
+    """On a FIFO link, the cell of the queue whose head is the message. Otherwise the label encodes the message."""
+
+
+@dataclass(frozen=True)
+class CutOffStep:
+    """A step that exceeds a bound of the model if ``condition`` holds.
+
+    ``block``: identifies the step. Its labels start at 0.
+    ``message_code``: as in ``Instance``.
+    """
+
+    block: LabelBlock
+    condition: Expr
+    message_code: Expr | None
+
+
+class Decision(NamedTuple):
+    """A node of a decision diagram. It tests a bit of a scalar's offset from its lowest value, or of a queue's head.
+
+    The children 0 and 1 are false and true; k + 2 is the k-th decision.
+    """
+
+    cell: int
+    bit: int
+    if_set: int
+    if_clear: int
+
+
+Condition = tuple[Decision, ...]
+"""A decision diagram whose root is the last decision. Without any, it is true."""
+
+
+class Reduction(NamedTuple):
+    """Which steps a search takes, and what it does before it stores a state; see ``confluence/conditions.py``.
+
+    eager: by index, the instances that it takes at once, if they are enabled and their condition holds.
+    resets: new values for cells that are dead if a condition holds.
+    initially_eager: the instances that may be eager in an initial state, which is stored nevertheless.
+    stubborn: by process, the condition under which only its steps are taken; see ``confluence/stubborn_sets.py``.
+    """
+
+    eager: Mapping[int, Condition]
+    resets: Sequence[tuple[Condition, Mapping[int, int]]]
+    initially_eager: frozenset[int]
+    stubborn: Mapping[int, Condition]
+
+
+@dataclass
+class TransitionSystem:
+    """The input of every engine: cells, rule instances and predicates, with the encoding of states and labels.
+
+    ``rules`` are the model's rules, possibly followed by ``HORIZONS``. Rule r has the labels from ``rule_start[r]`` up
+    to ``rule_start[r + 1]``. A rule that is never enabled has no instance.
+    """
+
+    model: Model
+    cells: tuple[Cell, ...]
+    constants: Mapping[int, Any]
+    rules: tuple[Rule, ...]
+    instances: tuple[Instance, ...]
+    blocks: tuple[LabelBlock, ...]
+    rule_start: tuple[int, ...]
+    predicates: tuple[Predicate, ...]
+    places: Mapping[str, tuple[Type, tuple[int, ...]]]
+    """The type of each variable, and the cells of its leaves in order."""
+    compile_predicate: Callable[..., Predicate]
+    """Compiles another predicate over the same cells and constants, given a name, a function and extra arguments."""
+    start: Predicate | None = None
+    """The model's initial condition, which further restricts the initial values of the variables."""
+    horizon: tuple[str, ...] = ()
+    """The texts of the bounds that cut off some step. If there are any, the last rules are ``HORIZONS``."""
+    cut_off: tuple[CutOffStep, ...] = ()
+    normalizer: Callable[[], Normalizer] | None = None
+    """Builds the normalizer. None if the model has no unbounded counters."""
+    executions: tuple[RuleExecution, ...] = ()
+    later_predicates: list[Predicate] = field(default_factory=list)
+    """The results of ``compile_predicate`` so far, such as the atoms of temporal formulas."""
+    terms: Terms = field(default_factory=Terms)
+    reduction: Reduction | None = None
+    _variable_cells: tuple[int, ...] = field(default=())
+
+    def __post_init__(self) -> None:
+        self._variable_cells = tuple(cell.number for cell in self.cells if cell.number not in self.constants)
+
+    @property
+    def variable_cells(self) -> tuple[int, ...]:
+        """The cells that are not constant, in order. A packed state stores exactly these."""
+        return self._variable_cells
+
+    def encode(self, state: State) -> CellState:
+        """Return the cell values of a model state, including constants."""
+        pairs = zip(state, self.places.values(), strict=True)
+        return tuple(leaf for value, (value_type, _) in pairs for leaf in value_type.split(value))
+
+    def decode(self, cells: Sequence[Any]) -> State:
+        """Return the model state for the values of all cells. Constants are filled in."""
+        full = list(cells)
+        for number, value in self.constants.items():
+            full[number] = value
+        return tuple(value_type.join([full[cell] for cell in numbers]) for value_type, numbers in self.places.values())
+
+    def initial_states(self) -> Iterator[CellState]:
+        return (self.encode(state) for state in self.model.initial_states())
+
+    @property
+    def initial_is_enumerable(self) -> bool:
+        return count_initial(self.model) <= MAX_INITIAL
+
+    @property
+    def labels(self) -> int:
+        """The number of labels."""
+        return self.rule_start[-1]
+
+    def process_of(self, instance: Instance) -> int:
+        """Return the number of the process that takes a step or suffers a fault, or ``SHARED``."""
+        subject = self.rules[instance.rule].subject
+        if subject is None:
+            return SHARED
+        argument = instance.arguments[subject]
+        return argument.type.index(argument.value)
+
+    def block_of(self, label: int) -> LabelBlock:
+        low, high = 0, len(self.blocks) - 1
+        while low < high:
+            middle = (low + high + 1) // 2
+            if self.blocks[middle].first <= label:
+                low = middle
+            else:
+                high = middle - 1
+        return self.blocks[low]
+
+    def step(self, label: int, cells: Sequence[Any]) -> Step:
+        """Return the step that ``label`` denotes in the state ``cells``."""
+        block = self.block_of(label)
+        name = self.rules[block.rule].name
+        if block.message is None:
+            return Step(name, block.arguments)
+        packed = label - block.first if block.queue is None else cells[block.queue][0]
+        parameter, message_type = block.message
+        message = Argument(parameter, message_type, message_type.unpack(packed))
+        return Step(name, (*block.arguments[:2], message, *block.arguments[2:]))
+
+
+def count_initial(model: Model) -> int:
+    """Return the number of initial states, ignoring initial conditions."""
+    return math.prod(values.count for values in model.initial_values.values())
