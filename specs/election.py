@@ -13,6 +13,7 @@ from functools import reduce
 from operator import or_
 
 from conclave.base.errors import ModelMistake
+from conclave.language.classes.declarations import SUBJECT
 from conclave.language.election import Election
 from conclave.language.formulas.formula import AG, EF, Formula, atom, eventually, eventually_always, implies, step
 from conclave.language.model import position_of
@@ -28,7 +29,6 @@ from conclave.language.properties import (
     when_stuck,
 )
 from conclave.language.rules import RuleKind
-from conclave.language.tables import has_tables
 
 CAN_ELECT = atom("can elect")
 
@@ -129,7 +129,7 @@ def recovery(m: Election) -> Formula | LeftOut:
     elected: after each of them it is the same leader. Faults stop as in ``termination``. The property is checked only
     if nodes may crash. It holds vacuously if no leader ever crashes.
     """
-    if m.crashes == 0 and not has_tables(m):  # actors check it on request, or if they are never quiescent
+    if m.crashes == 0 and not hasattr(m, SUBJECT):  # actors check it on request, or if they are never quiescent
         return left_out("no node can crash")
     settled = [eventually_always(atom(agreed_on, arguments=(i,)) | ~CAN_ELECT) for i in m.Node]
     return provided_faults_stop(m, reduce(or_, settled))

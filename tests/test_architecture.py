@@ -14,8 +14,9 @@ import conclave
 
 PACKAGE = Path(conclave.__file__).parent
 LAYERS = (
-    "base", "language", "frontend", "runs", "compiler", "native", "smt", "search", "audit", "liveness", "bdd",
-    "confluence", "every_n", "probability", "counterexamples", "actors", "checking", "reports", "systems", "command",
+    "base", "language", "frontend", "runs", "transitions", "compiler", "native", "smt", "search", "audit", "liveness",
+    "bdd", "confluence", "every_n", "probability", "counterexamples", "actors", "programs", "checking", "suites",
+    "comparing", "reports", "systems", "command",
 )  # fmt: skip
 """From the lowest up, as in ARCHITECTURE.md."""
 

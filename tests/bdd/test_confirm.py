@@ -13,7 +13,7 @@ from conclave.bdd import confirm, discharge, encoding, queues
 from conclave.bdd.confirm import ConfirmationScript
 from conclave.bdd.proof import Diagram
 from conclave.bdd.prover import BddProver, Proved
-from conclave.bdd.subject import subject_of
+from conclave.bdd.subject import proof_subject
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verify_certificate import check_certificate
 from conclave.liveness.resolve import resolve_atoms
@@ -28,7 +28,7 @@ def proved() -> Proved:
     model = Bully(n=2, crashes=1)
     chosen = select_properties(model, ["uniqueness", "recovery"])
     runs = {one.name: resolve_atoms(model, claim) for one, claim in chosen.temporal}
-    subject = subject_of(model, chosen.states, runs, True, None)
+    subject = proof_subject(model, chosen.states, runs, True, None)
     found = next(BddProver([subject], list(subject.properties), 1 << 28, lambda *_: None).findings())
     assert isinstance(found, Proved) and len(found.proof.arguments) == 2
     return found

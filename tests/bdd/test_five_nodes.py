@@ -6,7 +6,7 @@ import pytest
 
 from conclave import Election, rule, when
 from conclave.bdd.prover import BddProver
-from conclave.bdd.subject import subject_of
+from conclave.bdd.subject import proof_subject
 from conclave.checking.run_engine import run_engine
 from conclave.liveness.resolve import resolve_atoms
 from conclave.models.bully import Bully, Kind, Phase
@@ -68,7 +68,7 @@ def wrapping(last: int, _: int):
 def proved_with_sets(model, name: str) -> bool:
     chosen = select_properties(model, [name])
     runs = {one.name: resolve_atoms(model, claim) for one, claim in chosen.temporal}
-    prover = BddProver([subject_of(model, chosen.states, runs, True, None)], [name], 2 << 30, lambda *_: None)
+    prover = BddProver([proof_subject(model, chosen.states, runs, True, None)], [name], 2 << 30, lambda *_: None)
     return any(name in found.proof.arguments for found in prover.findings())
 
 

@@ -12,6 +12,7 @@ from conclave.language.party import Parties
 
 if TYPE_CHECKING:
     from conclave.actors.runtime import Runtime
+    from conclave.actors.subject import ActorSubject
 
 T = TypeVar("T")
 HANDLERS = ("on_start", "on_restart", "on_message", "on_timeout", "on_request", "run")
@@ -40,6 +41,14 @@ class Actor:
     """Whether no leader is required while half of the nodes are down."""
     harmless: ClassVar[tuple[str, ...]] = ()
     """Names of globals and class attributes that change without any effect on actors, such as a cache."""
+
+    __is_virtual__: ClassVar[bool] = False
+    """Whether the class exists only on the checker's virtual machine, so that it cannot be served."""
+
+    @staticmethod
+    def __subject__() -> type[ActorSubject] | None:
+        """Return the kind of subject that a configuration with this class is, unless it is plain actors."""
+        return None
 
     def __init_subclass__(cls, **keywords: Any) -> None:
         super().__init_subclass__(**keywords)

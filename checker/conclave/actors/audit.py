@@ -11,12 +11,11 @@ from random import Random
 
 from conclave.actors.actor import overrides
 from conclave.actors.formatting import format_all_attributes, format_message, format_state
-from conclave.actors.local import LocalState, MoveOutcome
+from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.process import ActorMove, CheckedProcess, EventKind, InternedMessage
 from conclave.actors.sandbox import capture_output
 from conclave.actors.snapshot import Snapshot
 from conclave.actors.tables import Tables
-from conclave.actors.walks import ActorWalk
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.diagnostics.source_positions import class_position, position_of
@@ -98,7 +97,7 @@ class HiddenStateAudit:
         end = self._behavior.work + self._allowance
         for _ in range(40):
             check_deadlines()
-            self.follow(list(ActorWalk(self._behavior, self._tables.numbering.initial, self._random).steps()))
+            self.follow(list(self._behavior.random_walk(self._tables.numbering.initial, self._random).steps()))
             if self._behavior.work > end:
                 return
 
@@ -146,7 +145,7 @@ class HiddenStateAudit:
             reads_environment = process.reads_detector or process.reads_clock
             is_same = got.options == expected.options and reads_environment <= step.reads_environment
         if not is_same:
-            raise self._mistake(process, local, f"act differently on {_describe_event(expected.move)}")
+            raise self._mistake(process, local, f"act differently on {_describe_event(self._behavior, expected.move)}")
         if self._has_abstraction and got.after in self._predicate_rows and got.after is not None:
             self._compare_predicates(process, got.after)
 
@@ -185,9 +184,9 @@ class HiddenStateAudit:
         return ModelMistake(problem, remedy, position_of(cls.state))
 
 
-def _describe_event(move: ActorMove) -> str:
+def _describe_event(behavior: Behavior, move: ActorMove) -> str:
     event = move.event
     if isinstance(event.payload, InternedMessage):
-        return f"the message {format_message(event.payload.value)}"
+        return f"the message {behavior.format_message(event.payload.value)}"
     is_timeout = event.kind is EventKind.TIMEOUT
     return f"the timer {format_message(event.payload)}" if is_timeout else f"a {event.kind.name.lower()}"

@@ -5,40 +5,36 @@ from __future__ import annotations
 import signal
 import threading
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from copy import deepcopy
 from dataclasses import replace
 from functools import partial
 from types import FrameType
 from typing import Any
 
-from conclave.actors.actor import overrides
 from conclave.actors.audit import HiddenStateAudit
-from conclave.actors.build import rebind
+from conclave.actors.binding import rebind
 from conclave.actors.dead_handlers import handler_warnings
 from conclave.actors.endless import search_or_simulate
 from conclave.actors.growth import probe_growth
 from conclave.actors.model import ActorSystem
 from conclave.actors.predicates import always_none_error
-from conclave.actors.process import REQUEST_NUMBERS
 from conclave.actors.replay import confirm
-from conclave.actors.sandbox import Retuned, without_collector
 from conclave.actors.tables import TABLES
 from conclave.actors.unreached import unreached_lines
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
-from conclave.checking.engine import AUTO, EXPLORER, POR
-from conclave.checking.sizes.sizing import check_with_sizing
 from conclave.language.diagnostics.warnings import warn
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.native.tables import HashedColumn
 from conclave.runs.election_properties import unclaimed_properties
+from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.scope_text import NO_FAULTS, describe_faults
+from conclave.runs.subject import EngineCall, Subject
 from conclave.runs.verdict import Outcome, Run, Verdict
 
 _MODEL_ONLY_FEATURES = {
@@ -54,80 +50,99 @@ _INTERRUPT_GRACE_SECONDS = 1.0
 """How long Ctrl-C waits for the search to finish its round."""
 
 
-def check_actors(request: Request, engine: str) -> Run:
-    """Check an actor system. Raise ``UsageError`` if the engine cannot call Python."""
-    while True:
-        assert isinstance(request.model, ActorSystem)
-        if request.model._tables.behavior.config.world is None:
-            return _check(request, engine)
+class ActorCheck:
+    """One check of actors. ``describe_assumptions`` returns the note for a model whose properties hold."""
+
+    def __init__(self, call: EngineCall, describe_assumptions: Callable[[ActorSystem], str]) -> None:
+        self._call = call
+        self._describe_assumptions = describe_assumptions
+
+    def check(self, request: Request, engine: str) -> Run:
+        """Raise ``UsageError`` if the engine cannot call Python."""
+        search = (
+            partial(search_or_simulate, search=self._search) if engine == AUTO else partial(self._search, engine=engine)
+        )
+        engine = EXPLORER if engine == AUTO else engine
+        _reject_unsupported(request, engine)
+        model = request.model
+        assert isinstance(model, ActorSystem)
+        known_states = len(model._tables.numbering.numbers)
+        result = search(request)
+        if _should_rerun(request, result) and len(model._tables.numbering.numbers) > known_states:
+            # Threads number new states in any order, which affects the counterexample. One thread is reproducible.
+            rerun = search(replace(request, model=rebind(model), threads=1, on_verdict=None))
+            result = rerun if [v.outcome for v in rerun.verdicts] == [v.outcome for v in result.verdicts] else result
+        result = self._check_eventual_agreement(request, result)
+        for verdict in result.verdicts:
+            if verdict.trace is not None:
+                confirm(verdict.trace)
+        behavior = model._tables.behavior
+        for kind, has_answered in behavior.bound_has_result.items():
+            if not has_answered:
+                raise always_none_error(kind.is_within)
+        for warning in handler_warnings(behavior):
+            warn(model, warning)
+        if engine == EXPLORER and result.figures is not None and result.figures.complete:
+            has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0
+            result = replace(result, unreached=unreached_lines(behavior, has_faults))
+        for message in model._tables.numbering.messages:
+            behavior.portability.check("send", [0, message.value])
+        result = replace(result, notes=(*result.notes, *behavior.portability_notes()))
+        return _reword_reasons(self._audit(request, result))
+
+    def _check_eventual_agreement(self, request: Request, result: Run) -> Run:
+        """If no state is quiescent, say so, and check ``recovery`` even without crashes."""
+        if not any(verdict.property == "agreement" and verdict.vacuous for verdict in result.verdicts):
+            return result
+        is_claimed = "recovery" not in unclaimed_properties(type(result.model))
+        if "recovery" in result.left_out and is_claimed and not result.interrupted:
+            extra = self._search(replace(request, model=result.model, properties=("recovery",)), EXPLORER)
+            verdicts = (*result.verdicts, *(v for v in extra.verdicts if v.property == "recovery"))
+            left_out = {name: why for name, why in result.left_out.items() if name != "recovery"} | dict(extra.left_out)
+            result = replace(result, verdicts=verdicts, left_out=left_out, interrupted=extra.interrupted)
+        return replace(result, notes=(*result.notes, _NEVER_QUIESCENT))
+
+    def _search(self, request: Request, engine: str) -> Run:
+        def on_verdict(verdict: Verdict) -> None:
+            assert request.on_verdict is not None
+            if verdict.trace is not None:
+                confirm(verdict.trace)
+            request.on_verdict(verdict)
+
+        def on_progress(progress: Progress) -> None:
+            if deferred:
+                deferred.clear()
+                raise KeyboardInterrupt
+            if request.on_progress is not None:
+                request.on_progress(progress)
+
+        wrapped = replace(request, on_progress=on_progress, on_verdict=request.on_verdict and on_verdict)
+        with _deferring_interrupts() as deferred:
+            return self._call(wrapped, engine)
+
+    def _audit(self, request: Request, result: Run) -> Run:
+        """Compare live actors with the tables. If time runs out, downgrade "holds" to "unknown"."""
+        assert isinstance(result.model, ActorSystem)
+        if all(verdict.outcome is not Outcome.HOLDS for verdict in result.verdicts):
+            return result
         try:
-            with without_collector():
-                engine = EXPLORER if engine == POR else engine  # a proof would run programs in unreachable states
-                return _check(replace(request, threads=1), engine)  # a process stays with the thread that began it
-        except Retuned:
-            request = replace(request, model=rebind(request.model))
+            with interruptible(request.deadline):
+                HiddenStateAudit(result.model._tables).run()
+        except GaveUp as problem:
+            cancel_alarm()
+            reason = f"{problem}, while live actors were being compared with the tables"
+            changes: Any = {"outcome": Outcome.UNKNOWN, "cause": problem.cause, "reason": reason, "vacuous": None}
+            verdicts = (replace(v, **changes) if v.outcome is Outcome.HOLDS else v for v in result.verdicts)
+            return replace(result, verdicts=tuple(verdicts))
+        stats = result.figures and replace(result.figures, total=request.deadline.elapsed)
+        return replace(result, figures=stats, notes=(*result.notes, self._describe_assumptions(result.model)))
 
 
-@contextmanager
-def without_retuning(model: Model) -> Iterator[None]:
-    """Give up a block that runs programs in unreachable states, if they need a finer tick or the like there."""
-    assert isinstance(model, ActorSystem)
-    world = model._tables.behavior.config.world
-    tuning = deepcopy(vars(world)) if world is not None else {}
-    try:
-        yield
-    except Retuned:
-        vars(world).update(tuning)
-
-
-def _check(request: Request, engine: str) -> Run:
-    search = partial(search_or_simulate, search=_search) if engine == AUTO else partial(_search, engine=engine)
-    engine = EXPLORER if engine == AUTO else engine
-    _reject_unsupported(request, engine)
-    model = request.model
-    assert isinstance(model, ActorSystem)
-    known_states = len(model._tables.numbering.numbers)
-    result = search(request)
-    if _should_rerun(request, result) and len(model._tables.numbering.numbers) > known_states:
-        # Threads number new states in any order, which affects the counterexample. One thread makes it reproducible.
-        rerun = search(replace(request, model=rebind(model), threads=1, on_verdict=None))
-        result = rerun if [v.outcome for v in rerun.verdicts] == [v.outcome for v in result.verdicts] else result
-    result = _check_eventual_agreement(request, result)
-    for verdict in result.verdicts:
-        if verdict.trace is not None:
-            confirm(verdict.trace)
-    behavior = model._tables.behavior
-    for kind, has_answered in behavior.bound_has_result.items():
-        if not has_answered:
-            raise always_none_error(kind.is_within)
-    for warning in handler_warnings(behavior):
-        warn(model, warning)
-    if engine == EXPLORER and result.figures is not None and result.figures.complete:
-        has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0
-        result = replace(result, unreached=unreached_lines(behavior, has_faults))
-    for message in model._tables.numbering.messages:
-        behavior.portability.check("send", [0, message.value])
-    result = replace(result, notes=(*result.notes, *(() if behavior.config.world else behavior.portability.notes())))
-    return _reword_reasons(_audit(request, result))
-
-
-def _check_eventual_agreement(request: Request, result: Run) -> Run:
-    """If no state is quiescent, say so, and check ``recovery`` even without crashes."""
-    if not any(verdict.property == "agreement" and verdict.vacuous for verdict in result.verdicts):
-        return result
-    is_claimed = "recovery" not in unclaimed_properties(type(result.model))
-    if "recovery" in result.left_out and is_claimed and not result.interrupted:
-        extra = _search(replace(request, model=result.model, properties=("recovery",)), EXPLORER)
-        verdicts = (*result.verdicts, *(v for v in extra.verdicts if v.property == "recovery"))
-        left_out = {name: why for name, why in result.left_out.items() if name != "recovery"} | dict(extra.left_out)
-        result = replace(result, verdicts=verdicts, left_out=left_out, interrupted=extra.interrupted)
-    return replace(result, notes=(*result.notes, _NEVER_QUIESCENT))
-
-
-def tabulate_all_steps(model: Model, properties: Sequence[str]) -> Model:
+def tabulate_all_steps(subject: Subject, properties: Sequence[str], call: EngineCall) -> Model:
     """Return the model with every reachable step, and the inputs of ``properties``, tabulated for an HTML page."""
     names = (NO_MODEL_ERROR.name, *properties)
-    result = check_actors(Request(model, properties=names, max_states=_MAX_PAGE_STATES, has_company=True), EXPLORER)
+    request = Request(subject.model, properties=names, max_states=_MAX_PAGE_STATES, has_company=True)
+    result = subject.check(request, EXPLORER, call)
     if result.figures is None or not result.figures.complete:
         error = result.verdict(NO_MODEL_ERROR.name)
         limit = f"more than {format_count(_MAX_PAGE_STATES)} states"
@@ -142,31 +157,12 @@ def tabulate_all_steps(model: Model, properties: Sequence[str]) -> Model:
 
 def _reject_unsupported(request: Request, engine: str) -> None:
     unsupported = [f"--{name}" for name in ("cluster", "checkpoint") if request.options.get(name)]
-    if engine not in (EXPLORER, POR, "simulate"):
+    if engine not in (EXPLORER, POR, SIMULATE):
         unsupported.append(f"--engine {engine}")
     if unsupported:
         feature = _MODEL_ONLY_FEATURES.get(unsupported[0].split()[-1].removeprefix("--"), "can be given to a solver")
         problem = f"{unsupported[0]} does not work with an Actor, whose steps only Python can take"
         raise UsageError(f"{problem}; a model {feature} (conclave help language)")
-
-
-def _search(request: Request, engine: str) -> Run:
-    def on_verdict(verdict: Verdict) -> None:
-        assert request.on_verdict is not None
-        if verdict.trace is not None:
-            confirm(verdict.trace)
-        request.on_verdict(verdict)
-
-    def on_progress(progress: Progress) -> None:
-        if deferred:
-            deferred.clear()
-            raise KeyboardInterrupt
-        if request.on_progress is not None:
-            request.on_progress(progress)
-
-    wrapped = replace(request, on_progress=on_progress, on_verdict=request.on_verdict and on_verdict)
-    with _deferring_interrupts() as deferred:
-        return check_with_sizing(wrapped, engine)
 
 
 @contextmanager
@@ -205,47 +201,13 @@ def _should_rerun(request: Request, result: Run) -> bool:
     return has_threads and has_time and not request.has_company and is_found
 
 
-def _audit(request: Request, result: Run) -> Run:
-    """Compare live actors with the tables. If time runs out, downgrade "holds" to "unknown"."""
-    assert isinstance(result.model, ActorSystem)
-    if all(verdict.outcome is not Outcome.HOLDS for verdict in result.verdicts):
-        return result
-    try:
-        with interruptible(request.deadline):
-            HiddenStateAudit(result.model._tables).run()
-    except GaveUp as problem:
-        cancel_alarm()
-        reason = f"{problem}, while live actors were being compared with the tables"
-        changes: Any = {"outcome": Outcome.UNKNOWN, "cause": problem.cause, "reason": reason, "vacuous": None}
-        verdicts = (replace(v, **changes) if v.outcome is Outcome.HOLDS else v for v in result.verdicts)
-        return replace(result, verdicts=tuple(verdicts))
-    stats = result.figures and replace(result.figures, total=request.deadline.elapsed)
-    return replace(result, figures=stats, notes=(*result.notes, _describe_assumptions(result.model)))
-
-
-def _describe_assumptions(model: ActorSystem) -> str:
-    behavior, shape = model._tables.behavior, model._tables.shape
-    kinds = dict.fromkeys(behavior.config.classes)
-    view = "what state() returns" if any(overrides(kind, "state") for kind in kinds) else "its attributes"
-    parts = [f"an actor depends only on {view}, its disk and its timers (tested with live objects, not proved)"]
-    if behavior.config.world is not None:
-        parts = behavior.config.world.describe_assumptions()
-    if names := sorted({name for kind in kinds for name in kind.harmless}):
-        parts.append(f"changes of {', '.join(names)} affect no actor")
-    if shape.timed and not model.delays and not model.networks["net"].is_monotonic:
-        parts.append("messages take less than a tick (see delays=)")
-    for name in ("awaits_message", "awaits_actor"):
-        if any(overrides(kind, name) for kind in kinds):
-            parts.append(f"timers wait as {name} says")
-    if behavior.makes_requests:
-        parts.append(f"no reply is {REQUEST_NUMBERS} requests late")
-    return f"assumed: {'; '.join(parts)}"
-
-
 def explain_growth(result: Run) -> Run:
     """If a search ran out of time or memory and some number keeps growing, name it: more time would not help."""
     assert isinstance(result.model, ActorSystem)
-    numbering, causes = result.model._tables.numbering, {v.cause for v in result.verdicts} & {Cause.TIME, Cause.MEMORY}
+    numbering, causes = (
+        result.model._tables.numbering,
+        {v.cause for v in result.verdicts} & {Cause.TIME, Cause.MEMORY},
+    )
     is_finite = result.figures is not None and result.figures.complete
     if not causes or is_finite or not (growth := probe_growth(numbering.behavior)):
         return result

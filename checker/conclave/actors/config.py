@@ -13,7 +13,6 @@ from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.params import Parameter, PerNodeParameter
 from conclave.language.party import OneParty, Parties, party_argument
-from conclave.programs.program import Program
 
 _Check = Callable[[type[Actor]], Iterator[ModelMistake]]
 
@@ -27,8 +26,6 @@ class ActorConfig:
     names: tuple[str, ...]
     values: Mapping[str, Any]
     parties: Mapping[str, Parties]
-    world: Any = None
-    """The ``programs.world.World``, if there are programs."""
 
     @property
     def size(self) -> int:
@@ -39,18 +36,19 @@ class ActorConfig:
         """The argument for a declaration's ``lambda m: ...``."""
         return SimpleNamespace(parameters=self.values, **self.values)
 
-    def has_absolute_time(self, me: int) -> bool:
-        return bool(self.world and self.world.is_absolute) and is_program(self.classes[me])
+    def party_crash_limits(self) -> list[tuple[int, int]]:
+        """Return for each party the index of its declaration and that declaration's crash limit."""
+        return [
+            (index, party_argument(party, "crashes", self.as_model))
+            for index, party in enumerate(self.parties.values())
+            for _ in range(party_argument(party, "count", self.as_model))
+        ]
 
     def member(self, number: Any) -> int:
         """Return ``number`` if it denotes a node or a party; otherwise raise ``ValueError``."""
         if not isinstance(number, int) or not 0 <= number < len(self.classes):
             raise ValueError(f"{number!r} is not the number of a node or a party (0 to {len(self.classes) - 1})")
         return int(number)
-
-
-def is_program(cls: type) -> bool:
-    return issubclass(cls, Program)
 
 
 def declarations(cls: type[Actor]) -> dict[str, Parameter | Parties]:

@@ -12,12 +12,9 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.actors.actor import Actor
 from conclave.actors.predicates import PREDICATES
-from conclave.actors.process import Clock
-from conclave.actors.runtime import WaitKind
 from conclave.base.errors import Position
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
 from conclave.language.diagnostics.warnings import ModelWarning
-from conclave.programs.machine.packets import Alarm
 
 if TYPE_CHECKING:
     from conclave.actors.local import Behavior
@@ -53,7 +50,7 @@ def handler_warnings(behavior: Behavior) -> Iterator[ModelWarning]:
         yield ModelWarning("never awaited", problem, remedy, position or behavior.shared.position_of_name(name))
     classes = behavior.config.classes
     timers = ((local.me, timer) for local in behavior.states.values() for timer in local.timers)
-    timed = {classes[me] for me, timer in timers if not isinstance(timer, WaitKind | Clock | Alarm)}
+    timed = {classes[me] for me, timer in timers if not isinstance(timer, behavior.runtime_timers)}
     for cls in dict.fromkeys(classes):
         for hook in (hook for hook in _HOOKS if getattr(cls, hook) is getattr(Actor, hook)):
             is_needed = hook == "on_timeout" and cls in timed

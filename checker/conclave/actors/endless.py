@@ -6,17 +6,16 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any, cast
 
-from conclave.actors.build import rebind
+from conclave.actors.binding import rebind
 from conclave.actors.growth import probe_growth
 from conclave.actors.model import ActorSystem
 from conclave.actors.sandbox import Retuned
 from conclave.actors.tables import TABLES
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.numerals import plural
-from conclave.checking.engine import EXPLORER
-from conclave.checking.engines.simulate.engine import RUNS, STEPS, SimulateEngine
 from conclave.language.data.sizes import INITIAL_SIZE, resized, size_overrides
 from conclave.language.network import ANY
+from conclave.runs.engine_names import EXPLORER, SIMULATE
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
@@ -58,7 +57,7 @@ def _search_until_endless(request: Request, search: _Search) -> tuple[Run, str]:
     """Stop a long search if a number keeps growing in a random run, and say which."""
     model: Any = request.model
     deadline, growth = replace(request.deadline), ""
-    is_testable = not model._has_bound and not request.options.get("exhaustive")
+    is_testable = not model._constants.has_bound and not request.options.get("exhaustive")
     patience = min(_PATIENCE_SECONDS, (deadline.seconds or float("inf")) / 4)
 
     def on_progress(progress: Progress) -> None:
@@ -82,7 +81,7 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
     for runs, steps in _BATCHES:
         remaining = request.deadline.remaining
         deadline = Deadline(_BATCH_SECONDS if remaining is None else min(_BATCH_SECONDS, remaining / 2))
-        batch = replace(request, deadline=deadline, options={RUNS.name: runs, STEPS.name: steps})
+        batch = replace(request, deadline=deadline, options={"runs": runs, "steps": steps})
         random = _simulate(replace(batch, on_partial_result=None), model, search)
         found = {v.property: v for v in random.verdicts if v.trace is not None and v.property in unknown}
         verdicts = tuple(found.get(v.property, v) for v in result.verdicts)
@@ -102,6 +101,6 @@ def _simulate(request: Request, model: ActorSystem, search: _Search) -> Run:
         generation = max(size_overrides(model).get(TABLES.name, 0), INITIAL_SIZE + 1)
         try:
             roomy = resized(model, {TABLES.name: generation, **capacity})
-            return search(replace(request, model=roomy), SimulateEngine.name)
+            return search(replace(request, model=roomy), SIMULATE)
         except Retuned:
             model = rebind(model)

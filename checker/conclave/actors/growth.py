@@ -6,16 +6,14 @@ from collections.abc import Iterator
 from contextlib import closing
 from itertools import accumulate
 from random import Random
-from types import ModuleType
 from typing import Any
 
-from conclave.actors.actor import Actor, overrides
+from conclave.actors.actor import overrides
 from conclave.actors.formatting import format_value, user_attributes
 from conclave.actors.local import Behavior, LocalState
+from conclave.actors.process import CheckedProcess
 from conclave.actors.sandbox import Retuned, capture_output
-from conclave.actors.walks import ActorWalk
 from conclave.language.tables import ROW_LOCK
-from conclave.programs.program import Program
 
 _PROBE_WORK = 300_000
 _MIN_RECORDS = 5
@@ -28,7 +26,7 @@ def probe_growth(searched: Behavior, is_endless: bool = False) -> str:
     if is_endless and not any(describe_growth(searched, local, False) for local in _deepest(searched)):
         return ""  # this is far cheaper than the runs
     behavior = searched.anew()  # long histories would count against the search's limits
-    steps = (step for seed in range(12) for step in ActorWalk(behavior, behavior.unstarted, Random(seed)).steps(3000))
+    steps = (step for seed in range(12) for step in behavior.random_walk(behavior.unstarted, Random(seed)).steps(3000))
     try:
         any(behavior.work > _PROBE_WORK for _ in steps)
     except Retuned:
@@ -54,7 +52,7 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
         for move in local.history():
             process.take(move)
             steps += process.actor is not None
-            for name, bound, number in _numbers(process.actor, "self", "self", "@", 5):
+            for name, bound, number in _numbers_of_actor(behavior, process):
                 series[name, bound].append(number)
     records = {key: sorted(set(accumulate(numbers, max))) for key, numbers in series.items()}
     states = [state for state in behavior.states.values() if state.is_running and state.me == local.me]
@@ -79,6 +77,14 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
     return f"{problem}. {remedy} {bound}" if growing or is_certain else ""
 
 
+def _numbers_of_actor(behavior: Behavior, process: CheckedProcess) -> Iterator[tuple[str, str, int]]:
+    if process.actor is None:
+        return
+    roots, depth = behavior.growth_roots(process)
+    for attribute, item in (user_attributes(process.actor) | roots).items():
+        yield from _numbers(item, f"self.{attribute}", f"self.{attribute}", "@", depth - 1)
+
+
 def _numbers(value: Any, name: str, expr: str, bound: str, depth: int) -> Iterator[tuple[str, str, int]]:
     """Yield the name, the bound and the value of each integer and length in a value.
 
@@ -100,10 +106,5 @@ def _numbers(value: Any, name: str, expr: str, bound: str, depth: int) -> Iterat
             inner = (field, bound) if isinstance(key, str) or isinstance(value, tuple) else (x, each)
             yield from _numbers(item, f"{name}[{format_value(key)}]", *inner, depth - 1)
     elif depth and not isinstance(value, type):
-        disk = {"disk": value.disk} if isinstance(value, Actor) else {}
-        if isinstance(value, Program):
-            names = (key for key in value.globals if key.isidentifier() and not key.startswith("__"))
-            named = {key: value.globals[key] for key in names if not isinstance(value.globals[key], ModuleType)}
-            disk, depth = {"disk": dict(value.disk), "globals": named}, min(depth, 4)
-        for attribute, item in (user_attributes(value) | disk).items():
+        for attribute, item in user_attributes(value).items():
             yield from _numbers(item, f"{name}.{attribute}", f"{expr}.{attribute}", bound, depth - 1)

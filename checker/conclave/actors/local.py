@@ -10,22 +10,33 @@ import sys
 import traceback
 import weakref
 from collections.abc import Callable, Hashable, Iterator, Sequence
-from contextlib import closing
+from contextlib import AbstractContextManager, closing, nullcontext
 from copy import deepcopy
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from random import Random
+from typing import Any, ClassVar, NamedTuple
 
 from conclave.actors.actor import Actor, election_view, overrides, state_of
-from conclave.actors.config import ActorConfig, is_program
+from conclave.actors.config import ActorConfig
 from conclave.actors.dead_handlers import record_dropped_coroutines
-from conclave.actors.formatting import format_state, format_value
+from conclave.actors.formatting import format_message, format_state, format_value
 from conclave.actors.frames import UnreadableState, expose_pending_values
 from conclave.actors.line_tracer import LineTracer, SourceLine
 from conclave.actors.predicates import truth_of
-from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage, MachineView
+from conclave.actors.process import (
+    ActorEvent,
+    ActorMove,
+    CheckedProcess,
+    Clock,
+    EventKind,
+    InternedMessage,
+    MachineView,
+)
+from conclave.actors.runtime import WaitKind
 from conclave.actors.sandbox import CallMonitor, call_sandboxed, capture_output, user_position
 from conclave.actors.shared_data import SharedData
 from conclave.actors.snapshot import Snapshot, attributes_of
+from conclave.actors.walks import ActorWalk
 from conclave.actors.wire import Portability
 from conclave.base.errors import ModelFault, ModelMistake, Position
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
@@ -87,6 +98,10 @@ class MoveOutcome(NamedTuple):
     draws: tuple[int, ...] = ()
     lines: tuple[SourceLine, ...] = ()
 
+    @property
+    def leaves_bound(self) -> bool:
+        return self.move is not None and self.after is None and self.failure is None
+
     def is_idle(self, before: LocalState) -> bool:
         """Return whether a timer expired without effect, as in polling. That is not a step."""
         is_timeout = self.move is not None and self.move.event.kind is EventKind.TIMEOUT
@@ -108,11 +123,13 @@ class Behavior:
 
     scale = 1
     """Widens the limits of the warm-up, of the ways of a step, and of the histories of states that are not endless."""
+    runtime_timers: ClassVar[tuple[type, ...]] = (WaitKind, Clock)
+    """The types of the names of those timers that the runtime sets, and no handler gets."""
 
     def __init__(self, config: ActorConfig, may_crash: Sequence[bool]) -> None:
         self.config, self.may_crash = config, may_crash
         self.last_tick, self.no_message = config.values["last_tick"], InternedMessage(None)
-        sandboxed = [cls for cls in dict.fromkeys(config.classes) if not is_program(cls)]
+        sandboxed = [cls for cls in dict.fromkeys(config.classes) if self._is_sandboxed(cls)]
         expose_pending_values(base for cls in sandboxed for base in cls.__mro__)
         self.shared = SharedData(set(sandboxed))
         self.monitor = CallMonitor(self.shared, sandboxed)
@@ -140,6 +157,54 @@ class Behavior:
     def new_process(self, me: int) -> CheckedProcess:
         return CheckedProcess(self.config, me)
 
+    # What programs do differently
+
+    def renewed(self) -> Behavior:
+        """Return this behavior, or a new one if its steps have become invalid."""
+        return self
+
+    def running(self) -> AbstractContextManager[None]:
+        """Return the context in which steps are taken."""
+        return nullcontext()
+
+    def networks(self) -> list[str]:
+        """Return the names of the model's networks that are in use."""
+        return ["net"]
+
+    def random_walk(self, initial: Sequence[LocalState], random: Random) -> ActorWalk:
+        return ActorWalk(self, initial, random)
+
+    def clock_readings(self, max_ticks: int, has_clock: bool) -> int:
+        """Return how many values the timer can have from which an actor's time is read."""
+        return self.config.values["last_tick"] + 2 if has_clock else 1
+
+    def time_at(self, local: LocalState, reading: int) -> int:
+        """Return the ``now`` of an event, given the ticks that this timer has left."""
+        return self.config.values["last_tick"] + 1 - reading if Clock.clock in local.timers else 0
+
+    def format_message(self, message: object) -> str:
+        return format_message(message)
+
+    def growth_roots(self, process: CheckedProcess) -> tuple[dict[str, Any], int]:
+        """Return what may grow in a running actor besides its attributes, by name, and how deep to look."""
+        return {"disk": process.disk}, 5
+
+    def describe_assumptions(self) -> list[str]:
+        """Return what the tables assume of the actors' code."""
+        has_abstraction = any(overrides(cls, "state") for cls in self.config.classes)
+        view = "what state() returns" if has_abstraction else "its attributes"
+        return [f"an actor depends only on {view}, its disk and its timers (tested with live objects, not proved)"]
+
+    def portability_notes(self) -> Sequence[str]:
+        """Return what would keep ``conclave serve`` from sending or storing the values of these actors."""
+        return [*self.portability.notes()]
+
+    def _is_sandboxed(self, cls: type[Actor]) -> bool:
+        """Return whether the code of a class runs in the checker's own modules, and has to be watched."""
+        return True
+
+    # Steps
+
     def step(self, local: LocalState, event: ActorEvent) -> EventOutcomes:
         """Return the outcomes of an event. Raise ``ModelMistake`` if the code does something uncheckable."""
         if event.now > self.last_tick:
@@ -155,7 +220,7 @@ class Behavior:
         return outcomes
 
     def _without_environment(self, event: ActorEvent) -> ActorEvent:
-        return event._replace(suspected=0, now=0)
+        return event._replace(unreachable=0, now=0)
 
     def _restore(self, local: LocalState) -> CheckedProcess:
         process = self.replay(local)
@@ -203,7 +268,7 @@ class Behavior:
         if outcome.move is not None:
             self.tracer.count(outcome.lines)
             self.tracer.has_restarts |= outcome.move.event.kind is EventKind.START and local.parent is not None
-            self.tracer.has_suspicions |= bool(outcome.move.event.suspected)
+            self.tracer.has_suspicions |= bool(outcome.move.event.unreachable)
 
     def take(self, local: LocalState, process: CheckedProcess, move: ActorMove, output: Any = None) -> MoveOutcome:
         """Execute a move on a live actor that is in state ``local``. ``output`` captures what it prints."""
@@ -282,8 +347,11 @@ class Behavior:
     def parts(self, local: LocalState) -> dict[str, str]:
         if local not in self._parts:
             with ROW_LOCK, capture_output(), closing(self.replay(local)) as process:
-                self._parts[local] = format_state(process)
+                self._parts[local] = self._format_state(process)
         return self._parts[local]
+
+    def _format_state(self, process: CheckedProcess) -> dict[str, str]:
+        return format_state(process)
 
     def call_predicate(self, function: Callable[..., Any], *arguments: Any) -> Any:
         """Call a read-only method, such as an invariant. An exception becomes a ``ModelFault``."""
@@ -318,7 +386,7 @@ class Behavior:
         self.shared.check()
         for local, process in self._live.items():
             if self.key(process) != local.key:
-                before, after = self.parts(local), format_state(process)
+                before, after = self.parts(local), self._format_state(process)
                 names = ", ".join(name for name in before | after if before.get(name) != after.get(name))
                 problem = f"an invariant or another question changes {names or 'an actor'}"
                 raise ModelMistake(problem, "let it only read", class_position(self.config.classes[local.me]))

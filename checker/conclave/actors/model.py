@@ -1,13 +1,17 @@
 """The ``Election`` model shared by all actor classes. Its state consists of numbers; steps are table lookups.
 
-``build.py`` supplies the attributes with an underscore, which are constants of one configuration.
+``binding.py`` supplies the tables and the constants of one configuration. Their names have underscores, since
+an actor class cannot give a name that occurs here to a parameter or a property.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, ClassVar
 
+from conclave.actors.config import ActorConfig
+from conclave.actors.constants import ActorConstants
+from conclave.actors.local import Behavior
 from conclave.actors.numbering import LookupKind
 from conclave.actors.tables import (
     AFTER,
@@ -29,7 +33,7 @@ from conclave.language.election import Election
 from conclave.language.network import Network
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, receive, rule, when, within
-from conclave.language.tables import Table, look_up
+from conclave.language.tables import look_up
 from conclave.language.timers import Ticks, count_down, runs
 
 START, MESSAGE, TIMEOUT, CRASH, CUT_START, CUT_MESSAGE, CUT_TIMEOUT, RESTART = map(int, LookupKind)
@@ -42,14 +46,12 @@ class Numbered(Domain[int]):
         self.type_name = type_name
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> Type:
-        resolved: Type = model._types[self.type_name]
+        resolved: Type = model._constants.types[self.type_name]
         return resolved
 
 
 class ActorSystem(Election):
     """The nodes and parties of an actor class, with their timers and links."""
-
-    __conclave_tables__ = True
 
     delays = Param(0, "ticks that pass in a run while messages are in transit", least=0, unlimited=True)
     last_tick = Param(8, "the last value of now() that the search looks at, as a bound", least=0, most=100_000)
@@ -57,69 +59,52 @@ class ActorSystem(Election):
 
     Member, Local, Message, Alarm = Numbered("members"), Numbered("states"), Numbered("messages"), Numbered("timers")
 
-    actor = Map(Member, Local, initial=lambda m: m._initial)
+    actor = Map(Member, Local, initial=lambda m: m._constants.initial)
     timer = Map(Election.Node, Map(Alarm, Ticks(lambda m: m._tables.shape.ticks)))
-    party_timer = Map(Range(lambda m: max(m._size - m.n, 1)), Map(Alarm, Ticks(lambda m: m._tables.shape.ticks)))
+    party_timer = Map(
+        Range(lambda m: max(m._constants.size - m.n, 1)), Map(Alarm, Ticks(lambda m: m._tables.shape.ticks))
+    )
     net = Network(Member, carries=Message, order=Election.order, losses=Election.losses, duplicates=Election.duplicates)
 
     if TYPE_CHECKING:
         party_is_up: Any
         party_crashes_left: Any
         _tables: ClassVar[Tables]
-        _steps: ClassVar[Table]
-        _views: ClassVar[Table]
-        _pairs: ClassVar[Table]
-        _prefixes: ClassVar[Table]
-        _predicate_tables: ClassVar[tuple[Table, ...]]
-        _size: ClassVar[int]
-        _clock: ClassVar[int]
-        _ways: ClassVar[int]
-        _states: ClassVar[int]
-        _radices: ClassVar[tuple[int, ...]]
-        _posts: ClassVar[tuple[tuple[int, ...], ...]]
-        _folds: ClassVar[tuple[bool, ...]]
-        _ticking: ClassVar[tuple[bool, ...]]
-        """For each timer, whether it may be set with ticks."""
-        _waiting: ClassVar[tuple[bool, ...]]
-        """For each timer, whether it may be set without ticks."""
-        _awaited: ClassVar[tuple[tuple[tuple[tuple[int, int, int, int], ...], ...], ...]]
-        """For each actor and timer, the messages that may hold it back: (view field, source, target, message)."""
-        _watched: ClassVar[tuple[tuple[tuple[int, ...], ...], ...]]
-        """For each actor and timer, the other actors that may hold it back."""
-        _has_bound: ClassVar[bool]
-        _is_rightful_alone: ClassVar[bool]
-        _has_rightful: ClassVar[bool]
-        _announces: ClassVar[bool]
-        _needs_majority: ClassVar[bool]
-        _party_kinds: ClassVar[tuple[int, ...]]
-        """For each party, which declaration it belongs to."""
-        _party_crashes: ClassVar[tuple[int, ...]]
+        _constants: ClassVar[ActorConstants]
+
+    @staticmethod
+    def __new_behavior__(config: ActorConfig, may_crash: Sequence[bool]) -> Behavior:
+        return Behavior(config, may_crash)
+
+    @staticmethod
+    def __new_constants__(tables: Tables, parameters: Mapping[str, Any]) -> ActorConstants:
+        return ActorConstants(tables, parameters)
 
     # Steps of actors. The scheduler chooses ``way``, and ``draw`` stands for the actor's random choices.
 
     @rule(i=Member, way=Numbered("START"), draw=Uniform(Numbered("START draws")), prompt=True)
     def on_start(self, i: int, way: int = 0, draw: int = 0) -> None:
         """An actor starts."""
-        self._start(i, START, way + self._ways * draw)
+        self._start(i, START, way + self._tables.ways * draw)
 
     @receive(net, way=Numbered("MESSAGE"), draw=Uniform(Numbered("MESSAGE draws")))
     def on_message(self, i: int, sender: int, message: int, way: int = 0, draw: int = 0) -> None:
         """A message arrives."""
-        self._take(i, MESSAGE, message, sender, way + self._ways * draw)
+        self._take(i, MESSAGE, message, sender, way + self._tables.ways * draw)
 
     @rule(i=Member, timer=Alarm, way=Numbered("TIMEOUT"), draw=Uniform(Numbered("TIMEOUT draws")), prompt=True)
     def on_timed(self, i: int, timer: int, way: int = 0, draw: int = 0) -> None:
         """The ticks of a timer are over."""
         when(self._is_due(i, timer))
-        self._expire(i, TIMEOUT, timer, way + self._ways * draw)
+        self._expire(i, TIMEOUT, timer, way + self._tables.ways * draw)
 
     @rule(i=Member, timer=Alarm, way=Numbered("TIMEOUT"), draw=Uniform(Numbered("TIMEOUT draws")))
     def on_untimed(self, i: int, timer: int, way: int = 0, draw: int = 0) -> None:
         """A timer without ticks expires."""
         when(self._is_waiting(i, timer))
-        self._expire(i, TIMEOUT, timer, way + self._ways * draw)
+        self._expire(i, TIMEOUT, timer, way + self._tables.ways * draw)
 
-    # Faults. ``build.py`` turns ``crash_in_message`` into one.
+    # Faults. ``binding.py`` turns ``crash_in_message`` into one.
 
     @fault(i=Member, way=Numbered("CUT_START"))
     def crash_in_start(self, i: int, way: int = 0) -> None:
@@ -179,16 +164,16 @@ class ActorSystem(Election):
         if i < self.n:
             when(self.crashes == UNLIMITED or self.crashes_left > 0)
         else:
-            limit = self._party_crashes[i - self.n]
+            limit = self._constants.party_crashes[i - self.n]
             when(limit != 0)
-            when(limit == UNLIMITED or self.party_crashes_left[self._party_kinds[i - self.n]] > 0)
+            when(limit == UNLIMITED or self.party_crashes_left[self._constants.party_kinds[i - self.n]] > 0)
 
     def _go_down(self, i: int) -> None:
         if i < self.n:
             self.crash(i)
         else:
-            if self._party_crashes[i - self.n] != UNLIMITED:
-                self.party_crashes_left[self._party_kinds[i - self.n]] -= 1
+            if self._constants.party_crashes[i - self.n] != UNLIMITED:
+                self.party_crashes_left[self._constants.party_kinds[i - self.n]] -= 1
             self.party_is_up[i] = False
             self.disconnect(i)
             self.forget(i)
@@ -204,7 +189,7 @@ class ActorSystem(Election):
         self._take(i, kind, timer, 0, way)
 
     def _key(self, i: int, kind: int, payload: int, sender: int, way: int) -> int:
-        ticks, masks, payloads, members, ways, kinds = self._radices
+        ticks, masks, payloads, members, ways, kinds = self._constants.radices
         key = self.actor[i] * ticks + (self._reading(i) if ticks > 1 and kind != CRASH else 0)
         suspected = 0
         for j in self.Member:
@@ -213,32 +198,34 @@ class ActorSystem(Election):
         return ((((key * masks + suspected) * payloads + payload) * members + sender) * ways + way) * kinds + kind
 
     def _reading(self, i: int) -> int:
-        return self._left(i, self._clock)
+        return self._left(i, self._tables.clock)
 
     def _is_suspected(self, i: int, j: int) -> bool:
         return self.suspects(i, j) if i < self.n and j < self.n else not self.is_up(j)
 
     def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
         key = self._key(i, kind, payload, sender, way)
-        if self._clock >= 0 and kind != CRASH and self._view(i, TIMERS + self._clock) == TIMED:
-            now = self.last_tick + 1 - self._left(i, self._clock)
+        if self._tables.clock >= 0 and kind != CRASH and self._view(i, TIMERS + self._tables.clock) == TIMED:
+            now = self.last_tick + 1 - self._left(i, self._tables.clock)
             within(now <= self.last_tick)
-        is_within = not self._has_bound or look_up(self._steps, key, WITHIN) == 1
+        is_within = not self._constants.has_bound or look_up(self._tables.steps, key, WITHIN) == 1
         within(is_within)
-        self.actor[i] = look_up(self._steps, key, AFTER)
+        self.actor[i] = look_up(self._tables.steps, key, AFTER)
         if kind != CRASH:
             self._act(i, key)
-        when(look_up(self._steps, key, ENABLED) == 1)  # last: a guard between two fields would look the row up twice
+        when(
+            look_up(self._tables.steps, key, ENABLED) == 1
+        )  # last: a guard between two fields would look the row up twice
 
     def _act(self, i: int, key: int) -> None:
         for timer in self.Alarm:
-            if self._ticking[timer]:
-                ticks = look_up(self._steps, key, TICKS + timer)
+            if self._constants.ticking[timer]:
+                ticks = look_up(self._tables.steps, key, TICKS + timer)
                 if ticks > 0:
                     self._set_ticks(i, timer, ticks - 1)
         for j in self.Member:
-            for field in range(self._posts[i][j], self._posts[i][j + 1]):
-                message = look_up(self._steps, key, field)
+            for field in range(self._tables.posts[i][j], self._tables.posts[i][j + 1]):
+                message = look_up(self._tables.steps, key, field)
                 if message != 0:
                     self._post(i, j, message)
 
@@ -262,33 +249,33 @@ class ActorSystem(Election):
         return self.timer[i][timer] if i < self.n else self.party_timer[i - self.n][timer]
 
     def _is_due(self, i: int, timer: int) -> bool:
-        return self._ticking[timer] and self._left(i, timer) == 0 and self._view(i, TIMERS + timer) == TIMED
+        return self._constants.ticking[timer] and self._left(i, timer) == 0 and self._view(i, TIMERS + timer) == TIMED
 
     def _is_waiting(self, i: int, timer: int) -> bool:
-        return self._waiting[timer] and self._view(i, TIMERS + timer) == UNTIMED
+        return self._constants.waiting[timer] and self._view(i, TIMERS + timer) == UNTIMED
 
     def _is_held(self, i: int, timer: int) -> bool:
         """Return whether ``awaits_message`` or ``awaits_actor`` keeps the timer from expiring."""
         held = 0
-        for field, source, target, awaited in self._awaited[i][timer]:
+        for field, source, target, awaited in self._tables.awaited[i][timer]:
             in_transit = any(message == awaited for message in self.net.between(source, target))
             held += self._view(i, field) if in_transit else 0
-        for j in self._watched[i][timer]:
-            held += look_up(self._pairs, self.actor[i] * self._states + self.actor[j], timer)
+        for j in self._tables.watched[i][timer]:
+            held += look_up(self._tables.pairs, self.actor[i] * self._constants.states + self.actor[j], timer)
         return held > 0
 
     # Observations for the properties
 
     def _view(self, i: int, field: int) -> int:
-        return look_up(self._views, self.actor[i], field)
+        return look_up(self._tables.views, self.actor[i], field)
 
     def _answer(self, predicate: int, field: int) -> bool:
         key = 0
         for i in self.Member:
-            if self._folds[i]:
-                key = look_up(self._prefixes, key, 0)
-            key = key * self._states + self.actor[i]
-        return look_up(self._predicate_tables[predicate], key, field) == 1
+            if self._tables.folds[i]:
+                key = look_up(self._tables.prefixes, key, 0)
+            key = key * self._constants.states + self.actor[i]
+        return look_up(self._tables.predicate_tables[predicate], key, field) == 1
 
     def _leader_number(self, i: int) -> int:
         return self._view(i, LEADER)
@@ -304,12 +291,12 @@ class ActorSystem(Election):
         return self._view(i, TERM)
 
     def is_rightful(self, i: int) -> bool:
-        if self._is_rightful_alone:
+        if self._constants.is_rightful_alone:
             return self._view(i, RIGHTFUL) == 1
-        return not self._has_rightful or self._answer(0, i)
+        return not self._constants.has_rightful or self._answer(0, i)
 
     def announces(self) -> bool:
-        return self._announces
+        return self._constants.announces
 
     def can_elect(self) -> bool:
-        return self.majority_is_up() if self._needs_majority else any(self.is_alive(i) for i in self.Node)
+        return self.majority_is_up() if self._constants.needs_majority else any(self.is_alive(i) for i in self.Node)

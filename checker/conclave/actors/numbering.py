@@ -12,7 +12,6 @@ from typing import NamedTuple
 from conclave.actors.actor import overrides
 from conclave.actors.local import MAX_OUTCOMES, Behavior, EventOutcomes, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, EventKind, InternedMessage
-from conclave.actors.walks import ActorWalk
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake
 
@@ -116,7 +115,7 @@ class Numbering:
         random, longest, stable = Random(0), 1, 0
         seen, work = set[tuple[LocalState, ActorEvent]](), 0
         for _ in range(_WARM_UP_RUNS):
-            walk, before = ActorWalk(self.behavior, self.initial, random), (len(self.numbers), self._needs, longest)
+            walk, before = self.behavior.random_walk(self.initial, random), (len(self.numbers), self._needs, longest)
             for local, outcome in walk.steps():
                 assert outcome.move is not None
                 event = outcome.move.event

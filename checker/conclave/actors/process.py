@@ -46,14 +46,14 @@ class ActorEvent(NamedTuple):
     """An input of an actor.
 
     payload: the message, or the name of the timer.
-    suspected: a bit mask of the actors that the failure detector suspects.
+    unreachable: a bit mask of the actors that the failure detector suspects, or that refuse a program's connections.
     now: the actor's clock, if it is running.
     """
 
     kind: EventKind
     payload: Hashable = None
     sender: int = 0
-    suspected: int = 0
+    unreachable: int = 0
     now: int = 0
 
 
@@ -144,6 +144,10 @@ class CheckedProcess(Runtime):
         rest = freeze((self.disk, self.task, self.mailbox)), self.waiting, self.request_number
         return self.me, frozenset(self.timers.items()), attributes, rest
 
+    def version_of(self, function: Any, sees_all: bool) -> Any:
+        """Return the copy of an invariant that belongs to this process. Actors share one."""
+        return function
+
     def machine_view(self) -> MachineView:
         return MachineView()
 
@@ -199,7 +203,7 @@ class CheckedProcess(Runtime):
 
     def suspects(self, j: int) -> bool:
         self.reads_detector = True
-        return bool(self._move.event.suspected >> j & 1)
+        return bool(self._move.event.unreachable >> j & 1)
 
     def now(self) -> int:
         self.reads_clock = True

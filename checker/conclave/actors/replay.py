@@ -11,10 +11,10 @@ from functools import partial
 
 from conclave.actors.actor import HANDLERS, Actor, Actors
 from conclave.actors.audit import HiddenStateAudit
-from conclave.actors.build import outcome_of
 from conclave.actors.local import LocalState, MoveOutcome
 from conclave.actors.model import ActorSystem
 from conclave.actors.sandbox import capture_output
+from conclave.actors.steps import outcome_of
 from conclave.base.errors import UsageError
 from conclave.language.model import Model
 from conclave.language.tables import ROW_LOCK

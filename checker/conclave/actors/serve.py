@@ -12,8 +12,6 @@ from conclave.base.errors import UsageError
 from conclave.base.numerals import agreeing
 from conclave.language.model import did_you_mean
 from conclave.language.params import Param, Parameter
-from conclave.programs.program import Program
-from conclave.programs.servers.server import Server
 
 LOOPBACK, FIRST_PORT, TICK, PATIENCE = "127.0.0.1", 7400, 0.1, 10.0
 
@@ -47,7 +45,7 @@ async def serve(
     for name, value in parameters.items():
         values[name] = known[name].parse(value) if isinstance(value, str) else known[name].accept(value)
     config = config_of(kind, values)
-    for cls in (cls for cls in config.classes if issubclass(cls, Program | Server)):
+    for cls in (cls for cls in config.classes if cls.__is_virtual__):
         raise UsageError(f"{cls.__name__} exists only on the checker's virtual machine: start the real program instead")
     numbers = {str(k): k for k in range(config.size)} | {name: k for k, name in enumerate(config.names)}
     if str(me) not in numbers:

@@ -9,8 +9,7 @@ from functools import partial
 from itertools import accumulate
 from typing import Any, NamedTuple
 
-from conclave.actors.actor import Actors
-from conclave.actors.config import is_program
+from conclave.actors.actor import Actor, Actors
 from conclave.actors.growth import describe_growth
 from conclave.actors.local import LocalState, MoveOutcome
 from conclave.actors.numbering import LookupKind, Numbering, alternatives
@@ -38,7 +37,7 @@ class Radices(NamedTuple):
     """A key of ``Tables.steps`` is the number of a state, followed by digits with these radices."""
 
     clock: int
-    suspected: int
+    unreachable: int
     payload: int
     sender: int
     outcome: int
@@ -58,10 +57,9 @@ class Tables:
         clocks = [timer for timer in shape.timed if numbering.timers[timer] is Clock.clock]
         self.clock = clocks[0] if clocks else -1
         """The number of the timer that models the clock; -1 if none."""
-        self._ticks = self.behavior.config.values["last_tick"] + 1
         self.ways = max(*shape.max_outcomes, 1)
         payloads, outcomes = max(shape.messages, shape.timers), self.ways * max(shape.draws)
-        readings = shape.ticks + 1 if self.behavior.config.world else self._ticks + 1 if clocks else 1
+        readings = self.behavior.clock_readings(shape.ticks, has_clock=bool(clocks))
         self.radices = Radices(readings, masks, payloads, size, outcomes, len(LookupKind))
         if shape.states * math.prod(self.radices) > 1 << WORD_BITS or 2 * state_bits > WORD_BITS:
             raise UsageError("these actors have too many states and messages to number their steps: use fewer nodes")
@@ -99,9 +97,7 @@ class Tables:
         numbering, lookup = self.numbering, LookupKind(number)
         payloads: Any = {EventKind.MESSAGE: numbering.messages, EventKind.TIMEOUT: numbering.timers}
         local = numbering.states[key]
-        now = self._ticks - left if Clock.clock in local.timers and lookup is not LookupKind.CRASH else 0
-        if self.behavior.config.world and lookup is not LookupKind.CRASH:
-            now = local.machine.span - left
+        now = 0 if lookup is LookupKind.CRASH else self.behavior.time_at(local, left)
         event = ActorEvent(lookup.kind, payloads.get(lookup.kind, [None])[payload], sender, suspected, now)
         outcomes = numbering.outcomes(local, lookup, event)
         draw, way = divmod(choice, self.ways)
@@ -180,13 +176,16 @@ def _folds(size: int, state_bits: int) -> tuple[bool, ...]:
     return tuple(folds)
 
 
-def predicate_of(function: Any, owner: type, is_party: bool, combine: Callable[[list[Any]], bool]) -> GlobalPredicate:
+def predicate_of(
+    function: Any, owner: type[Actor], is_party: bool, combine: Callable[[list[Any]], bool]
+) -> GlobalPredicate:
     """Wrap a property in any of its signatures. One that takes ``self`` applies to each running actor of its class."""
     names = list(signature_of(function).parameters)
 
     def version(actor: Any) -> Any:
-        is_own = actor is not None and is_program(owner)
-        return actor._runtime.version_of(function, names != ["self"]) if is_own else function
+        if actor is None or owner.__subject__() is None:
+            return function
+        return actor._runtime.version_of(function, names != ["self"])
 
     def predicate(actors: Actors) -> list[bool]:
         subjects: Any = actors

@@ -3,20 +3,22 @@
 They follow the rules of ``model.py`` with the most common faults. No verdict depends on them.
 """
 
+from __future__ import annotations
+
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from random import Random
+from typing import TYPE_CHECKING
 
 from conclave.actors.actor import overrides
-from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, Clock, EventKind, InternedMessage
 from conclave.language.network import ANY
-from conclave.language.party import party_argument
-from conclave.programs.machine.packets import Alarm, Reset, Segment
+
+if TYPE_CHECKING:
+    from conclave.actors.local import Behavior, LocalState, MoveOutcome
 
 _FAULT_PROBABILITY = 0.04
 """Per step and kind of fault, while its budget lasts."""
-_STOPWATCH = object()
 
 
 class ActorWalk:
@@ -24,15 +26,11 @@ class ActorWalk:
 
     def __init__(self, behavior: Behavior, initial: Sequence[LocalState], random: Random) -> None:
         self._behavior, self._random, self._states = behavior, random, list(initial)
-        self._config = config = behavior.config
-        self._values = values = config.values
+        self._config = behavior.config
+        self._values = values = behavior.config.values
         self._budgets = {name: values[name] for name in ("crashes", "restarts", "losses", "duplicates", "delays")}
-        for fault in ("crashes", "restarts") if config.world else ():  # a store's crash brings clients into new code
-            limits = (party_argument(party, fault, config.as_model) for party in config.parties.values())
-            self._budgets[f"party {fault}"] = int(any(limits))
         self._links: defaultdict[tuple[int, int], list[InternedMessage]] = defaultdict(list)
         self._ticks: dict[tuple[int, Hashable], int] = {}
-        self._ticks |= {(local.me, _STOPWATCH): local.machine.span for local in initial if config.world}
         self._down: set[int] = set()
         self._speeds = [random.choice((1, 1, 6, 40)) for _ in initial]  # messages pile up before a slow actor
         self.longest = 0
@@ -46,22 +44,29 @@ class ActorWalk:
                 continue
             me, event = scheduled
             local = self._states[me]
-            if event.kind is not EventKind.CRASH and self._config.world:
-                closed = (j for j, peer in enumerate(self._states) if not peer.machine.listens and j != me)
-                now = local.machine.span - self._ticks[me, _STOPWATCH]
-                if self._config.has_absolute_time(me) and now == local.machine.span:
-                    return
-                event = event._replace(suspected=sum(1 << j for j in closed), now=now)
-            elif event.kind is not EventKind.CRASH:
-                now = self._values["last_tick"] + 1 - self._ticks[me, Clock.clock] if Clock.clock in local.timers else 0
-                event = event._replace(suspected=sum(1 << j for j in self._down - {me}), now=now)
-            step = self._behavior.step(local, event)
+            complete = event if event.kind is EventKind.CRASH else self._with_environment(local, event)
+            if complete is None:
+                return
+            step = self._behavior.step(local, complete)
             is_cut = step.cuts and me < self._config.n and self._try_fault("crashes", 0.3)
             outcome = self._random.choice(step.cuts if is_cut else step.outcomes)
             if outcome.move is not None:
                 yield local, outcome
             if outcome.after is None or not self._apply(outcome.after, outcome):
                 return
+
+    def _with_environment(self, local: LocalState, event: ActorEvent) -> ActorEvent | None:
+        """Add the time and the failure detector to an event. Return None if the run has reached its horizon."""
+        now = self._behavior.time_at(local, self._ticks.get((local.me, Clock.clock), 0))
+        return event._replace(unreachable=sum(1 << j for j in self._down - {local.me}), now=now)
+
+    def _ticks_to_skip(self) -> int:
+        """Return how many ticks pass at once if nothing else can happen."""
+        return 1
+
+    def _is_reliable(self, message: InternedMessage) -> bool:
+        """Return whether a message is never lost, duplicated or overtaken."""
+        return False
 
     def _try_fault(self, fault: str, probability: float = _FAULT_PROBABILITY) -> bool:
         if not self._budgets.get(fault) or self._random.random() >= probability:
@@ -80,7 +85,7 @@ class ActorWalk:
         for fault, down in (("restarts", self._down - {*parties}), ("party restarts", self._down & {*parties})):
             if down and self._try_fault(fault, 5 * _FAULT_PROBABILITY):
                 self._down.remove(self._random.choice(sorted(down)))
-        if links := [link for link in self._links.values() if link and not _is_reliable(link[0])]:
+        if links := [link for link in self._links.values() if link and not self._is_reliable(link[0])]:
             link = self._random.choice(links)
             if self._try_fault("duplicates"):
                 link.insert(0, link[0])
@@ -101,14 +106,13 @@ class ActorWalk:
         arrivals = []
         for (source, target), link in self._links.items():
             if link and self._states[target].is_running:
-                is_reordered = self._values["order"] is ANY and not any(map(_is_reliable, link))
+                is_reordered = self._values["order"] is ANY and not any(map(self._is_reliable, link))
                 message = self._random.choice(link) if is_reordered else link[0]
                 arrivals.append((target, ActorEvent(EventKind.MESSAGE, message, source)))
         may_tick = not urgent and any(self._ticks.values()) and (not arrivals or self._try_fault("delays", 0.2))
         events = urgent + arrivals + untimed
         if may_tick and (not events or self._random.random() < 0.7):
-            alarms = (left for (_, timer), left in self._ticks.items() if left and timer is Alarm.wait)
-            passed = 1 if events else min(alarms, default=1)  # programs may wait for hundreds of ticks
+            passed = 1 if events else self._ticks_to_skip()
             self._ticks = {timer: max(left - passed, 0) for timer, left in self._ticks.items()}
         elif events:
             [(me, event)] = self._random.choices(events, [self._speeds[me] for me, _ in events])
@@ -128,9 +132,7 @@ class ActorWalk:
         """Apply a move, and return whether the run can continue."""
         me, capacity = after.me, self._values["room"]
         self._states[me] = after
-        self._ticks |= {(me, timer): left for timer, left in outcome.ticks}
-        if self._config.world and not self._config.has_absolute_time(me):
-            self._ticks[me, _STOPWATCH] = after.machine.span
+        self._set_timers(after, outcome)
         for target, message in outcome.sent:
             if target not in self._down:
                 link = self._links[me, target]
@@ -139,16 +141,14 @@ class ActorWalk:
                 link.append(message)
                 self.longest = max(self.longest, len(link))
         if not after.is_running:
-            self._down.add(me)
-            self._ticks = {timer: left for timer, left in self._ticks.items() if timer[0] != me or _STOPWATCH in timer}
-            for source, peer in enumerate(self._states):
-                self._links.pop((source, me), None)
-                if peer.is_running and (
-                    peer.machine.peers >> me & 1 or any(map(_is_reliable, self._links[me, source]))
-                ):
-                    self._links[me, source].append(self._behavior.no_message)
+            self._go_down(me)
         return True
 
+    def _set_timers(self, after: LocalState, outcome: MoveOutcome) -> None:
+        self._ticks |= {(after.me, timer): left for timer, left in outcome.ticks}
 
-def _is_reliable(message: InternedMessage) -> bool:
-    return isinstance(message.value, Segment | Reset)
+    def _go_down(self, me: int) -> None:
+        self._down.add(me)
+        self._ticks = {(owner, timer): left for (owner, timer), left in self._ticks.items() if owner != me}
+        for source in range(self._config.size):
+            self._links.pop((source, me), None)

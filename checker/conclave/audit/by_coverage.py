@@ -13,12 +13,12 @@ from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.model import State
 from conclave.language.steps import Step
-from conclave.language.tables import has_tables
 from conclave.native.kernels.structs import PER_CHECK
 from conclave.native.predicates import ERROR_BIT
 from conclave.native.probes import Sample
 from conclave.native.successors import successors
 from conclave.runs.coverage import UnreachedLines
+from conclave.runs.subject import subject_of
 from conclave.search.exploration import Exploration
 from conclave.transitions.execution_log import RuleExecution
 from conclave.transitions.system import CellState, LabelBlock, Predicate
@@ -54,7 +54,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
 
 def audit_atoms(exploration: Exploration) -> None:
     """Compare the predicates that were evaluated after the search, such as the atoms of temporal formulas."""
-    if not has_tables(exploration.model):
+    if subject_of(exploration.model).has_compiled_steps:
         audit = _SearchAudit(exploration)
         for sample in exploration.native.samples(only_later=True):
             audit.check_sample(sample)

@@ -61,7 +61,7 @@ def counter_limit_for(model: Model) -> int:
     return max(MIN_COUNTER_LIMIT, *(2 * kind.spread + 1 for kind in counter_types(model)))
 
 
-def subject_of(
+def proof_subject(
     model: Model, states: Sequence[Property], runs: Mapping[str, Formula], has_sets: bool, counter_limit: int | None
 ) -> ProofSubject:
     """Compile a model and its properties, whose predicates must be resolved. Raises ``Unsupported``."""

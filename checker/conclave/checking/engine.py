@@ -1,7 +1,7 @@
 """The interface and the registry of engines. An engine takes a ``Request`` and returns a ``Run``.
 
-Each module in ``engines/`` defines subclasses of ``Engine``. The command line, ``auto`` and the cross-checks discover
-them through ``engines()``.
+Each folder in ``engines/`` has an ``engine.py`` with subclasses of ``Engine``. The command line, ``auto`` and the
+cross-checks discover them through ``engines()``.
 """
 
 import math
@@ -16,18 +16,9 @@ from typing import Any, ClassVar
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Run, Verdict
-
-EXPLORER = "explorer"
-"""The explicit-state engine. It decides every property, and suites rely on it."""
-AUTO = "auto"
-POR = "por"
-"""The explorer with partial-order reduction."""
-BDD = "bdd"
-"""The engine that proves properties with binary decision diagrams."""
-EVERY_N = "every-n"
-"""The engine that proves properties for every number of nodes. Each counterexample has its own number."""
 
 
 @dataclass(frozen=True)
@@ -90,8 +81,8 @@ def engines() -> Mapping[str, Engine]:
     """Return all engines by name, with the explorer first."""
     from conclave.checking import engines as package
 
-    for module in iter_modules(package.__path__):
-        import_module(f"{package.__name__}.{module.name}")
+    for folder in iter_modules(package.__path__):
+        import_module(f"{package.__name__}.{folder.name}.engine")
     by_name = {cls.name: cls() for cls in _named_subclasses(Engine)}  # type: ignore[type-abstract]
     return dict(sorted(by_name.items(), key=lambda item: (item[0] != EXPLORER, item[0])))
 

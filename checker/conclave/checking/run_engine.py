@@ -5,13 +5,14 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.engine import EXPLORER, engines
+from conclave.checking.engine import engines
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
 from conclave.language.data.sizes import open_sizes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.tables import has_tables
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.request import Request
+from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run, Stop
 
 
@@ -36,10 +37,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
             result = _add_missing_verdicts(request, name, call_on_large_stack(lambda: dispatch(request, name)))
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
         result = all_unknown(request, name, stop_with_remedy(problem.cause, problem), partial_results)
-    if has_tables(result.model):
-        from conclave.actors.checking import explain_growth
-
-        result = explain_growth(result)
+    result = subject_of(result.model).explain_growth(result)
     for trace in [v.trace for v in result.verdicts if v.outcome is Outcome.MODEL_ERROR and v.trace is not None]:
         from conclave.checking.hints.common_mistakes import out_of_range_hint
 
@@ -53,13 +51,16 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
 
 
 def dispatch(request: Request, name: str) -> Run:
-    """Run an engine, enlarging the model's open sizes until they suffice."""
+    """Let the subject have an engine answer the request."""
     _ = request.selection  # a model that is refined brings its sizes along
-    if request.finds_sizes and has_tables(request.model):
-        from conclave.actors.checking import check_actors
+    if not request.finds_sizes:
+        return engines()[name].check(request)
+    return subject_of(request.model).check(request, name, check_with_open_sizes)
 
-        return check_actors(request, name)
-    if not (request.finds_sizes and open_sizes(request.model)):
+
+def check_with_open_sizes(request: Request, name: str) -> Run:
+    """The ``EngineCall`` that subjects get."""
+    if not open_sizes(request.model):
         return engines()[name].check(request)
     from conclave.checking.sizes.sizing import check_with_sizing
 

@@ -19,20 +19,18 @@ from conclave.language.model import Model
 from conclave.language.steps import Argument, Step
 from conclave.runs.replay import replay, rule_signature
 from conclave.runs.trace import Trace
-from conclave.runs.verdict import Verdict
-from conclave.suites.compare import SuiteResult
 
 
-def to_bytes(checked: SuiteResult | Verdict) -> bytes:
+def to_bytes(checked: object) -> bytes:
+    """Serialize a verdict, or an object that holds verdicts."""
     target = io.BytesIO()
     _Writer(target).dump(checked)
     return target.getvalue()
 
 
-def from_bytes(data: bytes, make_model: Callable[[], Model]) -> SuiteResult:
+def from_bytes(data: bytes, make_model: Callable[[], Model]) -> Any:
     """Deserialize a result. ``make_model`` returns its model with the parameters bound."""
-    result: SuiteResult = _Reader(io.BytesIO(data), make_model).load()
-    return result
+    return _Reader(io.BytesIO(data), make_model).load()
 
 
 _ModelKey = tuple[tuple[tuple[str, int], ...], tuple[str, ...]]

@@ -55,13 +55,14 @@ def check(
     """
     from conclave.base.deadline import Deadline
     from conclave.base.errors import UsageError
-    from conclave.checking.engine import AUTO, engine_option_names
+    from conclave.checking.engine import engine_option_names
     from conclave.checking.run_engine import run_engine
     from conclave.checking.sizes.sizing import suggest_sizes
     from conclave.checking.verdicts.simplification import simplify_traces
     from conclave.language.diagnostics.warnings import emit_warnings
     from conclave.native.kernels.load_kernels import load_kernels
     from conclave.reports import notebook  # noqa: F401  # registers the notebook display
+    from conclave.runs.engine_names import AUTO
     from conclave.runs.memory_limit import default_memory, parse_memory
     from conclave.runs.request import Request
 

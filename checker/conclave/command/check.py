@@ -12,12 +12,13 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.cores import usable_cores
 from conclave.base.errors import UsageError
-from conclave.checking.engine import EXPLORER, engines
+from conclave.checking.engine import engines
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, add_cluster
 from conclave.command.progress import ProgressCounter
 from conclave.command.since_last import PreviousCheck, summarize
 from conclave.command.watch import add_watch
 from conclave.command.write_reports import add_outputs, check_targets, write_suites
+from conclave.runs.engine_names import EXPLORER
 
 if TYPE_CHECKING:
     from conclave.suites.compare import SuiteResult

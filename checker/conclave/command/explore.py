@@ -29,14 +29,13 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.run_engine import run_engine
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.checking.verdicts.simplification import simplify_traces
-    from conclave.language.data.sizes import with_large_sizes
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
-    from conclave.language.tables import has_tables
     from conclave.reports.live.server import serve
     from conclave.reports.live.session import ExplorerSession
     from conclave.runs.election_properties import unclaimed_properties
     from conclave.runs.property_selection import state_properties
     from conclave.runs.request import Request
+    from conclave.runs.subject import subject_of
     from conclave.runs.verdict import Run
 
     model = find_model(args.model)
@@ -58,7 +57,7 @@ def run(args: argparse.Namespace) -> int:
     title, summary = title_of(args.model, bound), " ".join((model.__doc__ or "").split("\n\n")[0].split())
     try:
         serve(
-            ExplorerSession(with_large_sizes(fit_sizes(bound) if has_tables(bound) else bound), properties, check),
+            ExplorerSession(subject_of(bound).for_single_runs(fit_sizes), properties, check),
             title,
             summary,
             args.port,

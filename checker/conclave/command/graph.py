@@ -28,11 +28,10 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.loading.find_model import find_model
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.command.write_reports import check_picture, write_file, write_picture
-    from conclave.language.data.sizes import with_large_sizes
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
-    from conclave.language.tables import has_tables
     from conclave.reports.graphs.small_graph import fold_graph, reachable_graph, to_aldebaran, to_dot, to_graphml
     from conclave.reports.graphs.svg import small_graph_svg
+    from conclave.runs.subject import subject_of
 
     suffix = Path(args.output).suffix
     pictures = dict.fromkeys((".svg", ".png"), small_graph_svg)
@@ -44,7 +43,7 @@ def run(args: argparse.Namespace) -> int:
     model = find_model(args.model)
     bound = instantiate(model, parse_parameters(model, args.parameters))
     title = title_of(args.model, bound)
-    graph = reachable_graph(with_large_sizes(fit_sizes(bound) if has_tables(bound) else bound), title, args.most)
+    graph = reachable_graph(subject_of(bound).for_single_runs(fit_sizes), title, args.most)
     if args.fold:
         graph = fold_graph(graph)
     (write_picture if suffix in pictures else write_file)(args.output, writers[suffix](graph))

@@ -34,13 +34,13 @@ def run(args: argparse.Namespace) -> int:
     from conclave.comparing.mutants import mutants_of
     from conclave.comparing.mutation_testing import MutantResult, MutantStatus, run_mutants
     from conclave.language.parameter_text import parse_parameters
-    from conclave.language.tables import has_tables
     from conclave.reports.mutants_text import mutants_text
+    from conclave.runs.subject import subject_class
     from conclave.suites.model_suites import smallest_first, suites_for
     from conclave.suites.suite import find_suite, read_suite
 
     model = find_model(args.model)
-    if has_tables(model):
+    if not subject_class(model).has_editable_rules:
         raise UsageError("mutate changes the rules of a model; an Actor has none, so use a mutation tester for Python")
     parse_parameters(model, args.parameters)
     parameters = dict(arg.split("=", 1) for arg in args.parameters)

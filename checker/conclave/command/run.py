@@ -4,13 +4,13 @@ import argparse
 import json
 import shlex
 import sys
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import replace
 from typing import Any
 
 from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
-from conclave.checking.engine import AUTO, EXPLORER, engines
+from conclave.checking.engine import engines
 from conclave.checking.run_engine import run_engine
 from conclave.command.common import EXIT_FAILED, EXIT_OK, add_configuration
 from conclave.command.since_last import PreviousCheck, summarize
@@ -21,8 +21,10 @@ from conclave.language.formulas.formula import is_ltl
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Scope
-from conclave.language.tables import has_tables
+from conclave.runs.engine_names import AUTO, EXPLORER
 from conclave.runs.request import Option, Request
+from conclave.runs.subject import subject_of
+from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run
 
 NAME = "run"
@@ -104,8 +106,7 @@ def run(args: argparse.Namespace) -> int:
             bound = instantiate(model, parse_parameters(model, args.parameters))
     except GaveUp as problem:
         raise UsageError(f"{problem}, while {args.model} was being loaded; give more with --seconds") from None
-    if args.debug and not has_tables(model):
-        raise UsageError("--debug replays the code of an Actor; for a model, --all shows what each step changes")
+    debugger = subject_of(bound).debugger() if args.debug else None
     with deadline.paused():
         load_kernels(quiet=args.json)
     with progress_display(quiet=args.json, everything=args.all, diagram=args.diagram) as display:
@@ -140,18 +141,17 @@ def run(args: argparse.Namespace) -> int:
         write_run(args, result)
     finally:  # print the result even if a report cannot be written
         _print(args, result, display.printed)
-    if args.debug:
-        _debug(result)
+    if debugger is not None:
+        _debug(result, debugger)
     return EXIT_OK if result.holds and not result.interrupted else EXIT_FAILED
 
 
-def _debug(result: Run) -> None:
-    from conclave.actors.replay import debug
+def _debug(result: Run, debugger: Callable[[Trace], None]) -> None:
     from conclave.command.show import counterexamples
 
     for verdict in counterexamples(result, False, ())[1]:
         assert verdict.trace is not None
-        debug(verdict.trace)
+        debugger(verdict.trace)
 
 
 def _suggest_every_n(request: Request, result: Run) -> Run:

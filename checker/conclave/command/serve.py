@@ -33,14 +33,13 @@ def run(args: argparse.Namespace) -> int:
     import logging
 
     from conclave.actors.serve import serve
-    from conclave.base.errors import ConclaveError, UsageError
+    from conclave.base.errors import ConclaveError
     from conclave.checking.loading.find_model import find_model
     from conclave.language.parameter_text import parse_parameters
-    from conclave.language.tables import has_tables
+    from conclave.runs.subject import subject_class
 
-    model: Any = find_model(args.model)
-    if not has_tables(model):
-        raise UsageError(f"{args.model} is a model, which can only be checked: write an Actor (conclave help code)")
+    model = find_model(args.model)
+    actor_class: Any = subject_class(model).served_class(model, args.model)
     given = {arg.partition("=")[0].strip() for arg in args.parameters}
     values = {name: value for name, value in parse_parameters(model, args.parameters).items() if name in given}
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
@@ -48,7 +47,7 @@ def run(args: argparse.Namespace) -> int:
     addresses = args.addresses.split(",") if args.addresses else ()
     options = {"port": args.port, "tick": args.tick, "patience": args.patience}
     try:
-        asyncio.run(serve(model._actor_class, args.node, disk=disk, addresses=addresses, **options, **values))
+        asyncio.run(serve(actor_class, args.node, disk=disk, addresses=addresses, **options, **values))
     except KeyboardInterrupt:
         pass
     except ConclaveError:

@@ -5,14 +5,14 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.base.numerals import format_count, plural
-from conclave.checking.engine import EVERY_N, POR
 from conclave.command.terminal import colorize, fits_terminal, reworded, terminal_width, wrap_text
 from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.tables import has_tables
 from conclave.runs.election_properties import unclaimed_among
+from conclave.runs.engine_names import EVERY_N, POR
 from conclave.runs.property_selection import state_properties, temporal_properties
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import printable
 from conclave.runs.verdict import Cost, Outcome, Run, Statistics, Verdict
@@ -133,11 +133,12 @@ def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: boo
     """Format a counterexample as a sequence diagram, a list of steps, or both."""
     has_text = _explains_itself(verdict.property, trace.model)
     views, folded = [], frozenset[int]()
-    if has_tables(trace.model) and not everything:
+    holds_objects = subject_of(trace.model).holds_objects
+    if holds_objects and not everything:
         from conclave.reports.flow import message_flow, routine_steps
 
         folded = routine_steps(message_flow(trace))
-    if everything or not has_text or has_tables(trace.model):  # only the list shows actors' data
+    if everything or not has_text or holds_objects:  # only the list shows actors' data
         from conclave.reports.text import trace_text
 
         views.append(trace_text(trace, terminal_width(), folded))

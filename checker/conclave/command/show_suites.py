@@ -9,11 +9,11 @@ from textwrap import fill, indent
 from typing import Any
 
 from conclave.base.numerals import format_count, plural
-from conclave.checking.engine import EXPLORER
 from conclave.command.as_json import run_as_dict, verdict_as_dict
 from conclave.command.show import mark, warning_text
 from conclave.command.terminal import colorize
 from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.verdict import Outcome, Run, Verdict
 from conclave.suites.compare import A_REASON, SuiteResult
 from conclave.suites.comparison_files import ComparisonResult

@@ -26,10 +26,10 @@ from conclave.comparing.observations import (
     temporal_titles,
 )
 from conclave.comparing.trace_inclusion import ObservedGraph, bisimulation_classes, find_unmatched_run
-from conclave.language.tables import has_tables
 from conclave.liveness.run_graph import RunGraph
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run, Verdict
 from conclave.search.exploration import explore
@@ -77,7 +77,7 @@ class _ExploredVersion:
         self.runs = RunGraph(exploration)
         graph = self.runs.graph
         self._columns, self._names = list(columns_of(self.runs, observed, table, shared)), table
-        if not has_tables(request.model):
+        if subject_of(request.model).has_compiled_steps:
             audit_search(exploration)
         self.behavior = ObservedGraph(
             np.asarray(graph.offsets, np.int64),

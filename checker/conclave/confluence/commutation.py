@@ -10,7 +10,7 @@ from conclave.confluence.abstract_steps import Abstraction, AbstractStep, LinkEf
 from conclave.confluence.dead_variables import dead_cells, reset_step
 from conclave.confluence.invariant import LocalInvariant
 from conclave.confluence.variables import Preimage, Variables
-from conclave.language.tables import has_tables
+from conclave.runs.subject import subject_of
 from conclave.transitions.expr import Expr, cells_in
 from conclave.transitions.system import SHARED, Instance, TransitionSystem
 
@@ -58,20 +58,21 @@ class AbstractSystem:
         self.variables = variables = Variables(system, instances, memory)
         abstraction = Abstraction(variables, open_links)
         self.invariant, self.initial = LocalInvariant(abstraction), LocalInvariant(abstraction)
+        calls_python = not subject_of(system.model).has_compiled_steps
         is_growing = True
         while is_growing:  # the steps of actors are known only within the invariant, so both grow in turns
             variables.begin_task()
             abstraction.begin(self.invariant.about)
             steps = [abstraction.step(instance) for instance in instances]
-            is_growing = has_tables(system.model) and self.invariant.close(steps, [])
+            is_growing = calls_python and self.invariant.close(steps, [])
         self.shifts = [] if system.normalizer is None else list(abstraction.shifts(system.normalizer()))
         self._visible = [(abstraction.truth(expr), cells_in([expr])) for expr in visible if not expr.is_const]
-        asked = [] if has_tables(system.model) else [*observed, *(step.condition for step in system.cut_off)]
+        asked = [] if calls_python else [*observed, *(step.condition for step in system.cut_off)]
         questions = [(abstraction.truth(expr), cells_in([expr])) for expr in asked if not expr.is_const]
         for step in steps:
             step.after = abstraction.after(step)
         self.opaque_bits = abstraction.opaque_bits
-        never_dead = system.variable_cells if has_tables(system.model) else abstraction.opaque_cells
+        never_dead = system.variable_cells if calls_python else abstraction.opaque_cells
         self.dead = dead_cells(variables, [*steps, *self.shifts], questions, never_dead)
         resets = [reset_step(variables, cell, dead) for cell, dead in self.dead.items()]
         self.invariant.close([*steps, *resets], self.shifts)

@@ -16,9 +16,9 @@ from conclave.language.data.types import MapType, Plain
 from conclave.language.model import RuleAction, State
 from conclave.language.rules import Timing
 from conclave.language.steps import Step
-from conclave.language.tables import has_tables
 from conclave.runs.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.runs.interpreter import Message
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.trace_text import format_content, join_with_and, node_name
 
@@ -58,7 +58,7 @@ class FaultEvents:
             return "the message"
         text = format_content(self.model, message)
         is_class = isinstance(self.model.networks[message.network].carries, ClassType | UnionType)
-        if is_class or has_tables(self.model):  # The text is the repr of a Python object.
+        if is_class or subject_of(self.model).holds_objects:  # The text is the repr of a Python object.
             return f"the message {text}" if not text[:1].isalpha() else text
         kind, _, rest = text.partition(", ")
         if "=" in kind or kind.lstrip("-").isdigit() or kind in ("True", "False"):

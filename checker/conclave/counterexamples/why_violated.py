@@ -11,9 +11,9 @@ from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model, State
 from conclave.language.properties import Property
 from conclave.language.rules import Timing
-from conclave.language.tables import has_tables
 from conclave.runs.arrows import MessageOutcome
 from conclave.runs.interpreter import StepOutcome
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.trace_text import join_with_and, printable, short_node_name
 
@@ -222,7 +222,7 @@ class _InvariantExplainer:
     def _timer_name(self, cell: StatePath) -> str:
         """Name a timer by its place. That of a program stands for its earliest deadline, and has no name of its own."""
         name = self._resolve_path(cell)[0]
-        if not (has_tables(self.trace.model) and name.endswith("[wait]")):
+        if not subject_of(self.trace.model).is_anonymous_timer(name):
             return name
         return f"a timer of {self.faults.name(cell[1] + len(self.trace.nodes) * name.startswith('party'))}"
 
@@ -234,7 +234,7 @@ class _InvariantExplainer:
         index = f"[{short_node_name(self.trace.model, party)}]"
         variables = join_with_and(dict.fromkeys(self._resolve_path(cell)[0].removesuffix(index) for cell in lost))
         text = f"{self.faults.name(party)} forgets {variables} in step {crash.number}, when it goes down"
-        if has_tables(self.trace.model):  # an actor's state is one variable
+        if subject_of(self.trace.model).holds_objects:  # an actor's state is one variable
             event = "crashes" if self.faults.is_down(crash.state, party) else "restarts"
             text = f"{self.faults.name(party)} {event} in step {crash.number} and loses its volatile state"
         return _CandidateCause(0, text, Intervention(frozen={crash.number: tuple(lost)}))

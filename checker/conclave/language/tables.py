@@ -85,11 +85,6 @@ def look_up(table: Table, key: int, place: int) -> int:
     return row[place]
 
 
-def has_tables(model: object) -> bool:
-    """Return whether a model, or a model class, looks up its steps in live tables."""
-    return bool(getattr(model if isinstance(model, type) else type(model), "__conclave_tables__", False))
-
-
 @dataclass(frozen=True)
 class NumberedType(IntType):
     """Integers that stand for interned Python objects.

@@ -13,14 +13,15 @@ import os
 import sys
 import warnings
 from collections.abc import Callable, Hashable, Iterator, Sequence
-from contextlib import nullcontext
+from contextlib import AbstractContextManager, nullcontext
 from copy import deepcopy
 from dataclasses import replace
+from random import Random
+from types import ModuleType
 from typing import Any
 
-from conclave.actors.actor import HANDLERS, election_view, overrides
-from conclave.actors.config import ActorConfig
-from conclave.actors.formatting import format_program, format_value
+from conclave.actors.actor import HANDLERS, Actor, election_view, overrides
+from conclave.actors.formatting import format_state, format_value
 from conclave.actors.frames import UnreadableState
 from conclave.actors.local import Behavior, EventOutcomes, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
@@ -29,14 +30,18 @@ from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.tables import ROW_LOCK
+from conclave.programs.config import ProgramConfig
+from conclave.programs.formatting import format_packet, format_program
 from conclave.programs.loading.modules import Modules
-from conclave.programs.machine.packets import Reset
+from conclave.programs.machine.packets import Alarm, Reset
 from conclave.programs.machine.scheduler import Machine, Unshown
 from conclave.programs.process import ProgramProcess, Remains, ServerProcess, as_guest
 from conclave.programs.program import Program
 from conclave.programs.servers.server import Server
-from conclave.programs.world import World
+from conclave.programs.walks import ProgramWalk
 
+_PROTOCOLS = {"net": "udp", "tcp": "tcp"}
+"""For each network of the model, the feature that needs it."""
 _SPARES = 300
 _COLLECTION_THRESHOLD = 1_000_000
 _TESTED_REPLAYS = 20
@@ -45,12 +50,14 @@ _TESTED_REPLAYS = 20
 
 class ProgramBehavior(Behavior):
     scale = 5
+    runtime_timers = (*Behavior.runtime_timers, Alarm)
 
-    def __init__(self, config: ActorConfig, may_crash: Sequence[bool], modules: Modules | None = None) -> None:
+    config: ProgramConfig
+
+    def __init__(self, config: ProgramConfig, may_crash: Sequence[bool], modules: Modules | None = None) -> None:
         programs = [cls for cls in dict.fromkeys(config.classes) if issubclass(cls, Program)]
         raise_all(mistake for cls in programs for mistake in _mistakes(cls))
-        config = replace(config, world=config.world or World(config.values))
-        self.world: World = config.world
+        self.world = config.world
         self._modules = modules or Modules(_search_path(programs), [name for cls in programs for name in cls.harmless])
         self._version, self._replays, self._collections = self.world.version, 0, gc.get_stats()
         self._spares: dict[LocalState, ProgramProcess] = {}
@@ -79,10 +86,53 @@ class ProgramBehavior(Behavior):
         cls = self.config.classes[me]
         if issubclass(cls, Program):
             return ProgramProcess(self.config, me, self._modules)
-        return (ServerProcess if issubclass(cls, Server) else CheckedProcess)(self.config, me)
+        if issubclass(cls, Server):
+            return ServerProcess(self.config, me)
+        return CheckedProcess(self.config, me)
+
+    def running(self) -> AbstractContextManager[None]:
+        return without_collector()
+
+    def networks(self) -> list[str]:
+        return [network for network, protocol in _PROTOCOLS.items() if protocol in self.world.features]
+
+    def random_walk(self, initial: Sequence[LocalState], random: Random) -> ProgramWalk:
+        return ProgramWalk(self, initial, random)
+
+    def clock_readings(self, max_ticks: int, has_clock: bool) -> int:
+        return max_ticks + 1
+
+    def time_at(self, local: LocalState, reading: int) -> int:
+        return local.machine.span - reading
+
+    def format_message(self, message: object) -> str:
+        return format_packet(message)
+
+    def growth_roots(self, process: CheckedProcess) -> tuple[dict[str, Any], int]:
+        if not isinstance(process, ProgramProcess):
+            return super().growth_roots(process)
+        variables = {
+            name: value
+            for name, value in process.globals.items()
+            if name.isidentifier() and not name.startswith("__") and not isinstance(value, ModuleType)
+        }
+        return {"disk": dict(process.disk), "globals": variables}, 4
+
+    def describe_assumptions(self) -> list[str]:
+        return self.world.describe_assumptions()
+
+    def portability_notes(self) -> Sequence[str]:
+        return ()
+
+    def _is_sandboxed(self, cls: type[Actor]) -> bool:
+        return not issubclass(cls, Program)
+
+    def _format_state(self, process: CheckedProcess) -> dict[str, str]:
+        # The private attributes of a server serve its protocol.
+        return format_state(process, hides_private=isinstance(process, ServerProcess))
 
     def _without_environment(self, event: ActorEvent) -> ActorEvent:
-        return event._replace(suspected=0)
+        return event._replace(unreachable=0)
 
     def _execute(self, local: LocalState, event: ActorEvent, output: Any) -> EventOutcomes:
         if event.kind is EventKind.CRASH and local in self._remains:

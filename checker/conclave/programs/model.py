@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, ClassVar
 
+from conclave.actors.config import ActorConfig
 from conclave.actors.model import CRASH, MESSAGE, ActorSystem, Numbered
 from conclave.actors.tables import Tables
 from conclave.language.classes.overriding import override
@@ -12,13 +14,13 @@ from conclave.language.election import Election
 from conclave.language.network import Network
 from conclave.language.params import Param
 from conclave.language.rules import fault, receive, within
-from conclave.language.tables import Table, look_up
+from conclave.language.tables import look_up
 from conclave.language.timers import Ticks
-from conclave.programs.machine.packets import Datagram
+from conclave.programs.behavior import ProgramBehavior
+from conclave.programs.config import ProgramConfig
+from conclave.programs.constants import AWAITED, LATE, LEADER, LISTENS, PEERS, SPAN, TERM, ProgramConstants
+from conclave.programs.world import World
 
-SPAN, LISTENS, AWAITED, LATE, PEERS = range(5)
-"""Fields of a machine's row. For each process, one more says whether the machine has a connection with it."""
-LEADER, TERM = range(2)
 RESET = 0
 """The number of the message ``Reset``."""
 
@@ -33,28 +35,28 @@ class ProgramSystem(ActorSystem):
     fresh_values = Param(3, "random ids that a line draws before they repeat", least=1)
 
     tcp = Network(ActorSystem.Member, carries=ActorSystem.Message)
-    stopwatch = Map(Election.Node, Ticks(lambda m: m._tables.shape.ticks), initial=lambda m: m._spans[: m.n])
+    stopwatch = Map(Election.Node, Ticks(lambda m: m._tables.shape.ticks), initial=lambda m: m._constants.spans[: m.n])
     party_stopwatch = Map(
-        Range(lambda m: max(m._size - m.n, 1)),
+        Range(lambda m: max(m._constants.size - m.n, 1)),
         Ticks(lambda m: m._tables.shape.ticks),
-        initial=lambda m: m._spans[m.n :] or [0],
+        initial=lambda m: m._constants.spans[m.n :] or [0],
     )
 
     if TYPE_CHECKING:
-        _spans: ClassVar[list[int]]
-        _machines: ClassVar[Table]
-        _segments: ClassVar[Table]
-        _timed_views: ClassVar[Table]
-        _is_absolute: ClassVar[tuple[bool, ...]]
-        _has_tcp: ClassVar[bool]
-        _has_udp: ClassVar[bool]
-        _has_resets: ClassVar[bool]
-        _has_timed_views: ClassVar[bool]
+        _constants: ClassVar[ProgramConstants]
+
+    @staticmethod
+    def __new_behavior__(config: ActorConfig, may_crash: Sequence[bool]) -> ProgramBehavior:
+        return ProgramBehavior(ProgramConfig.of(config, World(config.values)), may_crash)
+
+    @staticmethod
+    def __new_constants__(tables: Tables, parameters: Mapping[str, Any]) -> ProgramConstants:
+        return ProgramConstants(tables, parameters)
 
     @receive(tcp, way=Numbered("MESSAGE"), draw=Uniform(Numbered("MESSAGE draws")))
     def on_segment(self, i: int, sender: int, message: int, way: int = 0, draw: int = 0) -> None:
         """Bytes of a connection arrive, or its end."""
-        self._take(i, MESSAGE, message, sender, way + self._ways * draw)
+        self._take(i, MESSAGE, message, sender, way + self._tables.ways * draw)
 
     @receive(tcp, way=Numbered("CUT_MESSAGE"))
     def crash_in_segment(self, i: int, sender: int, message: int, way: int = 0) -> None:
@@ -89,12 +91,12 @@ class ProgramSystem(ActorSystem):
             self.cut_for_good[source][target] = is_cut
 
     def _reset(self, source: int, target: int) -> None:
-        if self._has_resets and source != target:  # noqa: SIM102
+        if self._constants.has_resets and source != target:  # noqa: SIM102
             if self._machine(target, PEERS + source) == 1 or self.tcp.count(source, target) > 0:
                 self.tcp.send(source, target, RESET)
 
     def _is_resetting(self, source: int, target: int) -> bool:
-        return self._has_resets and any(message == RESET for message in self.tcp.between(source, target))
+        return self._constants.has_resets and any(message == RESET for message in self.tcp.between(source, target))
 
     def _is_suspected(self, i: int, j: int) -> bool:
         """Return whether a connection from ``i`` to ``j`` is refused."""
@@ -102,13 +104,15 @@ class ProgramSystem(ActorSystem):
 
     def _is_held(self, i: int, timer: int) -> bool:
         """After a pause, a read does not time out if the bytes have reached the kernel meanwhile."""
-        if not self._has_tcp or self.pauses == 0:
+        if not self._constants.has_tcp or self.pauses == 0:
             return False
         has_arrived = any(self._machine(i, AWAITED) == j + 1 and self.tcp.count(j, i) > 0 for j in self.Member)
         return has_arrived and self._reading(i) < self._machine(i, LATE)
 
     def _post(self, i: int, j: int, message: int) -> None:
-        if not self._has_tcp or (self._has_udp and look_up(self._segments, message, 0) == 0):
+        if not self._constants.has_tcp or (
+            self._constants.has_udp and look_up(self._constants.segments, message, 0) == 0
+        ):
             super()._post(i, j, message)
         elif not self._is_resetting(j, i):
             room = self.room == 0 or self.tcp.count(i, j) < self.room
@@ -121,57 +125,30 @@ class ProgramSystem(ActorSystem):
         return super()._has_messages() or any(self.tcp.count(i, j) > 0 for i in self.Member for j in self.Member)
 
     def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
-        if kind != CRASH and True in self._is_absolute:
-            last_tick = not self._is_absolute[i] or self._reading(i) > 0  # the scope names the bound by its variable
+        if kind != CRASH and True in self._constants.is_absolute:
+            last_tick = (
+                not self._constants.is_absolute[i] or self._reading(i) > 0
+            )  # the scope names the bound by its variable
             within(last_tick)
         super()._take(i, kind, payload, sender, way)
-        if not self._is_absolute[i] and i < self.n:
+        if not self._constants.is_absolute[i] and i < self.n:
             self.stopwatch[i] = self._machine(i, SPAN)
-        elif not self._is_absolute[i]:
+        elif not self._constants.is_absolute[i]:
             self.party_stopwatch[i - self.n] = self._machine(i, SPAN)
 
     def _reading(self, i: int) -> int:
         return self.stopwatch[i] if i < self.n else self.party_stopwatch[i - self.n]
 
     def _machine(self, i: int, field: int) -> int:
-        return look_up(self._machines, self.actor[i], field)
+        return look_up(self._constants.machines, self.actor[i], field)
 
     def _leader_number(self, i: int) -> int:
-        return self._timed_view(i, LEADER) if self._has_timed_views else super()._leader_number(i)
+        return self._timed_view(i, LEADER) if self._constants.has_timed_views else super()._leader_number(i)
 
     def term_of(self, i: int) -> int:
-        return self._timed_view(i, TERM) if self._has_timed_views else super().term_of(i)
+        return self._timed_view(i, TERM) if self._constants.has_timed_views else super().term_of(i)
 
     def _timed_view(self, i: int, field: int) -> int:
-        return look_up(self._timed_views, self.actor[i] * self._radices[0] + self.stopwatch[i], field)
-
-
-def constants_of(tables: Tables) -> dict[str, Any]:
-    """Return the constants that ``ProgramSystem`` adds."""
-    numbering, config = tables.numbering, tables.behavior.config
-    behavior: Any = tables.behavior
-    world, members, tick_bits = config.world, range(config.size), tables.shape.ticks.bit_length()
-
-    def machine(number: int) -> list[int]:
-        view = numbering.states[number].machine
-        awaited = 0 if view.awaited is None else view.awaited + 1
-        return [view.span, view.listens, awaited, view.late, *(view.peers >> j & 1 for j in members)]
-
-    def timed_view(key: int) -> list[int]:
-        number, left = divmod(key, tables.radices.clock)
-        leader, term, _ = behavior.view_after(numbering.states[number], numbering.states[number].machine.span - left)
-        return [0 if leader is None else leader + 1, term]
-
-    widths = [tick_bits, 1, config.size.bit_length(), tick_bits, *[1] * config.size]
-    faults = [*behavior.may_crash, *(config.values[name] for name in ("partitions", "broken_links", "cut_links"))]
-    return {
-        "spans": [local.machine.span for local in numbering.initial],
-        "machines": Table(machine, widths, is_total=True),
-        "segments": Table(lambda k: [not isinstance(numbering.messages[k].value, Datagram)], [1], is_total=True),
-        "timed_views": Table(timed_view, [config.size.bit_length(), 31], "leader or term raises an exception"),
-        "is_absolute": tuple(map(config.has_absolute_time, members)),
-        "has_tcp": "tcp" in world.features,
-        "has_udp": "udp" in world.features,
-        "has_resets": "tcp" in world.features and any(faults),
-        "has_timed_views": "clock in views" in world.features,
-    }
+        return look_up(
+            self._constants.timed_views, self.actor[i] * self._constants.radices[0] + self.stopwatch[i], field
+        )

@@ -10,12 +10,12 @@ from traceback import walk_tb
 from types import CoroutineType, FrameType, ModuleType
 from typing import Any, NamedTuple, NoReturn
 
-from conclave.actors.config import ActorConfig
 from conclave.actors.process import ActorMove, CheckedProcess, EventKind, MachineView
 from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import Retuned, StepAborted, without_collector
 from conclave.actors.snapshot import Snapshot
 from conclave.base.errors import ModelMistake, Position
+from conclave.programs.config import ProgramConfig
 from conclave.programs.identity.fingerprint import Fingerprint, live_variables
 from conclave.programs.identity.journal import Change
 from conclave.programs.loading.modules import Modules, NotVirtual
@@ -33,7 +33,6 @@ from conclave.programs.machine.scheduler import (
     using,
 )
 from conclave.programs.servers.server import Connection
-from conclave.programs.world import World
 
 _TOKENS_PER_WORK = 2
 """Tokens of a fingerprint that count like one object of a snapshot."""
@@ -54,9 +53,9 @@ class Cut(NamedTuple):
 class VirtualProcess(CheckedProcess):
     """An event's ``now`` is the ticks since the last step, up to ``span``; in absolute time, since the beginning."""
 
-    def __init__(self, config: ActorConfig, me: int) -> None:
+    def __init__(self, config: ProgramConfig, me: int) -> None:
         super().__init__(config, me)
-        self.world: World = config.world
+        self.world = config.world
         self._joinable: dict[tuple[int, int, bool], int] = {}
         """For each connection, its segment among the messages of this step."""
 
@@ -84,7 +83,7 @@ class VirtualProcess(CheckedProcess):
 
 
 class ServerProcess(VirtualProcess):
-    def __init__(self, config: ActorConfig, me: int) -> None:
+    def __init__(self, config: ProgramConfig, me: int) -> None:
         super().__init__(config, me)
         self._connections: set[Connection] = set()
         self._span = 0
@@ -142,7 +141,7 @@ class ServerProcess(VirtualProcess):
 
 
 class ProgramProcess(VirtualProcess):
-    def __init__(self, config: ActorConfig, me: int, modules: Modules) -> None:
+    def __init__(self, config: ProgramConfig, me: int, modules: Modules) -> None:
         super().__init__(config, me)
         self.modules, self._file = modules, inspect.getfile(config.classes[me])
         self.files = FileSystem(os.path.dirname(self._file))

@@ -1,10 +1,14 @@
 """The public base class ``Program``."""
 
 from collections.abc import Iterable
+from importlib import import_module
 from types import MappingProxyType
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from conclave.actors.actor import Actor
+
+if TYPE_CHECKING:
+    from conclave.actors.subject import ActorSubject
 
 
 class Program(Actor):
@@ -16,6 +20,14 @@ class Program(Actor):
 
     script: ClassVar[str | None] = None
     """The file that each process runs as ``__main__``, relative to the file of the class."""
+
+    __is_virtual__ = True
+
+    @staticmethod
+    def __subject__() -> "type[ActorSubject]":
+        # The subject needs this class, and the whole virtual machine, which a model of rules should not wait for.
+        kind: type[ActorSubject] = import_module("conclave.programs.subject").ProgramSubject
+        return kind
 
     def arguments(self) -> Iterable[object]:
         """Return the command line of the script, without its name."""

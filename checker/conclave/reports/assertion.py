@@ -4,9 +4,9 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from conclave.checking.verdicts.simplification import simplify_traces
-from conclave.language.tables import has_tables
 from conclave.reports.sequence.text import diagram_text
 from conclave.reports.text import trace_text
+from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run, Verdict
 from conclave.suites.compare import SuiteResult
 
@@ -37,6 +37,6 @@ def _describe_verdicts(verdicts: Iterable[Verdict]) -> Iterator[str]:
         if verdict.trace is not None:
             owner = seen.setdefault((str(verdict.trace.initial), *verdict.trace.names), verdict.property)
             picture = diagram_text(replace(verdict.trace, remark=""), WIDTH)
-            if has_tables(verdict.trace.model):  # The diagram omits the state, output and exceptions of actors.
+            if subject_of(verdict.trace.model).holds_objects:
                 picture = f"{trace_text(verdict.trace, WIDTH)}\n\n{picture}"
             yield picture if owner == verdict.property else f"(the same run as for {owner})"

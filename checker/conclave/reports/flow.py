@@ -11,10 +11,10 @@ from conclave.language.data.types import Plain
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.partitions import Partitions
 from conclave.language.rules import RuleKind, Timing
-from conclave.language.tables import has_tables
 from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.runs.parties import is_party_of, is_same_party, node_type, parties
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.trace_text import node_name, short_node_name
 
@@ -275,7 +275,7 @@ def routine_steps(flow: MessageFlow) -> frozenset[int]:
     the rarer a change, the more it tells.
     """
     trace = flow.trace
-    if len(trace) <= _LONG_RUN or not has_tables(trace.model):
+    if len(trace) <= _LONG_RUN or not subject_of(trace.model).holds_objects:
         return frozenset()
     shown = {len(trace), *(step.number for step in trace if step.is_fault_of_environment)}
     shown |= set() if trace.loop_start is None else {trace.loop_start + 1}

@@ -5,10 +5,10 @@ from collections.abc import Iterator
 from decimal import ROUND_CEILING
 
 from conclave.language.rules import Timing
-from conclave.language.tables import has_tables
 from conclave.reports.flow import describe_fold, partition_spans, partition_variables
 from conclave.runs.probabilistic_results import Average, Chances, Value, format_exact, format_rounded
-from conclave.runs.trace import Change, Trace, TraceStep
+from conclave.runs.subject import subject_of
+from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.trace_text import (
     budget_names,
     describe_irrelevant_steps,
@@ -86,17 +86,8 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[st
     for change in step.changes:
         if change.variable in hidden or (is_tick and change.after != "0"):  # Show only the timers that expire.
             continue
-        if text := _describe_change(change, has_tables(trace.model) and "stopwatch" in trace.model.variables):
+        if text := subject_of(trace.model).describe_change(change):
             yield printable(f"{'':{indent}}    {text}"), indent + 6
-
-
-def _describe_change(change: Change, is_program: bool) -> str:
-    """Return "" for the timer of a program, and for a variable of one that goes out of scope."""
-    is_out_of_scope = change.after == "unset" and not change.place.endswith("].leader")
-    if is_program and (change.variable.endswith("timer") or is_out_of_scope):
-        return ""
-    is_wait = is_program and change.place.endswith(" waits at")
-    return f"{change.place} {change.after}" if is_wait else f"{change.place}: {change.before} → {change.after}"
 
 
 def _wrap(text: str, hang: int, width: int | None) -> list[str]:

@@ -5,21 +5,18 @@ from __future__ import annotations
 import inspect
 import sys
 from collections.abc import Sequence
-from contextlib import nullcontext
 from dataclasses import dataclass
-from functools import lru_cache, partial
+from functools import lru_cache
 from types import CodeType, FrameType
 from typing import Any
 
-from conclave.actors.replay import classes_of, prepared_step
 from conclave.base.annotations import own_members
 from conclave.base.errors import Position
 from conclave.language.model import Model, RuleAction
-from conclave.language.tables import has_tables
 from conclave.reports.flow import MessageFlow
 from conclave.reports.sequence.frame import arrow_tooltip
 from conclave.reports.state_table import StateTable
-from conclave.runs.interpreter import Interpreter
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import TraceStep
 from conclave.runs.trace_text import (
     describe_loop,
@@ -52,8 +49,8 @@ class LineTracer:
     """Re-executes steps under ``sys.settrace`` to record the model's lines."""
 
     def __init__(self, model: Model) -> None:
-        self._interpreter = Interpreter(model)
-        self._methods = _method_sources(classes_of(model) if has_tables(model) else [type(model)])
+        self._subject = subject_of(model)
+        self._methods = _method_sources(self._subject.source_classes())
 
     def executed_lines(self, step: TraceStep) -> dict[MethodSource, set[int]]:
         """Return the lines that a step executed by method, in order of entry; none for link steps or without source."""
@@ -71,12 +68,12 @@ class LineTracer:
         files = {method.file for method in self._methods}
         seen: dict[tuple[str, int], None] = {}
         traced: set[FrameType] = set()
-        model = self._interpreter.model
 
         def trace_function(frame: FrameType, event: str, argument: Any) -> Any:
             code = frame.f_code
             if event == "call":
-                is_called = frame.f_back in traced or has_tables(model)
+                # Only a rule is the start of its step. Handlers and threads are called from a runtime.
+                is_called = frame.f_back in traced or not self._subject.has_editable_rules
                 if code is not start and not (is_called and code.co_filename in files):
                     return None
                 traced.add(frame)
@@ -84,8 +81,7 @@ class LineTracer:
                 seen.setdefault((code.co_filename, frame.f_lineno))
             return trace_function
 
-        perform = partial(self._interpreter.perform, step.before, step.step)
-        with prepared_step(model, step) if has_tables(model) else nullcontext(perform) as execute:
+        with self._subject.prepared_step(step) as execute:
             previous = sys.gettrace()
             sys.settrace(trace_function)
             try:
@@ -98,7 +94,7 @@ class LineTracer:
 def _method_sources(classes: Sequence[type]) -> list[MethodSource]:
     """Return the source of each method of the classes and their bases, excluding Conclave's base classes."""
     bases = dict.fromkeys(base for cls in classes for base in cls.__mro__ if base not in Model.__mro__)
-    own = (base for base in bases if not base.__module__.startswith("conclave.actors."))
+    own = (base for base in bases if not base.__module__.startswith(("conclave.actors.", "conclave.programs.")))
     functions = (value for base in own for value in own_members(base).values() if inspect.isfunction(value))
     return list(filter(None, map(method_source, functions)))
 

@@ -19,7 +19,6 @@ from conclave.language.properties import (
     temporal_of,
     witnesses_of,
 )
-from conclave.language.tables import has_tables
 from conclave.runs.election_properties import (
     election_properties,
     inapplicable_properties,
@@ -27,6 +26,7 @@ from conclave.runs.election_properties import (
     unclaimed_properties,
 )
 from conclave.runs.step_properties import step_properties_of
+from conclave.runs.subject import subject_of
 
 P = TypeVar("P", Property, TemporalProperty)
 
@@ -60,8 +60,9 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
     valid = [NO_MODEL_ERROR.name, *(prop.name for prop in states), *(prop.name for prop in temporal)]
     unclaimed = unclaimed_properties(type(model))
     left_out = {} if names else dict.fromkeys(unclaimed, "not claimed by the model")
-    if not names and has_tables(model) and model.parameters["crashes"] == 0 and "recovery" in valid:
-        left_out.setdefault("recovery", "no node can crash")
+    if not names:
+        optional = subject_of(model).left_out_by_default()
+        left_out |= {name: reason for name, reason in optional.items() if name in valid and name not in left_out}
     selected = [_resolve_name(model, valid, name) for name in names] or [name for name in valid if name not in left_out]
     skipped = {
         name: reason for name, reason in inapplicable_properties(type(model)).items() if name in (*selected, *left_out)

@@ -120,7 +120,9 @@ def _has_budget(model: Model, rule: Rule) -> bool:
 
 def belongs_to_environment(rule: Rule) -> bool:
     """Return whether the rule comes from a mix-in or a link, rather than from the algorithm."""
-    shared = ("conclave.language.", "conclave.actors.") if rule.kind is RuleKind.FAULT else "conclave.language."
+    shared: tuple[str, ...] = ("conclave.language.",)
+    if rule.kind is RuleKind.FAULT:  # the other rules of actors and programs stand for the user's handlers
+        shared += ("conclave.actors.", "conclave.programs.")
     return rule.function is None or rule.function.__module__.startswith(shared)
 
 

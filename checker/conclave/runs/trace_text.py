@@ -13,9 +13,9 @@ from conclave.language.data.types import EnumType, MapType, OptionalType, Plain,
 from conclave.language.model import InitialKind, Model, RuleAction, State
 from conclave.language.party import PartyType
 from conclave.language.rules import RuleKind
-from conclave.language.tables import has_tables
 from conclave.runs.interpreter import Interpreter, Message
 from conclave.runs.parties import is_party_of, party_types
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace, TraceStep
 
 _MAX_STEPS = 40
@@ -123,8 +123,7 @@ def budget_names(model: Model) -> frozenset[str]:
     faults += ["partitions", "broken_links", "cut_links", *(["cuts"] if isinstance(model, Coordination) else [])]
     shared = {f"{fault}_left" for fault in faults}
     per_link = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
-    stopwatches = {"stopwatch", "party_stopwatch"} if has_tables(model) else set()
-    return frozenset((shared | per_link | stopwatches) & model.variables.keys())
+    return frozenset((shared | per_link | subject_of(model).hidden_variables) & model.variables.keys())
 
 
 def format_step_kind(step: TraceStep) -> str:

@@ -18,11 +18,11 @@ from conclave.compiler.size_limits import compile_limits, require_enumerable_ini
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Property, Scope
 from conclave.language.steps import Step
-from conclave.language.tables import has_tables
 from conclave.runs.forecast import Forecast
 from conclave.runs.progress import Progress, RateMeter
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 from conclave.search.eager_runs import reduction_pays_off, with_eager_steps
 from conclave.search.search import PersistentSearch, Search, SearchDriver, SearchStatus
@@ -180,7 +180,7 @@ def explore(
         # has too many functions for that, and often few states.
         is_first = "conclave.search.memory.memory_search" not in sys.modules
         has_time = is_first and not has_company and system.reduction is None
-        native = compile_native(system, None if has_time else False, is_probed=not has_tables(model))
+        native = compile_native(system, None if has_time else False, is_probed=subject_of(model).has_compiled_steps)
     # These imports overlap with the compilation.
     import numpy as np
 

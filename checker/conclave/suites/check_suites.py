@@ -17,7 +17,6 @@ from conclave.base.parent import end_with_parent
 from conclave.base.sent_files import restore_paths
 from conclave.base.waiting import await_result
 from conclave.checking.cross_check import run_cross_checks
-from conclave.checking.engine import EXPLORER
 from conclave.checking.loading.find_model import files_read, find_model
 from conclave.checking.run_engine import run_engine
 from conclave.checking.serialization import from_bytes, to_bytes
@@ -25,9 +24,10 @@ from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.links import NoEffect
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
-from conclave.language.tables import has_tables
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
+from conclave.runs.subject import subject_class
 from conclave.suites.compare import SuiteResult, add_cross_checks, compare
 from conclave.suites.suite import UNTIL, Configuration
 
@@ -171,7 +171,7 @@ def _check_on_cluster(configurations: Sequence[Configuration], options: SuiteOpt
 def _can_delegate(configuration: Configuration) -> bool:
     """Load the model, which records its files, and return whether another process can check it."""
     try:
-        return not has_tables(find_model(configuration.model))  # actor states are numbered per process
+        return subject_class(find_model(configuration.model)).has_portable_states
     except ConclaveError:  # reported when the configuration is checked
         return False
 
@@ -193,7 +193,8 @@ def _check_in_worker(configuration: Configuration, options: SuiteOptions) -> byt
 
 
 def _received(configuration: Configuration, future: Future[bytes]) -> SuiteResult:
-    return from_bytes(await_result(future), lambda: bound_model(configuration))
+    result: SuiteResult = from_bytes(await_result(future), lambda: bound_model(configuration))
+    return result
 
 
 @contextmanager

@@ -13,8 +13,8 @@ import tomlkit
 
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
-from conclave.checking.engine import EXPLORER
 from conclave.runs.election_properties import normalize_property_name
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.verdict import Outcome, Run
 from conclave.suites.compare import (
     SuiteResult,

@@ -23,7 +23,7 @@ from conclave.base.errors import ConclaveError
 from conclave.checking.loading.dependencies import are_untouched, checker_files, dependencies_of, is_as_loaded
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.serialization import from_bytes, to_bytes
-from conclave.language.tables import has_tables
+from conclave.runs.subject import subject_class
 from conclave.suites.check_suites import SuiteOptions, bound_model, check_all
 from conclave.suites.compare import SuiteResult, add_cross_checks, compare
 from conclave.suites.suite import UNTIL, Configuration
@@ -86,7 +86,7 @@ def _entry_path(configuration: Configuration, options: SuiteOptions) -> Path | N
 def _model_files(model: str) -> tuple[Path, ...] | None:
     """Return the files that fully determine a model's results, or None if it is not cacheable."""
     try:
-        if has_tables(find_model(model)):  # actor states are numbered per process
+        if not subject_class(find_model(model)).has_portable_states:
             return None
         sources = dependencies_of(find_model(model))
     except ConclaveError:  # reported when the configuration is checked

@@ -18,18 +18,16 @@ from conclave.language.diagnostics.source_positions import (
     class_position,
     is_checker_file,
     is_environment_file,
-    position_of,
 )
 from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning, warn
 from conclave.language.election import Election
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
-from conclave.language.tables import has_tables
 from conclave.runs.absolute_counters import with_absolute_counters
-from conclave.runs.election_properties import election_property_names, unclaimed_properties
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.scope_text import NO_FAULTS, describe_faults
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Run
 from conclave.search.exploration import Exploration
@@ -51,25 +49,14 @@ def warn_if_trivial(exploration: Exploration) -> None:
         remedy = "check the guards and the initial values; a variable starts with the first value of its type"
         if isinstance(model, Crashes) and describe_faults(model) == NO_FAULTS:
             remedy = f"if all steps wait for a fault, allow one, such as crashes=1; otherwise {remedy}"
-        remedy = _idle_actors_remedy(model) if has_tables(model) else remedy
+        remedy = subject_of(model).idle_remedy(remedy)
         problem = f"the model has only one state: {cause}"
         warn(model, ModelWarning(EMPTY_MODEL, problem, remedy, class_position(type(model))))
-    elif has_tables(model):
-        is_election = len(unclaimed_properties(type(model))) < len(election_property_names(type(model)))
-        if is_election and _nobody_leads(exploration):
-            remedy = "a leader sets self.leader = self.me; if this is no election, write claims = ()"
-            warn(model, ModelWarning(EMPTY_MODEL, _NOBODY_LEADS, remedy, class_position(type(model))))
-    elif isinstance(model, Election) and _nobody_leads(exploration):
-        remedy = "check is_leader, and the guards of the steps that make a leader"
-        warn(model, ModelWarning(EMPTY_MODEL, _NOBODY_LEADS, remedy, position_of(type(model).is_leader)))
+        return
 
-
-def _idle_actors_remedy(model: Any) -> str:
-    states = model._tables.behavior.states.values()
-    outcomes = (outcome for local in states for step in local.steps.values() for outcome in step.outcomes)
-    if any(outcome.move is not None and outcome.after is None and outcome.failure is None for outcome in outcomes):
-        return "is_within is false after the first step; it has to be true in the states that are to be explored"
-    return "on_start has to send a message or to set a timer"
+    advice = subject_of(model).leaderless_advice()
+    if advice is not None and _nobody_leads(exploration):
+        warn(model, ModelWarning(EMPTY_MODEL, _NOBODY_LEADS, advice.remedy, advice.position))
 
 
 def _nobody_leads(exploration: Exploration) -> bool:
@@ -202,7 +189,9 @@ class _Number(NamedTuple):
 
 def out_of_range_hint(trace: Trace) -> str:
     """Return advice for a trace whose last step assigns a number that does not fit; otherwise an empty string."""
-    error = trace.steps[-1].fault if trace.steps and not has_tables(trace.model) else None
+    if not trace.steps or not subject_of(trace.model).has_editable_rules:
+        return ""
+    error = trace.steps[-1].fault
     if not isinstance(error, OutOfRange) or error.position is None or not (statement := assignment_at(error.position)):
         return ""
     target = statement.target if isinstance(statement, ast.AugAssign) else statement.targets[0]

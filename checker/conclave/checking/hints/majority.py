@@ -7,8 +7,8 @@ from typing import Any
 from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ConclaveError
 from conclave.language.election import Election
-from conclave.language.tables import has_tables
 from conclave.runs.request import Request
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import join_with_and
 from conclave.runs.verdict import Outcome, Run
@@ -29,9 +29,9 @@ def majority_hints(request: Request, result: Run, explore: Callable[[Request], R
     One counterexample says nothing about other runs, so ``explore`` checks them again with the declaration.
     """
     model = result.model
-    if not isinstance(model, Election) or has_tables(model) or type(model).can_elect is not Election.can_elect:
+    if not isinstance(model, Election) or type(model).can_elect is not Election.can_elect:
         return []
-    if type(model).__module__.startswith("conclave."):
+    if type(model).__module__.startswith("conclave.") or not subject_of(model).has_editable_rules:
         return []
 
     traces = {name: verdict.trace for name, verdict in result.violated.items() if name in _EXCUSED}

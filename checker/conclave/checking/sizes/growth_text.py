@@ -22,12 +22,11 @@ from conclave.frontend.source import source_of
 from conclave.language.data.sizes import NEGATIVE_INT_SIZE
 from conclave.language.data.types import BagType, FifoType, IntType, Plain, Type
 from conclave.language.model import Model, Rule, RuleAction, State
-from conclave.language.network import Order
 from conclave.language.parameter_text import instantiate
-from conclave.language.tables import has_tables
 from conclave.runs.forecast import Forecast
 from conclave.runs.progress import Progress
 from conclave.runs.pumping import Increase, Pump, parts_of
+from conclave.runs.subject import subject_of
 
 if TYPE_CHECKING:
     from conclave.search.exploration import Exploration
@@ -54,14 +53,7 @@ def describe_growth(pump: Pump, model: Model) -> str:
     place, name = pump.path, pump.size.name
     if name in model.networks:
         source, target = place.removeprefix(name)[1:-1].split("][")
-        place, remedy = f"the link of {name} from {source} to {target}", _link_remedy(name, pump.rule)
-        if has_tables(model):  # actors have no rules to add a guard to
-            place = f"the link from {source} to {target}"
-            remedy = (
-                "Give duplicates= a number" if model.parameters["duplicates"] < 0 else "Bound the links with room=2"
-            )
-        elif model.networks[name].order is Order.FIFO:
-            remedy += ". Without an edit, --engine bdd may prove properties for links of any length"
+        place, remedy = subject_of(model).describe_growing_link(name, source, target, _link_remedy(name, pump.rule))
     else:
         remedy = _variable_remedy(pump)
         holder, field = re.split(r"[.\[]", place.removeprefix(ELEMENT_PREFIX))[0], place.rpartition("]")[2].lstrip(".")
@@ -154,7 +146,7 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
     """Return what makes the state space large, and the remedy. ``more`` says how to get more time or memory."""
     model, layout, system = exploration.model, exploration.native.layout, exploration.system
     more = more and f"{more}, or "
-    search = None if has_tables(model) else exploration.sample_search
+    search = exploration.sample_search if subject_of(model).has_editable_rules else None
     if search is None or search.depth < 3:
         return more + SMALLER
     starts = [0, *accumulate(search.level_sizes)]

@@ -14,7 +14,7 @@ from typing import Any
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
-from conclave.checking.engine import AUTO, BDD, EXPLORER, POR, engines
+from conclave.checking.engine import engines
 from conclave.checking.sizes.growth_text import describe_growth
 from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.frontend.source import body_of, node_position
@@ -33,6 +33,7 @@ from conclave.language.data.sizes import (
 from conclave.language.model import Model
 from conclave.language.network import Order, fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.engine_names import AUTO, BDD, EXPLORER, POR
 from conclave.runs.pumping import find_pump
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict

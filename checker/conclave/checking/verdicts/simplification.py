@@ -19,7 +19,6 @@ from conclave.counterexamples.why_violated import explain_violation
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, TemporalProperty
-from conclave.language.tables import has_tables
 from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.interpreter import StepOutcome
@@ -27,6 +26,7 @@ from conclave.runs.property_selection import select_properties
 from conclave.runs.refutation import describe_violation as why_refuted
 from conclave.runs.refutation import holds_at_end
 from conclave.runs.replay import ReplayError
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run, Verdict
 
@@ -65,10 +65,7 @@ def simplify_traces(result: Run, explain: Collection[str] | None = None, deadlin
 
     def in_time(change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
         with ExitStack() as stack:
-            if has_tables(result.model):
-                from conclave.actors.checking import without_retuning
-
-                stack.enter_context(without_retuning(result.model))
+            stack.enter_context(subject_of(result.model).speculation())
             if deadline is not None:
                 stack.enter_context(suppress(GaveUp))
                 stack.enter_context(interruptible(limit))

@@ -4,13 +4,13 @@ from collections.abc import Container, Sequence
 
 from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
-from conclave.checking.engine import EXPLORER
 from conclave.checking.hints.lints import lint_model, reading_notes
 from conclave.checking.sizes.growth_text import advice_on
 from conclave.checking.verdicts.unknown import SEARCH_ON, SMALLER, STOPPED_AT_ERROR, WILL_NOT_FIT, remedy_for
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.rules import RuleKind
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.refutation import confirm_violation

@@ -29,6 +29,9 @@ from conclave.language.party import Parties
 
 _VARIABLES = (domains.Variable, domains.Map, domains.Set, domains.Bag, domains.Fifo, Network)
 
+SUBJECT = "__conclave_subject__"
+"""The attribute of a generated model class that names its kind of subject; see ``runs/subject.py``."""
+
 _OVERRIDABLE = ("check_parameters", "check_environment", "forget_party", "wake_party", "measure_names", "counted")
 
 

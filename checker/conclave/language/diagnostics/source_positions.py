@@ -17,14 +17,15 @@ from conclave.base.errors import ConclaveError, ModelFault, ModelMistake, Positi
 LIBRARY_DIRS = tuple({sysconfig.get_path(name) + os.sep for name in ("stdlib", "platstdlib", "purelib", "platlib")})
 """Directories of the standard library and of installed packages."""
 
-_PACKAGE = str(Path(__file__).parent.parent) + os.sep
+_PACKAGE = str(Path(__file__).parents[2]) + os.sep
 SHIPPED_DIRS = tuple(f"{_PACKAGE}{name}{os.sep}" for name in ("models", "specs"))
 """Directories of the shipped models and of their specifications."""
 
 _PROOFS_DIR = f"{SHIPPED_DIRS[1]}proofs{os.sep}"
-_ENVIRONMENT_FILES = tuple(
-    f"{_PACKAGE}language{os.sep}{name}.py"
-    for name in ("crashes", "clocks", "partitions", "detector", "links", "election", "party_crashes")
+_FAULT_MODULES = ("crashes", "clocks", "detector", "links", "party_crashes")
+_ENVIRONMENT_FILES = (
+    *(f"{_PACKAGE}language{os.sep}{name}.py" for name in ("partitions", "election")),
+    *(f"{_PACKAGE}language{os.sep}faults{os.sep}{name}.py" for name in _FAULT_MODULES),
 )
 
 

@@ -20,11 +20,14 @@ from itertools import chain, compress, filterfalse, starmap
 from types import CodeType, FrameType, FunctionType, MethodType, ModuleType
 from typing import Any
 
+from conclave.actors import rewriting
 from conclave.actors.frames import UnreadableState, place_of, variables_of
 from conclave.actors.rewriting import HIDDEN
 from conclave.actors.snapshot import CONTENTS, DESCRIPTORS, HEAP_TYPE, WRAPPERS, layout, pickled_state
 from conclave.base.annotations import ANNOTATION_ATTRIBUTES
 from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.programs.loading import library
+from conclave.programs.machine import clock, entropy, files, network, sockets, threads
 from conclave.programs.machine.clock import NANOSECONDS, Age, Instant
 from conclave.programs.machine.scheduler import Machine, Thread, frames_of, position_in
 from conclave.programs.machine.sockets import Socket
@@ -38,8 +41,8 @@ _WARNING_REGISTRY = "__warningregistry__"
 """A warning from C adds this global to a module. It counts the changes of the checker's own warning filters."""
 _TRANSPARENT_ITERATORS = (chain, compress, filterfalse, starmap)
 """Their state is exactly the objects that they refer to. From Python 3.14 on, they cannot be pickled."""
-_DEVICE_NAMES = ("clock", "entropy", "files", "network", "rewriting", "sockets", "threads", "library")
-_DEVICES = tuple(f"{__package__}.{name}" for name in _DEVICE_NAMES)
+_DEVICES = {module.__name__ for module in (clock, entropy, files, network, rewriting, sockets, threads, library)}
+"""The modules of Conclave whose objects are part of a program's state."""
 _OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
 _codes: dict[tuple[CodeType, str], int] = {}
 _known_codes: dict[int, tuple[int, CodeType]] = {}

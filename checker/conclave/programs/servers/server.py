@@ -14,6 +14,8 @@ class Server(Actor):
 
     port: ClassVar[int]
 
+    __is_virtual__ = True
+
     def on_data(self, connection: Connection, data: bytes) -> None:
         """Called with all that a client has written in one step."""
 

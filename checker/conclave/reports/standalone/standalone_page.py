@@ -9,12 +9,12 @@ from typing import Any
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.replace_file import replace_file
+from conclave.checking.run_engine import check_with_open_sizes
 from conclave.compiler.compile import compile_model
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import Model
 from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.tables import has_tables
 from conclave.reports.live.simulator import MAX_INITIAL_STATES, StepSimulator
 from conclave.reports.markup import EMPTY, Markup, compressed_markup, element, resource
 from conclave.reports.page import client_script, live_page
@@ -22,6 +22,7 @@ from conclave.reports.standalone.javascript import as_script, js_literal, packin
 from conclave.reports.standalone.model_data import ModelData
 from conclave.runs.election_properties import unclaimed_properties
 from conclave.runs.property_selection import state_properties, step_and_reachability_properties, temporal_properties
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run
 from conclave.transitions.system import count_initial
@@ -67,10 +68,7 @@ def standalone_page(
     """
     unclaimed, title = unclaimed_properties(type(model)), title_of(name, model)
     properties = [prop for prop in state_properties(model) if prop.name not in unclaimed]
-    if has_tables(model):
-        from conclave.actors.checking import tabulate_all_steps
-
-        model = tabulate_all_steps(model, [prop.name for prop in properties])
+    model = subject_of(model).for_page([prop.name for prop in properties], check_with_open_sizes)
     system, limit = compile_model(model, properties), limit or MAX_INSTANCES
     if len(system.instances) > limit:
         raise UsageError(
@@ -126,7 +124,7 @@ class EmbeddedExplorer:
 def embedded_explorer(run: Run, element_id: str = "explorer", embed_page: bool = True) -> EmbeddedExplorer | None:
     if all(verdict.trace is None for verdict in run.verdicts):
         return None
-    if has_tables(run.model) and not (run.figures and run.figures.complete):
+    if not subject_of(run.model).has_compiled_steps and not (run.figures and run.figures.complete):
         embed_page = False  # The page cannot call Python for steps that the search never took.
     if run.in_other_instances:
         embed_page = False  # The page has the steps of one number of nodes.

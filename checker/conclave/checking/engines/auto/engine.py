@@ -1,7 +1,7 @@
 """The default engine: a portfolio of the explorer and, for longer searches, other engines in parallel.
 
 If the states can be enumerated, enumeration is fastest and decides every property. So the explorer starts with all
-cores and all memory, and most checks end before a second process exists. Later, ``engines/auto/scheduler.py`` gives time
+cores and all memory, and most checks end before a second process exists. Later, ``scheduler.py`` gives time
 to each engine that declares a ``PortfolioRole``. The search ends when every property is decided, or when the remaining
 ones need more states than will fit into memory.
 """
@@ -18,7 +18,7 @@ from typing import Any
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, cancel_alarm, check_deadlines
 from conclave.base.errors import ConclaveError
 from conclave.base.thresholds import has_low_thresholds
-from conclave.checking.engine import AUTO, BDD, EXPLORER, POR, Engine, engines
+from conclave.checking.engine import Engine, engines
 from conclave.checking.engines.auto.scheduler import EngineStatus, Schedule, advanced, schedule
 from conclave.checking.engines.auto.worker import (
     MIN_WORKER_BYTES,
@@ -33,6 +33,7 @@ from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.unknown import SEARCH_ON, STOPPED_AT_ERROR, WILL_NOT_FIT, all_unknown, out_of_time
 from conclave.compiler.size_limits import too_many_initial
 from conclave.language.properties import NO_MODEL_ERROR, Scope
+from conclave.runs.engine_names import AUTO, BDD, EXPLORER, POR
 from conclave.runs.progress import Progress
 from conclave.runs.property_selection import state_properties
 from conclave.runs.request import Request

@@ -3,8 +3,9 @@
 from importlib.util import find_spec
 
 from conclave.base.errors import UsageError
-from conclave.checking.engine import BDD, Engine, PortfolioRole
+from conclave.checking.engine import Engine, PortfolioRole
 from conclave.checking.engines.symbolic.engine import CERTIFICATE
+from conclave.runs.engine_names import BDD
 from conclave.runs.request import Request
 from conclave.runs.verdict import Run
 

@@ -14,9 +14,9 @@ from conclave.bdd.diagrams import BYTES_PER_NODE
 from conclave.bdd.discharge import Confirmation
 from conclave.bdd.prover import BddProver, Proved, Refuted
 from conclave.bdd.queues import COUNTING_UNSUPPORTED
-from conclave.bdd.subject import ProofSubject, counter_limit_for, subject_of
+from conclave.bdd.subject import ProofSubject, counter_limit_for, proof_subject
 from conclave.bdd.variables import Unsupported
-from conclave.checking.engine import BDD, timed_run
+from conclave.checking.engine import timed_run
 from conclave.checking.verdicts.certificates import save_certificate
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
@@ -28,6 +28,7 @@ from conclave.language.network import Order
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.engine_names import BDD
 from conclave.runs.progress import Progress
 from conclave.runs.property_selection import PropertySelection, select_properties
 from conclave.runs.refutation import confirm_violation
@@ -107,12 +108,12 @@ class BddCheck:
         encodings = [(True, capacity)] if any(links.order is Order.FIFO for links in model.networks.values()) else []
         for has_sets, limit in [*encodings, *([(False, capacity)] if capacity else [])]:
             try:
-                yield subject_of(model, chosen.states, _formulas(model, chosen), has_sets, limit)
+                yield proof_subject(model, chosen.states, _formulas(model, chosen), has_sets, limit)
             except Unsupported as problem:
                 self._notes.append(f"links are not taken for sets: {problem}")
             except ModelMistake:  # the encoding may not fit; an invalid model raises again below
                 continue
-        yield subject_of(model, chosen.states, _formulas(model, chosen), False, None)
+        yield proof_subject(model, chosen.states, _formulas(model, chosen), False, None)
 
     def _accept(self, verdict: Verdict, prover: BddProver) -> None:
         self._verdicts[verdict.property] = replace(verdict, seconds=self._request.deadline.elapsed)
@@ -167,8 +168,9 @@ class BddCheck:
         builder = replace(self._builder, extent=extent, horizon=horizon)
         self._notes.append(f"{', '.join(names)}: {method}")
         if check.stopped is not None:
-            total = check.count or "the"  # the time may end before the obligations are built
-            self._notes.append(f"Z3 has confirmed {check.proved} of {plural(total, 'obligation')}: {check.stopped}")
+            # The time may end before the obligations are built.
+            total = plural(check.count, "obligation") if check.count else "the obligations"
+            self._notes.append(f"Z3 has confirmed {check.proved} of {total}: {check.stopped}")
         if self._certificate is not None and script is not None:
             settings = tuple(f"{name}={value}" for name, value in shown_parameters(self._request.model).items())
             origin = CertificateSubject(self._request.name, settings, names[0])
@@ -219,9 +221,9 @@ def check_bdd_certificate(text: str, model: Model, origin: CertificateSubject, l
         if chosen.left_out or not all(prop.is_plain for prop in chosen.states):
             return CertificateCheck(False, f"{origin.property} is not proved so of this configuration")
         try:
-            subject = subject_of(model, chosen.states, _formulas(model, chosen), bool(proof.alphabets), capacity)
+            subject = proof_subject(model, chosen.states, _formulas(model, chosen), bool(proof.alphabets), capacity)
         except ModelMistake:  # the model is invalid (then this raises again), or an unbounded count does not fit
-            subject_of(model, chosen.states, _formulas(model, chosen), False, capacity)
+            proof_subject(model, chosen.states, _formulas(model, chosen), False, capacity)
             raise Unsupported(COUNTING_UNSUPPORTED) from None
     except (NotSmtLib, Unsupported) as problem:
         return CertificateCheck(False, f"the certificate cannot be read: {problem}")

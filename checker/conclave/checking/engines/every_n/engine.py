@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
-from conclave.checking.engine import EVERY_N, Engine, timed_run
+from conclave.checking.engine import Engine, timed_run
 from conclave.checking.engines.every_n.small_instances import small_counterexamples, small_violations
 from conclave.checking.engines.every_n.termination import TerminationVerdicts
 from conclave.checking.engines.symbolic.engine import CERTIFICATE
@@ -21,6 +21,7 @@ from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.lemmas import check_lemma_targets
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, TemporalProperty
+from conclave.runs.engine_names import EVERY_N
 from conclave.runs.property_selection import state_properties, temporal_properties
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method

@@ -4,9 +4,9 @@ from collections.abc import Sequence
 
 from conclave.base.deadline import Cause, Deadline, GaveUp
 from conclave.base.errors import ConclaveError, ModelMistake
-from conclave.checking.engine import EXPLORER
 from conclave.checking.run_engine import dispatch
 from conclave.language.model import Model
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
 

@@ -10,11 +10,12 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, NoProcessor, cancel_alarm, uninterrupted
 from conclave.base.errors import UsageError
-from conclave.checking.engine import EXPLORER, Engine
+from conclave.checking.engine import Engine
 from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
-from conclave.language.tables import has_tables
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space
 from conclave.runs.request import Option, Request
+from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Run
 from conclave.search.persistence import CHECKPOINT_SECONDS, Persistence, SourceInfo
 
@@ -77,6 +78,7 @@ class ExplorerEngine(Engine):
         if not request.option(CLUSTER):
             request = replace(request, memory=fit_address_space(request.memory, SEARCH_FACTOR))
         on_verdict = request.on_verdict
+        is_compiled = subject_of(request.model).has_compiled_steps
         try:
             exploration = explore(
                 request,
@@ -84,7 +86,7 @@ class ExplorerEngine(Engine):
                 not needs_all,
                 _persistence(request),
                 None if on_verdict is None else lambda search, k: on_verdict(violation_verdict(search, k)),
-                may_reduce=not (request.option(NO_SYMMETRY) or bounds or chances or has_tables(request.model)),
+                may_reduce=is_compiled and not (request.option(NO_SYMMETRY) or bounds or chances),
                 for_graph=bool(chosen.temporal or bounds or chances),
             )
         except NoProcessor as problem:
@@ -99,9 +101,9 @@ class ExplorerEngine(Engine):
         is_done = False
         try:
             result = _state_results(exploration)
-            if exploration.is_complete and not has_tables(request.model):  # the steps of actors are not compiled
+            if exploration.is_complete and is_compiled:
                 result = replace(result, unreached=audit_search(exploration))
-            stands = not has_tables(request.model) if exploration.is_complete else not exploration.is_over
+            stands = is_compiled if exploration.is_complete else not exploration.is_over
             if stands and request.on_partial_result is not None:
                 request.on_partial_result(replace(result, left_out={**result.left_out, **chosen.left_out}))
             if chosen.temporal or bounds or chances:

@@ -3,12 +3,13 @@
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
-from conclave.checking.engine import EXPLORER, POR, Engine, PortfolioRole, engines
+from conclave.checking.engine import Engine, PortfolioRole, engines
 from conclave.checking.engines.bdd.engine import has_bdd_library, require_bdd_library
 from conclave.checking.engines.explorer.engine import NO_SYMMETRY
 from conclave.language.data.sizes import open_sizes
 from conclave.language.network import fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.engine_names import EXPLORER, POR
 from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Outcome, Run
 

@@ -13,9 +13,8 @@ from conclave.base.numerals import plural
 from conclave.base.waiting import await_result, start_in_thread
 from conclave.bdd.encoding import links_of
 from conclave.bdd.queues import INDEXING_UNSUPPORTED
-from conclave.bdd.subject import OpenLinkTerms, subject_of
+from conclave.bdd.subject import OpenLinkTerms, proof_subject
 from conclave.bdd.variables import Unsupported
-from conclave.checking.engine import EXPLORER, POR
 from conclave.checking.verdicts.unknown import all_unknown, compilation_stopped, stopped_by
 from conclave.confluence.abstract_steps import LENGTH_UNSUPPORTED
 from conclave.confluence.reduction import find_reduction
@@ -25,12 +24,13 @@ from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.network import fifo_networks
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Scope
-from conclave.language.tables import has_tables
 from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.engine_names import EXPLORER, POR
 from conclave.runs.progress import Progress
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
+from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
 from conclave.search.exploration import Exploration, explore
 from conclave.search.search import NoConcreteRun, SearchStatus
@@ -60,6 +60,7 @@ class ReducedCheck:
     def __init__(self, request: Request, may_use_symmetry: bool, is_alone: bool) -> None:
         self._request, self._may_use_symmetry, self._is_alone = request, may_use_symmetry, is_alone
         model = request.model
+        self._is_compiled = subject_of(model).has_compiled_steps
         self._has_open_links = any(size.name in fifo_networks(model) for size in open_sizes(model))
         self._states = [prop for prop in request.selection.states if prop.is_plain or not self._has_open_links]
         self._hides_full_link = False
@@ -109,7 +110,7 @@ class ReducedCheck:
             self._states,
             not (chosen.errors or chosen.temporal),
             on_violation=lambda search, k: self._report(self._violation(search, k)),
-            may_reduce=self._may_use_symmetry and not has_tables(request.model),
+            may_reduce=self._may_use_symmetry and self._is_compiled,
             for_graph=True,
             transform=self._with_reduction,
         )
@@ -138,7 +139,7 @@ class ReducedCheck:
         proved, open_links = system, frozenset[int]()
         if self._has_open_links:
             try:
-                subject = subject_of(self._request.model, self._states, {}, True, None)
+                subject = proof_subject(self._request.model, self._states, {}, True, None)
             except ModelMistake:  # an unbounded length does not fit into a type
                 raise Unsupported(LENGTH_UNSUPPORTED) from None
             proved, open_links = subject.system, subject.open_links
@@ -151,7 +152,7 @@ class ReducedCheck:
             raise Unsupported(INDEXING_UNSUPPORTED)
         prove = partial(find_reduction, proved, visible, observed, open_links, self._request.memory)
         # An operation on BDDs cannot be interrupted; the handlers of actors must run in this thread.
-        reduction = prove() if has_tables(system.model) else await_result(start_in_thread(prove))
+        reduction = await_result(start_in_thread(prove)) if self._is_compiled else prove()
         # The search may have fewer steps and more constants than the proof.
         indices = {(instance.rule, instance.arguments): k for k, instance in enumerate(system.instances)}
 
@@ -233,7 +234,7 @@ class ReducedCheck:
 
         request, search, builder = self._request, exploration.search, self._builder(exploration)
         stopped, left_out = stop_reason(exploration), inapplicable_properties(self._states, exploration.system)
-        is_audited = stopped is None and not has_tables(request.model)  # the steps of actors are not compiled
+        is_audited = stopped is None and self._is_compiled
         if is_audited:
             audit_search(exploration)
         verdicts = []

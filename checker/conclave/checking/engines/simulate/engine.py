@@ -20,6 +20,7 @@ from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property
+from conclave.runs.engine_names import SIMULATE
 from conclave.runs.progress import Progress, RateMeter
 from conclave.runs.random_states import random_initial_state
 from conclave.runs.refutation import confirm_violation
@@ -144,7 +145,7 @@ class Simulation:
 class SimulateEngine(Engine):
     """Finds real violations, and never reports that a property holds."""
 
-    name = "simulate"
+    name = SIMULATE
     summary = "random runs of large models: finds violations, proves nothing"
     options = (RUNS, STEPS, SEED)
     role = PortfolioRole(0, 0.125, start_seconds=10, max_idle_seconds=20, options={RUNS.name: 10**12})

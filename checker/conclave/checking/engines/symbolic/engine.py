@@ -13,13 +13,14 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from conclave.base.deadline import Cause, GaveUp, OutOfTime, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.checking.engine import EXPLORER, Engine, PortfolioRole, timed_run
+from conclave.checking.engine import Engine, PortfolioRole, timed_run
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
 from conclave.compiler.compile import compile_model
 from conclave.compiler.size_limits import compile_limits
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Option, Request

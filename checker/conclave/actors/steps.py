@@ -1,0 +1,50 @@
+"""Finds the move of an actor behind a step of the model."""
+
+from __future__ import annotations
+
+from conclave.actors.local import LocalState, MoveOutcome
+from conclave.actors.model import ActorSystem
+from conclave.actors.numbering import LookupKind
+from conclave.language.classes.bound_rules import Rule
+from conclave.language.model import State
+from conclave.language.steps import Step
+
+STEP_KINDS = {
+    "on_start": LookupKind.START,
+    "on_message": LookupKind.MESSAGE,
+    "on_segment": LookupKind.MESSAGE,
+    "on_timed": LookupKind.TIMEOUT,
+    "on_untimed": LookupKind.TIMEOUT,
+    "crash_in_start": LookupKind.CUT_START,
+    "crash_in_message": LookupKind.CUT_MESSAGE,
+    "crash_in_segment": LookupKind.CUT_MESSAGE,
+    "crash_in_timeout": LookupKind.CUT_TIMEOUT,
+}
+"""The kind of step that each rule of ``ActorSystem`` looks up."""
+_FAULT_KINDS = {"crash": LookupKind.CRASH, "restart": LookupKind.RESTART}
+
+
+def outcome_of(model: ActorSystem, rule: Rule, step: Step, before: State) -> tuple[LocalState, MoveOutcome] | None:
+    """Return the acting actor's state and the outcome of a step; None for a step of the environment."""
+    step_kind = (STEP_KINDS | _FAULT_KINDS).get(getattr(rule.function, "__name__", ""))
+    if step_kind is None:
+        return None
+    given = {argument.name: argument.value for argument in step.arguments}
+    model.load(before)
+    payload = given.get("message", given.get("timer", 0))
+    way = given.get("way", 0) + model._tables.ways * given.get("draw", 0)
+    key = model._key(step.arguments[0].value, step_kind, payload, given.get("sender", 0), way)
+    local, outcome = model._tables.outcome(key)
+    return None if outcome is None else (local, outcome)
+
+
+def output_of(model: ActorSystem, rule: Rule, step: Step, before: State, number: int) -> tuple[str, ...]:
+    """Return what an actor chooses, prints and raises in a step. Step 1 includes the output of silent starts."""
+    numbering, result = model._tables.numbering, outcome_of(model, rule, step, before)
+    early = [
+        f"{line} ({numbering.behavior.config.names[local.me]}, at its start)"
+        for local in (numbering.initial if number == 1 else ())
+        if local.parent is not None and local.move is not None
+        for line in numbering.behavior.step(local.parent, local.move.event).outcomes[0].output
+    ]
+    return (*early, *(result[1].output if result else ()))

@@ -1,0 +1,106 @@
+"""Actors as the subject of a check."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager
+from typing import TYPE_CHECKING, ClassVar
+
+from conclave.actors import checking, replay
+from conclave.actors.actor import overrides
+from conclave.actors.binding import origin_of
+from conclave.actors.model import ActorSystem
+from conclave.actors.process import REQUEST_NUMBERS
+from conclave.language.data.sizes import with_large_sizes
+from conclave.language.diagnostics.source_positions import class_position
+from conclave.language.model import Model
+from conclave.runs.election_properties import election_property_names, unclaimed_properties
+from conclave.runs.subject import Advice, EngineCall, Subject
+
+if TYPE_CHECKING:
+    from conclave.runs.request import Request
+    from conclave.runs.trace import Trace, TraceStep
+    from conclave.runs.verdict import Run
+
+
+class ActorSubject(Subject):
+    """Classes of ordinary Python, whose steps the rules of ``system`` look up in tables."""
+
+    has_compiled_steps = False
+    has_portable_states = False  # each process numbers the states in the order in which it meets them
+    has_editable_rules = False
+    holds_objects = True
+    system: ClassVar[type[ActorSystem]] = ActorSystem
+    """The base class of the model."""
+
+    model: ActorSystem
+
+    def check(self, request: Request, engine: str, call: EngineCall) -> Run:
+        return checking.ActorCheck(call, self.describe_assumptions).check(request, engine)
+
+    def explain_growth(self, result: Run) -> Run:
+        return checking.explain_growth(result)
+
+    def left_out_by_default(self) -> dict[str, str]:
+        if self.model.parameters["crashes"] == 0:
+            return {"recovery": "no node can crash"}
+        return {}
+
+    @classmethod
+    def describe_assumptions(cls, model: ActorSystem) -> str:
+        """Return the note on what a verdict "holds" assumes."""
+        behavior = model._tables.behavior
+        classes = dict.fromkeys(behavior.config.classes)
+        parts = behavior.describe_assumptions()
+
+        if harmless := sorted({name for member in classes for name in member.harmless}):
+            parts.append(f"changes of {', '.join(harmless)} affect no actor")
+        if model._tables.shape.timed and not model.delays and not model.networks["net"].is_monotonic:
+            parts.append("messages take less than a tick (see delays=)")
+        for hook in ("awaits_message", "awaits_actor"):
+            if any(overrides(member, hook) for member in classes):
+                parts.append(f"timers wait as {hook} says")
+        if behavior.makes_requests:
+            parts.append(f"no reply is {REQUEST_NUMBERS} requests late")
+        return f"assumed: {'; '.join(parts)}"
+
+    def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
+        # Tables cannot simply be large: their shape follows from the steps that a search has taken.
+        return with_large_sizes(fit_sizes(self.model))
+
+    def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
+        return checking.tabulate_all_steps(self, properties, call)
+
+    @classmethod
+    def served_class(cls, model: type[Model], name: str) -> type:
+        return origin_of(model).actor_class
+
+    def source_classes(self) -> list[type]:
+        return [*replay.classes_of(self.model)]
+
+    def prepared_step(self, step: TraceStep) -> AbstractContextManager[Callable[[], object]]:
+        return replay.prepared_step(self.model, step)
+
+    def debugger(self) -> Callable[[Trace], None]:
+        return replay.debug
+
+    def idle_remedy(self, usual: str) -> str:
+        states = self.model._tables.behavior.states.values()
+        outcomes = (outcome for local in states for step in local.steps.values() for outcome in step.outcomes)
+        if any(outcome.leaves_bound for outcome in outcomes):
+            return "is_within is false after the first step; it has to be true in the states that are to be explored"
+        return "on_start has to send a message or to set a timer"
+
+    def leaderless_advice(self) -> Advice | None:
+        model_class = type(self.model)
+        if len(unclaimed_properties(model_class)) >= len(election_property_names(model_class)):
+            return None
+        remedy = "a leader sets self.leader = self.me; if this is no election, write claims = ()"
+        return Advice(remedy, class_position(model_class))
+
+    def describe_growing_link(self, network: str, source: str, target: str, usual: str) -> tuple[str, str]:
+        # Actors have no rules to which a guard could be added.
+        place = f"the link from {source} to {target}"
+        if self.model.parameters["duplicates"] < 0:
+            return place, "Give duplicates= a number"
+        return place, "Bound the links with room=2"

@@ -1,0 +1,57 @@
+"""What the rules of ``model.py`` know about one configuration of programs."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from conclave.actors.constants import ActorConstants
+from conclave.actors.tables import Tables
+from conclave.language.tables import Table
+from conclave.programs.behavior import ProgramBehavior
+from conclave.programs.machine.packets import Datagram
+
+SPAN, LISTENS, AWAITED, LATE, PEERS = range(5)
+"""Fields of a machine's row. For each process, one more says whether the machine has a connection with it."""
+LEADER, TERM = range(2)
+"""Fields of a timed view's row."""
+_TERM_BITS = 31
+
+
+class ProgramConstants(ActorConstants):
+    """Adds the tables about machines and packets, and which features the programs use."""
+
+    def __init__(self, tables: Tables, parameters: Mapping[str, Any]) -> None:
+        super().__init__(tables, parameters)
+        behavior = tables.behavior
+        assert isinstance(behavior, ProgramBehavior)
+        self._behavior = behavior
+        self._numbering = tables.numbering
+        self._readings = tables.radices.clock
+        self.world = behavior.world
+
+        tick_bits = tables.shape.ticks.bit_length()
+        member_bits = self.size.bit_length()
+        self.machines = Table(self._machine, [tick_bits, 1, member_bits, tick_bits, *[1] * self.size], is_total=True)
+        self.segments = Table(self._is_segment, [1], is_total=True)
+        self.timed_views = Table(self._timed_view, [member_bits, _TERM_BITS], "leader or term raises an exception")
+        self.spans = [local.machine.span for local in tables.numbering.initial]
+
+        link_faults = (parameters[name] for name in ("partitions", "broken_links", "cut_links"))
+        self.is_absolute = tuple(map(behavior.config.has_absolute_time, range(self.size)))
+        self.has_tcp = "tcp" in self.world.features
+        self.has_udp = "udp" in self.world.features
+        self.has_resets = self.has_tcp and (any(behavior.may_crash) or any(link_faults))
+        self.has_timed_views = "clock in views" in self.world.features
+
+    def _machine(self, number: int) -> list[int]:
+        view = self._numbering.states[number].machine
+        awaited = 0 if view.awaited is None else view.awaited + 1
+        return [view.span, view.listens, awaited, view.late, *(view.peers >> j & 1 for j in range(self.size))]
+
+    def _is_segment(self, number: int) -> list[int]:
+        return [not isinstance(self._numbering.messages[number].value, Datagram)]
+
+    def _timed_view(self, key: int) -> list[int]:
+        number, reading = divmod(key, self._readings)
+        local = self._numbering.states[number]
+        leader, term, _ = self._behavior.view_after(local, self._behavior.time_at(local, reading))
+        return [0 if leader is None else leader + 1, term]

@@ -1,0 +1,59 @@
+"""Formats the packets and the state of a program."""
+
+from __future__ import annotations
+
+import linecache
+import os
+import re
+import textwrap
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from conclave.actors.formatting import election_parts, flatten, format_message, format_value
+from conclave.programs.machine.packets import Datagram, Reset, Segment
+
+if TYPE_CHECKING:
+    from conclave.programs.process import ProgramProcess
+
+_MAX_WORD = 36
+_MAX_PAYLOAD = 160
+_RESP = re.compile(rb"([*$%>:]-?\d+|_|[+-][A-Z].*?)\r\n(.*\r\n)?", re.DOTALL)
+
+
+def format_packet(message: object) -> str:
+    """Format a packet, or the message of an actor that is no program."""
+    if isinstance(message, Datagram):
+        return format_bytes(message.data)
+    if isinstance(message, Segment):
+        data = format_bytes(message.data) if message.data else ""
+        end = "[close]" if message.closes else "[end of data]" if message.ends else ""
+        return " ".join(filter(None, [f"[connect to {message.opens}]" * bool(message.opens), data, end]))
+    if isinstance(message, Reset):
+        return "[connection reset]"
+    return format_message(message)
+
+
+def format_bytes(data: bytes) -> str:
+    """Format text, which includes JSON, as it is; Redis's protocol without its framing; and the rest as a literal."""
+    text = next((data[k:] for k in (2, 4, 8) if data[k:] and int.from_bytes(data[:k]) == len(data) - k), data)
+    if _RESP.fullmatch(text):
+        lines = (re.sub(rb"^[+:-]", b"", re.sub(rb"^(_|[$*]-1)$", b"nil", line)) for line in text.split(b"\r\n"))
+        words = [b" ".join(line.split()) for line in lines if line and not re.fullmatch(rb"[*$%>~]\d+", line)]
+        text = b" ".join(word if len(word) <= _MAX_WORD else word[: _MAX_WORD // 2] + b"..." for word in words)
+    decoded = text.decode(errors="replace").rstrip("\r\n").replace("\r\n", "\n").replace("\n", " ⏎ ")
+    shown = decoded if decoded.strip() and decoded.isprintable() and "\ufffd" not in decoded else repr(data)
+    return shown if len(shown) <= _MAX_PAYLOAD else f"{shown[:_MAX_PAYLOAD]}..."
+
+
+def format_program(process: ProgramProcess) -> dict[str, str]:
+    """Return by name the variables and files of a program, and the line at which each thread or task waits."""
+    parts = dict(flatten("", process.variables(), 2, {id(process.actor)}, process.is_own))
+    if process.actor is not None:
+        parts |= election_parts(process.actor)
+    places = defaultdict[str, list[str]](list)
+    for name, position in process.waits():
+        source = textwrap.shorten(linecache.getline(position.file, position.line).partition("  #")[0], 60)
+        places[f"{name} waits at"].append(f"{os.path.basename(position.file)}:{position.line} `{source}`")
+    parts |= {name: " and ".join(sorted(lines)) for name, lines in places.items()}
+    files = {key: format_bytes(v) if type(v) is bytes else format_value(v) for key, v in process.disk.items()}
+    return parts | {f"disk[{format_value(key)}]": text for key, text in files.items()}

@@ -1,0 +1,61 @@
+"""Random runs of programs: those of actors, with a stopwatch for each process, and with connections."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from random import Random
+from typing import TYPE_CHECKING
+
+from conclave.actors.local import LocalState, MoveOutcome
+from conclave.actors.process import ActorEvent, InternedMessage
+from conclave.actors.walks import ActorWalk
+from conclave.language.party import party_argument
+from conclave.programs.machine.packets import Alarm, Reset, Segment
+
+if TYPE_CHECKING:
+    from conclave.programs.behavior import ProgramBehavior
+
+_STOPWATCH = object()
+"""Stands among the timers of a process for the time since its last step."""
+
+
+class ProgramWalk(ActorWalk):
+    def __init__(self, behavior: ProgramBehavior, initial: Sequence[LocalState], random: Random) -> None:
+        super().__init__(behavior, initial, random)
+        config = behavior.config
+        self._has_absolute_time = config.has_absolute_time
+        self._ticks |= {(local.me, _STOPWATCH): local.machine.span for local in initial}
+
+        for fault in ("crashes", "restarts"):  # a store's crash brings its clients into new code
+            limits = (party_argument(party, fault, config.as_model) for party in config.parties.values())
+            self._budgets[f"party {fault}"] = int(any(limits))
+
+    def _with_environment(self, local: LocalState, event: ActorEvent) -> ActorEvent | None:
+        now = local.machine.span - self._ticks[local.me, _STOPWATCH]
+        if self._has_absolute_time(local.me) and now == local.machine.span:
+            return None
+        closed = (peer.me for peer in self._states if not peer.machine.listens and peer.me != local.me)
+        return event._replace(unreachable=sum(1 << j for j in closed), now=now)
+
+    def _ticks_to_skip(self) -> int:
+        """Programs may wait for hundreds of ticks."""
+        return min((left for (_, timer), left in self._ticks.items() if left and timer is Alarm.wait), default=1)
+
+    def _is_reliable(self, message: InternedMessage) -> bool:
+        return isinstance(message.value, Segment | Reset)
+
+    def _set_timers(self, after: LocalState, outcome: MoveOutcome) -> None:
+        super()._set_timers(after, outcome)
+        if not self._has_absolute_time(after.me):
+            self._ticks[after.me, _STOPWATCH] = after.machine.span
+
+    def _go_down(self, me: int) -> None:
+        stopwatch = self._ticks[me, _STOPWATCH]
+        super()._go_down(me)
+        self._ticks[me, _STOPWATCH] = stopwatch
+
+        for peer in self._states:
+            link = self._links[me, peer.me]
+            is_connected = peer.machine.peers >> me & 1 or any(map(self._is_reliable, link))
+            if peer.is_running and is_connected:
+                link.append(self._behavior.no_message)  # for programs, that is a reset

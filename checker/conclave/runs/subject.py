@@ -1,0 +1,194 @@
+"""``Subject``: what is being checked, as its author wrote it. That is a model of rules, actors, or programs.
+
+Every subject is a ``Model`` to the engines. Whatever else differs between the three is asked here, so that engines and
+reports need not know which one they have. ``actors/subject.py`` and ``programs/subject.py`` have the other two.
+"""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager, nullcontext
+from typing import TYPE_CHECKING, ClassVar, NamedTuple
+
+from conclave.base.errors import UsageError
+from conclave.language.classes.declarations import SUBJECT
+from conclave.language.data.sizes import with_large_sizes
+from conclave.language.diagnostics.source_positions import position_of
+from conclave.language.election import Election
+from conclave.language.model import Model
+from conclave.language.network import Order
+
+if TYPE_CHECKING:
+    from conclave.base.errors import Position
+    from conclave.runs.request import Request
+    from conclave.runs.trace import Change, Trace, TraceStep
+    from conclave.runs.verdict import Run
+
+EngineCall = Callable[["Request", str], "Run"]
+"""Runs the engine of this name, and enlarges open sizes until they suffice."""
+
+
+class Advice(NamedTuple):
+    """A remedy, and the place in the author's file to which it applies."""
+
+    remedy: str
+    position: Position | None
+
+
+class Subject(ABC):
+    """The subject of one bound model. What does not depend on parameters belongs to the class."""
+
+    has_compiled_steps: ClassVar[bool]
+    """Whether the compiler sees what a step does, and not just a call of Python.
+
+    Only then can symmetry and dead variables be proved, and is there machine code to audit.
+    """
+    has_portable_states: ClassVar[bool]
+    """Whether a state means the same in another process, so that results can be cached or computed there."""
+    has_editable_rules: ClassVar[bool]
+    """Whether the rules and variables are the author's, so that advice may name them and mutants can change them."""
+    holds_objects: ClassVar[bool]
+    """Whether states and messages are Python objects, which a sequence diagram alone does not show."""
+    hidden_variables: ClassVar[frozenset[str]] = frozenset()
+    """Variables of the model that mean nothing to the author."""
+
+    def __init__(self, model: Model) -> None:
+        self.model = model
+
+    # Checking
+
+    @abstractmethod
+    def check(self, request: Request, engine: str, call: EngineCall) -> Run:
+        """Have an engine answer a request, then confirm its traces and audit its proofs.
+
+        Raise ``UsageError`` if the engine does not apply to this subject.
+        """
+
+    @abstractmethod
+    def explain_growth(self, result: Run) -> Run:
+        """Add to the verdicts of an unfinished search what keeps growing, unless the engine has done so."""
+
+    @abstractmethod
+    def left_out_by_default(self) -> dict[str, str]:
+        """Return the properties that are checked only on request, each with the reason."""
+
+    def speculation(self) -> AbstractContextManager[None]:
+        """Return a context for steps from states that may be unreachable. It may abandon its block."""
+        return nullcontext()
+
+    # Binding again
+
+    @abstractmethod
+    def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
+        """Return the model with sizes that no walk by hand exceeds. ``fit_sizes`` finds sizes by a short search."""
+
+    @abstractmethod
+    def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
+        """Return the model in a form whose steps and ``properties`` a page can compute without Python."""
+
+    # Source code
+
+    @classmethod
+    @abstractmethod
+    def served_class(cls, model: type[Model], name: str) -> type:
+        """Return the class that ``conclave serve`` runs. Raise ``UsageError`` if there is none."""
+
+    @abstractmethod
+    def source_classes(self) -> list[type]:
+        """Return the classes whose methods a report shows."""
+
+    @abstractmethod
+    def prepared_step(self, step: TraceStep) -> AbstractContextManager[Callable[[], object]]:
+        """Return a context with a function that executes the author's code of one step again."""
+
+    @abstractmethod
+    def debugger(self) -> Callable[[Trace], None]:
+        """Return the function that replays a trace under ``pdb``. Raise ``UsageError`` if there is none."""
+
+    # Descriptions
+
+    @abstractmethod
+    def idle_remedy(self, usual: str) -> str:
+        """Return the remedy for a model with only one state, given the ``usual`` one for rules."""
+
+    @abstractmethod
+    def leaderless_advice(self) -> Advice | None:
+        """Return what to look at if no node ever leads; None if no leader is expected."""
+
+    @abstractmethod
+    def describe_growing_link(self, network: str, source: str, target: str, usual: str) -> tuple[str, str]:
+        """Return the name of a link on which messages pile up, and the remedy, given the ``usual`` one for rules."""
+
+    def describe_change(self, change: Change) -> str:
+        """Return the line of a trace for a changed value; empty to leave it out."""
+        return f"{change.place}: {change.before} → {change.after}"
+
+    def is_anonymous_timer(self, place: str) -> bool:
+        """Return whether the author has no name for the timer at this place of the state."""
+        return False
+
+
+class RuleSubject(Subject):
+    """A model whose rules the author wrote. The engines audit its compiled steps and replay its traces themselves."""
+
+    has_compiled_steps = True
+    has_portable_states = True
+    has_editable_rules = True
+    holds_objects = False
+
+    def check(self, request: Request, engine: str, call: EngineCall) -> Run:
+        return call(request, engine)
+
+    def explain_growth(self, result: Run) -> Run:
+        return result
+
+    def left_out_by_default(self) -> dict[str, str]:
+        return {}
+
+    def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
+        return with_large_sizes(self.model)
+
+    def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
+        return self.model
+
+    @classmethod
+    def served_class(cls, model: type[Model], name: str) -> type:
+        raise UsageError(f"{name} is a model, which can only be checked: write an Actor (conclave help code)")
+
+    def source_classes(self) -> list[type]:
+        return [type(self.model)]
+
+    def prepared_step(self, step: TraceStep) -> AbstractContextManager[Callable[[], object]]:
+        from conclave.runs.interpreter import Interpreter
+
+        interpreter = Interpreter(self.model)
+        return nullcontext(lambda: interpreter.perform(step.before, step.step))
+
+    def debugger(self) -> Callable[[Trace], None]:
+        raise UsageError("--debug replays the code of an Actor; for a model, --all shows what each step changes")
+
+    def idle_remedy(self, usual: str) -> str:
+        return usual
+
+    def leaderless_advice(self) -> Advice | None:
+        if not isinstance(self.model, Election):
+            return None
+        remedy = "check is_leader, and the guards of the steps that make a leader"
+        return Advice(remedy, position_of(type(self.model).is_leader))
+
+    def describe_growing_link(self, network: str, source: str, target: str, usual: str) -> tuple[str, str]:
+        place = f"the link of {network} from {source} to {target}"
+        if self.model.networks[network].order is Order.FIFO:
+            return place, f"{usual}. Without an edit, --engine bdd may prove properties for links of any length"
+        return place, usual
+
+
+def subject_class(model: type[Model]) -> type[Subject]:
+    """Return the kind of subject that a model class stands for."""
+    kind: type[Subject] = getattr(model, SUBJECT, RuleSubject)
+    return kind
+
+
+def subject_of(model: Model) -> Subject:
+    return subject_class(type(model))(model)
